@@ -29,6 +29,19 @@ public final class ArgumentCasts {
         return (a, c) -> resolve(function, a, c, target, (from, to) -> Casts.of(from, to, c.serverZone()));
     }
 
+    /** Only the first argument is cast. The function does not get to know it as a constant. */
+    public static Resolved withFirstAs(DataType type, List<Argument> a, FunctionContext c, ScalarFunction function) {
+        Conversion conversion = Casts.of(a.getFirst().type(), type, c.serverZone());
+        List<Argument> arguments = new ArrayList<>(a);
+        arguments.set(0, new Argument(type, null));
+        Resolved inner = function.resolve(arguments, c);
+        return new Resolved(inner.type(), (columns, n) -> {
+            Column[] converted = columns.clone();
+            converted[0] = conversion.apply(columns[0]);
+            return inner.kernel().apply(converted, n);
+        });
+    }
+
     /** Each chosen argument of a fixed width becomes the FixedString of its bytes, as RowBinary writes them. */
     public static ScalarFunction asBytes(Predicate<DataType> isChosen, ScalarFunction function) {
         UnaryOperator<DataType> target = t -> TypeTraits.widthBytes(t) > 0 && t != NothingType.NOTHING

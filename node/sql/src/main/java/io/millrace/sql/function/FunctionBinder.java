@@ -135,7 +135,7 @@ public final class FunctionBinder {
             return definition.function().resolve(arguments, context);
         }
         if (arguments.stream().anyMatch(a -> NothingType.isNothing(a.type()) && a.type().isNullable())) {
-            return new Resolved(NothingType.NULL, (columns, rowCount) -> Columns.defaults(NothingType.NULL, rowCount));
+            return Kernels.defaults(NothingType.NULL);
         }
         List<Argument> plain = arguments.stream().map(Argument::withoutNullable).toList();
         Resolved inner = definition.function().resolve(plain, context);

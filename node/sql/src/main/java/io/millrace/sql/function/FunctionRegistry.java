@@ -40,10 +40,6 @@ public final class FunctionRegistry {
         }
     }
 
-    void addHigherOrder(String name, HigherOrderFunction function) {
-        higherOrder.put(name, function);
-    }
-
     /** Null when there is none. */
     public @Nullable FunctionDefinition find(String name) {
         FunctionDefinition exact = byName.get(name);
@@ -108,7 +104,15 @@ public final class FunctionRegistry {
 
         /** The function sees only arguments that it takes. */
         public void add(String name, Takes takes, ScalarFunction function, Trait... traits) {
-            add(name, (a, c) -> { takes.check(name, a); return function.resolve(a, c); }, traits);
+            add(name, List.of(), takes, function, traits);
+        }
+
+        public void add(String name, List<String> aliases, Takes takes, ScalarFunction function, Trait... traits) {
+            ScalarFunction checked = (a, c) -> {
+                takes.check(name, a);
+                return function.resolve(a, c);
+            };
+            add(name, aliases, checked, traits);
         }
 
         /** Another name, in any letter case, for a function that is registered already. */
@@ -142,7 +146,7 @@ public final class FunctionRegistry {
         }
 
         public void addHigherOrder(String name, HigherOrderFunction function) {
-            registry.addHigherOrder(name, function);
+            registry.higherOrder.put(name, function);
             registry.topics.put(name, topic);
         }
     }

@@ -7,6 +7,7 @@ import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.LongInput;
@@ -52,8 +53,7 @@ public final class Kernels {
     }
 
     public static Resolved mapString(String name, List<Argument> a, StringToString map) {
-        Signatures.count(name, a, 1);
-        Signatures.string(name, a, 0);
+        Takes.takes(Takes.TEXT).check(name, a);
         return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             return strings(n, (row, out) -> map.apply(in.bytes(), in.start(row), in.end(row), out));
@@ -61,8 +61,7 @@ public final class Kernels {
     }
 
     public static Resolved measureString(String name, List<Argument> a, DataType type, StringToLong map) {
-        Signatures.count(name, a, 1);
-        Signatures.string(name, a, 0);
+        Takes.takes(Takes.TEXT).check(name, a);
         return new Resolved(type, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             return longs(type, n, row -> map.apply(in.bytes(), in.start(row), in.end(row)));
@@ -70,9 +69,7 @@ public final class Kernels {
     }
 
     public static Resolved compareStrings(String name, List<Argument> a, DataType type, StringsToLong map) {
-        Signatures.count(name, a, 2);
-        Signatures.string(name, a, 0);
-        Signatures.string(name, a, 1);
+        Takes.takes(Takes.TEXT, Takes.TEXT).check(name, a);
         return new Resolved(type, (columns, n) -> {
             StringInput left = StringInput.of(columns[0]);
             StringInput right = StringInput.of(columns[1]);
@@ -87,6 +84,11 @@ public final class Kernels {
 
     public static Resolved constantLong(DataType type, long value) {
         return new Resolved(type, (columns, n) -> ColumnShapes.constantLong(type, value, n));
+    }
+
+    /** The type's default in every row: NULL if it is Nullable. */
+    public static Resolved defaults(DataType type) {
+        return new Resolved(type, (columns, n) -> Columns.defaults(type, n));
     }
 
     public static Column strings(int rowCount, RowToString row) {

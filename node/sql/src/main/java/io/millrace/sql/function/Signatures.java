@@ -8,17 +8,14 @@ import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.string.StringType;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Checks of arguments, in ClickHouse's words. */
 public final class Signatures {
     private Signatures() {}
 
     public static void count(String name, List<?> arguments, int expected) {
-        if (arguments.size() != expected) {
-            throw new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
-                    "Number of arguments for function " + name
-                            + " doesn't match: passed " + arguments.size() + ", should be " + expected);
-        }
+        count(name, arguments, expected, expected);
     }
 
     public static void count(String name, List<?> arguments, int least, int most) {
@@ -56,11 +53,7 @@ public final class Signatures {
 
     /** @throws UserException NUMBER_OF_ARGUMENTS_DOESNT_MATCH (42) when there are fewer */
     private static Argument argument(String name, List<Argument> arguments, int index) {
-        if (arguments.size() <= index) {
-            throw new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
-                    "Number of arguments for function " + name
-                            + " doesn't match: passed " + arguments.size() + ", should be at least " + (index + 1));
-        }
+        count(name, arguments, index + 1, Integer.MAX_VALUE);
         return arguments.get(index);
     }
 
@@ -91,26 +84,24 @@ public final class Signatures {
 
     /** The text of a constant argument. */
     public static String constantString(String name, List<Argument> arguments, int index) {
-        Argument argument = argument(name, arguments, index);
-        if (!StringType.isStringLike(TypeTraits.plain(argument.type()))) {
-            throw illegal(name, arguments, index);
-        }
-        if (!argument.isConstant()) {
-            throw new UserException(ErrorCode.ILLEGAL_COLUMN, "Argument " + (index + 1) + " of function " + name
-                    + " must be a constant String");
-        }
-        return argument.string();
+        return constant(name, arguments, index, Takes.TEXT, "String").string();
     }
 
     public static long constantInteger(String name, List<Argument> arguments, int index) {
+        return constant(name, arguments, index, Takes.INTEGER, "integer").integer();
+    }
+
+    private static Argument constant(
+            String name, List<Argument> arguments, int index, Predicate<DataType> fits, String kind) {
         Argument argument = argument(name, arguments, index);
-        if (!NumberRules.isInteger(TypeTraits.plain(argument.type()))) {
+        if (!fits.test(TypeTraits.plain(argument.type()))) {
             throw illegal(name, arguments, index);
         }
         if (!argument.isConstant()) {
-            throw new UserException(ErrorCode.ILLEGAL_COLUMN, "Argument " + (index + 1) + " of function " + name
-                    + " must be a constant integer");
+            throw new UserException(
+                    ErrorCode.ILLEGAL_COLUMN,
+                    "Argument " + (index + 1) + " of function " + name + " must be a constant " + kind);
         }
-        return argument.integer();
+        return argument;
     }
 }

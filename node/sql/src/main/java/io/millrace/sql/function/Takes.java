@@ -61,7 +61,7 @@ public record Takes(List<Predicate<DataType>> types, int least, int most) {
         return new Takes(types, least, Integer.MAX_VALUE);
     }
 
-    void check(String function, List<Argument> arguments) {
+    public void check(String function, List<Argument> arguments) {
         Signatures.count(function, arguments, least, most);
         for (int i = 0; i < arguments.size(); i++) {
             if (!types.get(Math.min(i, types.size() - 1)).test(arguments.get(i).type())) {

@@ -17,7 +17,6 @@ public final class JsonCursor {
     private byte[] bytes = new byte[0];
     private int at;
     private int end;
-    private int from;
     private int valueFrom;
     private int valueEnd;
 
@@ -27,19 +26,14 @@ public final class JsonCursor {
         end = endExclusive;
         at = start;
         skipSpace();
-        from = at;
+        int from = at;
         if (!skipValue(0)) {
             return false;
         }
         int stop = at;
         skipSpace();
-        select(from, stop);
+        enter(from, stop);
         return at == end;
-    }
-
-    private void select(int start, int stop) {
-        valueFrom = start;
-        valueEnd = stop;
     }
 
     public int valueFrom() {
@@ -61,7 +55,8 @@ public final class JsonCursor {
 
     /** Makes a range found by {@link #forEach} the current value. */
     public void enter(int start, int stop) {
-        select(start, stop);
+        valueFrom = start;
+        valueEnd = stop;
     }
 
     /** @return whether the current value is an object with such a member, which is then the current one */
@@ -84,7 +79,7 @@ public final class JsonCursor {
             int start = at;
             skipValue(0);
             if (found) {
-                select(start, at);
+                enter(start, at);
                 return true;
             }
             skipSpace();
@@ -149,10 +144,14 @@ public final class JsonCursor {
         }
     }
 
+    /** The number of elements or members; -1 if the current value is neither an array nor an object. */
+    public int count() {
+        return forEach((_, _, _, _) -> {});
+    }
+
     /** The element (or member's value) at a place from 1, or from the end when negative. @return whether there is one */
     public boolean element(long index) {
-        int count = forEach((nameFrom, nameEnd, start, stop) -> {
-        });
+        int count = count();
         long wanted = index > 0 ? index - 1 : count + index;
         if (count < 0 || wanted < 0 || wanted >= count || index == 0) {
             return false;
@@ -164,7 +163,7 @@ public final class JsonCursor {
                 seen[2] = stop;
             }
         });
-        select(seen[1], seen[2]);
+        enter(seen[1], seen[2]);
         return true;
     }
 

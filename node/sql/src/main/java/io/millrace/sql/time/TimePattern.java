@@ -4,6 +4,7 @@ import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.column.ByteText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.JsonScan;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.ZoneId;
@@ -213,7 +214,7 @@ public final class TimePattern {
     /** The most digits for a number of {@code count} letters. It may have its {@code usual} width if the next numbers leave room. */
     private int width(int count, int usual, int digitsAfter) {
         int run = 0;
-        while (run < usual + digitsAfter && at + run < end && isDigit(bytes[at + run])) {
+        while (run < usual + digitsAfter && at + run < end && JsonScan.isDigit(bytes[at + run])) {
             run++;
         }
         return Math.max(count, run - digitsAfter);
@@ -260,7 +261,7 @@ public final class TimePattern {
 
     private int digits(int most) {
         int value = 0;
-        for (int start = at; at < end && at - start < most && isDigit(bytes[at]); at++) {
+        for (int start = at; at < end && at - start < most && JsonScan.isDigit(bytes[at]); at++) {
             value = value * 10 + bytes[at] - '0';
         }
         return value;
@@ -302,7 +303,7 @@ public final class TimePattern {
         int start = at;
         int scale = 100_000_000;
         int nanos = 0;
-        for (; at < end && at - start < mostDigits && isDigit(bytes[at]); at++, scale /= 10) {
+        for (; at < end && at - start < mostDigits && JsonScan.isDigit(bytes[at]); at++, scale /= 10) {
             nanos += (bytes[at] - '0') * scale;
         }
         return at > start && time.nanos(nanos);
@@ -339,9 +340,5 @@ public final class TimePattern {
         } catch (DateTimeException e) {
             return false; // no zone has the name, so the text is no time
         }
-    }
-
-    private static boolean isDigit(byte b) {
-        return b >= '0' && b <= '9';
     }
 }

@@ -1,6 +1,12 @@
 package io.millrace.sql.function.array;
 
+import static io.millrace.sql.function.Takes.ANYTHING;
+import static io.millrace.sql.function.Takes.ARRAY;
+import static io.millrace.sql.function.Takes.INTEGER;
+import static io.millrace.sql.function.Takes.takes;
+
 import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.ArgumentCasts;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
@@ -34,6 +40,8 @@ import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Arrays: building, taking apart, searching. */
@@ -54,10 +62,11 @@ public final class ArrayFunctions implements FunctionFamily {
         r.add("arrayPushBack", (a, c) -> push("arrayPushBack", a, c, false), RAW);
         r.add("arrayPushFront", (a, c) -> push("arrayPushFront", a, c, true), RAW);
         r.add("arrayReverse", (a, c) -> reverse(a), RAW);
-        r.add("arrayEnumerate", (a, c) -> enumerate(a), RAW);
+        r.add("arrayEnumerate", takes(ARRAY), (a, c) -> enumerate(), RAW);
         r.add("arrayFlatten", List.of("flatten"), (a, c) -> flatten(a), RAW);
-        r.add("range", (a, c) -> range(a), Trait.MAY_THROW);
-        r.add("arrayWithConstant", (a, c) -> withConstant(a), Trait.HANDLES_NULLS, Trait.MAY_THROW);
+        r.add("range", takes(INTEGER).optional(INTEGER).optional(INTEGER), (a, c) -> range(a), Trait.MAY_THROW);
+        r.add("arrayWithConstant", takes(INTEGER, ANYTHING), (a, c) -> withConstant(a), Trait.HANDLES_NULLS,
+                Trait.MAY_THROW);
         r.add("emptyArrayToSingle", (a, c) -> {
             Signatures.count("emptyArrayToSingle", a, 1);
             DataType element = Signatures.element("emptyArrayToSingle", a, 0);
@@ -68,20 +77,11 @@ public final class ArrayFunctions implements FunctionFamily {
                 copy(array, array.startAt(row), array.endAt(row), out);
             });
         }, RAW);
-        for (NumberType type : NumberType.values()) {
-            r.add("emptyArray" + type.text(), (a, c) -> empty("emptyArray" + type.text(), a, type));
+        List<DataType> elements = new ArrayList<>(List.of(NumberType.values()));
+        Collections.addAll(elements, StringType.STRING, DateType.DATE, new DateTimeType(null));
+        for (DataType element : elements) {
+            r.add("emptyArray" + element.text(), takes(), (a, c) -> Kernels.defaults(new ArrayType(element)));
         }
-        r.add("emptyArrayString", (a, c) -> empty("emptyArrayString", a, StringType.STRING));
-        r.add("emptyArrayDate", (a, c) -> empty("emptyArrayDate", a, DateType.DATE));
-        r.add("emptyArrayDateTime",
-                (a, c) -> empty("emptyArrayDateTime", a, new DateTimeType(
-                        null)));
-    }
-
-    private static Resolved empty(String name, List<Argument> a, DataType element) {
-        Signatures.count(name, a, 0);
-        DataType type = new ArrayType(element);
-        return new Resolved(type, (columns, n) -> Columns.defaults(type, n));
     }
 
     /** What happens to one row's elements. */
@@ -133,7 +133,7 @@ public final class ArrayFunctions implements FunctionFamily {
         DataType element = Signatures.element("arrayElement", a, 0);
         DataType given = a.get(1).type();
         if (NothingType.isNothing(given)) {
-            return new Resolved(NothingType.NULL, (columns, n) -> Columns.defaults(NothingType.NULL, n));
+            return Kernels.defaults(NothingType.NULL);
         }
         DataType indexType = TypeTraits.plain(given);
         if (!NumberRules.isInteger(indexType)) {
@@ -166,10 +166,7 @@ public final class ArrayFunctions implements FunctionFamily {
     private static Resolved elementOrNull(List<Argument> a, FunctionContext c) {
         Signatures.count("arrayElementOrNull", a, 2);
         ArrayType nullable = new ArrayType(TypeTraits.asNullable(Signatures.element("arrayElementOrNull", a, 0)));
-        Conversion widen = Casts.of(a.getFirst().type(), nullable, c.serverZone());
-        Resolved element = element(List.of(new Argument(nullable, null), a.get(1)));
-        return new Resolved(element.type(),
-                (columns, n) -> element.kernel().apply(new Column[] {widen.apply(columns[0]), columns[1]}, n));
+        return ArgumentCasts.withFirstAs(nullable, a, c, (cast, _) -> element(cast));
     }
 
     private interface Found {
@@ -274,9 +271,7 @@ public final class ArrayFunctions implements FunctionFamily {
         });
     }
 
-    private static Resolved enumerate(List<Argument> a) {
-        Signatures.count("arrayEnumerate", a, 1);
-        Signatures.element("arrayEnumerate", a, 0);
+    private static Resolved enumerate() {
         DataType type = new ArrayType(NumberType.UINT32);
         return new Resolved(type, (columns, n) -> {
             ArrayColumn array = ColumnShapes.compact(columns[0]);
@@ -313,10 +308,6 @@ public final class ArrayFunctions implements FunctionFamily {
     }
 
     private static Resolved range(List<Argument> a) {
-        Signatures.count("range", a, 1, 3);
-        for (int i = 0; i < a.size(); i++) {
-            Signatures.integer("range", a, i);
-        }
         DataType element = Supertype.of(a.stream().map(Argument::type).toList());
         ArrayType type = new ArrayType(element);
         return new Resolved(type, (columns, n) -> {
@@ -365,8 +356,6 @@ public final class ArrayFunctions implements FunctionFamily {
     }
 
     private static Resolved withConstant(List<Argument> a) {
-        Signatures.count("arrayWithConstant", a, 2);
-        Signatures.integer("arrayWithConstant", a, 0);
         ArrayType type = new ArrayType(a.get(1).type());
         return new Resolved(type, (columns, n) -> {
             LongInput count = Kernels.integers(columns, a, 0);
@@ -376,9 +365,7 @@ public final class ArrayFunctions implements FunctionFamily {
                     throw new UserException(ErrorCode.TOO_LARGE_ARRAY_SIZE, "Array size " + count.at(row)
                             + " must be from 0 to " + ArrayPartFunctions.MOST_ELEMENTS);
                 }
-                for (long i = 0; i < count.at(row); i++) {
-                    out.elements().appendFrom(columns[1], row);
-                }
+                ArrayPartFunctions.fill(out.elements(), columns[1], row, count.at(row));
                 out.endRow();
             }
             return out.build();

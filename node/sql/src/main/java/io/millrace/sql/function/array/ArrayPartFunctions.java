@@ -108,7 +108,7 @@ public final class ArrayPartFunctions implements FunctionFamily {
         }
     }
 
-    private static void fill(ColumnBuilder out, Column value, int row, long count) {
+    static void fill(ColumnBuilder out, Column value, int row, long count) {
         for (long i = 0; i < count; i++) {
             out.appendFrom(value, row);
         }

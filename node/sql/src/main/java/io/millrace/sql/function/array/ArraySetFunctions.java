@@ -39,6 +39,11 @@ public final class ArraySetFunctions implements FunctionFamily {
         r.add("arrayIntersect", (a, c) -> intersect(a, c), RAW);
     }
 
+    /** A view. */
+    private static Column elementsOf(ArrayColumn array, int row) {
+        return array.elements().slice(array.startAt(row), array.endAt(row));
+    }
+
     private static Resolved sets(String name, List<Argument> a, FunctionContext c, boolean all) {
         Signatures.count(name, a, 2);
         DataType left = Signatures.element(name, a, 0);
@@ -75,7 +80,7 @@ public final class ArraySetFunctions implements FunctionFamily {
         DataType plain = neighbours ? element : TypeTraits.withoutNullable(element);
         return ArrayFunctions.perRow(new ArrayType(plain), (array, row, out) -> {
             int length = array.lengthAt(row);
-            Column values = array.elements().slice(array.startAt(row), array.endAt(row));
+            Column values = elementsOf(array, row);
             if (neighbours) {
                 RowComparator order = RowComparator.of(element, values, values);
                 for (int e = 0; e < length; e++) {
@@ -105,8 +110,7 @@ public final class ArraySetFunctions implements FunctionFamily {
             ArrayColumn array = ColumnShapes.compact(columns[0]);
             return Kernels.longs(NumberType.UINT32, n, row -> {
                 KeyIndex index = new KeyIndex(List.of(element));
-                index.add(new Column[] {array.elements().slice(array.startAt(row), array.endAt(row))},
-                        array.lengthAt(row));
+                index.add(new Column[] {elementsOf(array, row)}, array.lengthAt(row));
                 return index.size();
             });
         });
@@ -121,10 +125,7 @@ public final class ArraySetFunctions implements FunctionFamily {
             long[] places = new long[array.elements().rowCount()];
             for (int row = 0; row < n; row++) {
                 int length = array.lengthAt(row);
-                int[] numbers = new KeyIndex(List.of(element)).add(new Column[] {array.elements()
-                        .slice(array.startAt(row), array
-                                .endAt(row))},
-                        length);
+                int[] numbers = new KeyIndex(List.of(element)).add(new Column[] {elementsOf(array, row)}, length);
                 int[] seen = new int[length];
                 for (int e = 0; e < length; e++) {
                     places[array.startAt(row) + e] = ++seen[numbers[e]];
@@ -142,11 +143,11 @@ public final class ArraySetFunctions implements FunctionFamily {
             ArrayColumnBuilder out = (ArrayColumnBuilder) type.newBuilder(n);
             for (int row = 0; row < n; row++) {
                 KeyIndex index = new KeyIndex(List.of(type.element()));
-                Column first = arrays[0].elements().slice(arrays[0].startAt(row), arrays[0].endAt(row));
+                Column first = elementsOf(arrays[0], row);
                 int[] numbers = index.add(new Column[] {first}, first.rowCount());
                 int[] seenIn = new int[index.size()];
                 for (int k = 1; k < arrays.length; k++) {
-                    Column other = arrays[k].elements().slice(arrays[k].startAt(row), arrays[k].endAt(row));
+                    Column other = elementsOf(arrays[k], row);
                     for (int number : index.find(new Column[] {other}, other.rowCount())) {
                         if (number >= 0 && seenIn[number] == k - 1) {
                             seenIn[number] = k;

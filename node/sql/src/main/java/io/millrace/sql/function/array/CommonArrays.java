@@ -2,7 +2,7 @@ package io.millrace.sql.function.array;
 
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionContext;
-import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Takes;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.cast.Supertype;
 import io.millrace.values.column.ArrayColumn;
@@ -19,10 +19,7 @@ final class CommonArrays {
     private final List<Conversion> conversions;
 
     CommonArrays(String function, List<Argument> arguments, FunctionContext context) {
-        Signatures.count(function, arguments, 1, Integer.MAX_VALUE);
-        for (int i = 0; i < arguments.size(); i++) {
-            Signatures.element(function, arguments, i);
-        }
+        Takes.takes(Takes.ARRAY).orMore().check(function, arguments);
         this.type = (ArrayType) Supertype.of(arguments.stream().map(Argument::type).toList());
         this.conversions = arguments.stream().map(a -> Casts.of(a.type(), type, context.serverZone())).toList();
     }

@@ -4,7 +4,6 @@ import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.HigherOrderFunction;
 import io.millrace.sql.function.Kernels;
-import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
@@ -20,16 +19,16 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.nothing.NothingType;
-import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 
 /** Functions over arrays with a lambda: arrayMap, arrayFilter, arrayMin, arraySort and the like. */
 public final class LambdaFunctions implements FunctionFamily {
-
     @Override
     public void register(FunctionRegistry.Registration r) {
         r.addHigherOrder("arrayMap", new Mapping());
-        r.addHigherOrder("arrayFilter", new Filtering());
+        HigherOrderFunction filter =
+                new OverCondition(ArrayType::new, (array, truths, _) -> filter(array, truths), false);
+        r.addHigherOrder("arrayFilter", filter);
         HigherOrderFunction exists = counted(r, "arrayExists", NumberType.UINT8,
                 (truths, from, end) -> any(truths, from, end) ? 1 : 0);
         HigherOrderFunction all = counted(r, "arrayAll", NumberType.UINT8,
@@ -37,16 +36,16 @@ public final class LambdaFunctions implements FunctionFamily {
         counted(r, "arrayCount", NumberType.UINT32, LambdaFunctions::count);
         counted(r, "arrayFirstIndex", NumberType.UINT32, (truths, from, end) -> first(truths, from, end) - from + 1L);
         counted(r, "arrayLastIndex", NumberType.UINT32, (truths, from, end) -> last(truths, from, end) - from + 1L);
-        r.addHigherOrder("arrayFirst", new Picking(true, false));
-        r.addHigherOrder("arrayFirstOrNull", new Picking(true, true));
-        r.addHigherOrder("arrayLast", new Picking(false, false));
-        r.addHigherOrder("arrayLastOrNull", new Picking(false, true));
+        r.addHigherOrder("arrayFirst", picking(true, false));
+        r.addHigherOrder("arrayFirstOrNull", picking(true, true));
+        r.addHigherOrder("arrayLast", picking(false, false));
+        r.addHigherOrder("arrayLastOrNull", picking(false, true));
         r.addHigherOrder("arrayMin", new Extreme(-1));
         r.addHigherOrder("arrayMax", new Extreme(1));
         r.addHigherOrder("arraySort", new Sorting(1));
         r.addHigherOrder("arrayReverseSort", new Sorting(-1));
         r.addHigherOrder("mapApply", new OverMaps(new Mapping(), true, false));
-        r.addHigherOrder("mapFilter", new OverMaps(new Filtering(), true, false));
+        r.addHigherOrder("mapFilter", new OverMaps(filter, true, false));
         r.addHigherOrder("mapExists", new OverMaps(exists, false, false));
         r.addHigherOrder("mapAll", new OverMaps(all, false, false));
         r.addHigherOrder("mapSort", new OverMaps(new Sorting(1), false, false));
@@ -93,31 +92,11 @@ public final class LambdaFunctions implements FunctionFamily {
         return from - 1;
     }
 
-    static DataType condition(String name, DataType lambdaType) {
-        if (!NumberRules.isNumber(TypeTraits.plain(lambdaType)) && !NothingType.isNothing(lambdaType)) {
-            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
-                    "Unexpected type of filter column: the lambda of " + name
-                            + " returns " + lambdaType.text() + " instead of UInt8");
-        }
-        return lambdaType;
-    }
-
     private static HigherOrderFunction counted(FunctionRegistry.Registration r, String name, DataType type,
             OverTruths rule) {
-        HigherOrderFunction function = new HigherOrderFunction() {
-            @Override
-            public DataType resultType(String spelled, DataType lambdaType, DataType elementType) {
-                condition(spelled, lambdaType);
-                return type;
-            }
-
-            @Override
-            public Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType) {
-                byte[] truths = LogicFunctions.truths(results, lambdaType, results.rowCount());
-                return Kernels.longs(type, array.rowCount(),
-                        row -> rule.apply(truths, array.startAt(row), array.endAt(row)));
-            }
-        };
+        OverCondition.Body body = (array, truths, _) ->
+                Kernels.longs(type, array.rowCount(), row -> rule.apply(truths, array.startAt(row), array.endAt(row)));
+        HigherOrderFunction function = new OverCondition(_ -> type, body, false);
         r.addHigherOrder(name, function);
         return function;
     }
@@ -131,19 +110,6 @@ public final class LambdaFunctions implements FunctionFamily {
         @Override
         public Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType) {
             return ColumnShapes.withElements(array, results);
-        }
-    }
-
-    private record Filtering() implements HigherOrderFunction {
-        @Override
-        public DataType resultType(String name, DataType lambdaType, DataType elementType) {
-            condition(name, lambdaType);
-            return new ArrayType(elementType);
-        }
-
-        @Override
-        public Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType) {
-            return filter(array, LogicFunctions.truths(results, lambdaType, results.rowCount()));
         }
     }
 
@@ -163,21 +129,9 @@ public final class LambdaFunctions implements FunctionFamily {
         return new ArrayColumn(offsets, 0, array.rowCount(), array.elements().gather(kept, n));
     }
 
-    private record Picking(boolean fromStart, boolean orNull) implements HigherOrderFunction {
-        @Override
-        public DataType resultType(String name, DataType lambdaType, DataType elementType) {
-            condition(name, lambdaType);
-            return picked(elementType);
-        }
-
-        private DataType picked(DataType elementType) {
-            return orNull ? TypeTraits.asNullable(elementType) : elementType;
-        }
-
-        @Override
-        public Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType) {
-            byte[] truths = LogicFunctions.truths(results, lambdaType, results.rowCount());
-            ColumnBuilder out = picked(elementType).newBuilder(array.rowCount());
+    private static HigherOrderFunction picking(boolean fromStart, boolean orNull) {
+        OverCondition.Body body = (array, truths, type) -> {
+            ColumnBuilder out = type.newBuilder(array.rowCount());
             for (int row = 0; row < array.rowCount(); row++) {
                 int from = array.startAt(row);
                 int at = fromStart ? first(truths, from, array.endAt(row)) : last(truths, from, array.endAt(row));
@@ -188,7 +142,8 @@ public final class LambdaFunctions implements FunctionFamily {
                 }
             }
             return out.build();
-        }
+        };
+        return new OverCondition(element -> orNull ? TypeTraits.asNullable(element) : element, body, false);
     }
 
     /** NULL and NaN count only where there is nothing else. */

@@ -6,6 +6,7 @@ import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.Composition;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.ScalarFunction;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.enumeration.EnumType;
@@ -20,36 +21,29 @@ import java.util.function.UnaryOperator;
 public final class ConvertedArguments implements FunctionFamily {
     private static final List<String> SEARCHES = List.of("like", "notLike", "ilike", "notILike", "match", "position",
             "positionCaseInsensitive", "hasToken", "substring");
-    private static final List<String> MOVES = List.of("plus", "minus");
-
-    /** Whether a call with these argument types converts one. */
-    private static boolean has(String function, List<DataType> types) {
-        if (types.size() < 2) {
-            return false;
-        }
-        DataType left = TypeTraits.plain(types.get(0));
-        DataType right = TypeTraits.plain(types.get(1));
-        if (SEARCHES.contains(function)) {
-            return left instanceof EnumType;
-        }
-        return MOVES.contains(function) && types.size() == 2 && ((TIME.test(left) && NumberRules.isFloating(right))
-                || (function.equals("plus") && NumberRules.isFloating(left) && TIME.test(right)));
-    }
 
     @Override
     public void register(FunctionRegistry.Registration r) {
         for (String name : SEARCHES) {
-            r.overload(name, a -> has(name, types(a)), Composition
+            r.overload(name, a -> a.size() > 1 && plain(a, 0) instanceof EnumType, Composition
                     .of(f -> f.call(name, converted(f, EnumType.class::isInstance, each -> f.call("toString", each)))));
         }
-        for (String name : MOVES) {
-            r.overload(name, a -> has(name, types(a)), Composition.of(f -> f.call(name, converted(f,
-                    NumberRules::isFloating, each -> f.call("toInt64", f.call("ifNotFinite", each, f.integer(0)))))));
-        }
+        r.overload("plus", a -> isMove(a) || isMove(a.reversed()), moving("plus"));
+        r.overload("minus", ConvertedArguments::isMove, moving("minus"));
     }
 
-    private static List<DataType> types(List<Argument> arguments) {
-        return arguments.stream().map(Argument::type).toList();
+    private static DataType plain(List<Argument> a, int index) {
+        return TypeTraits.plain(a.get(index).type());
+    }
+
+    /** Whether the arguments are a time and a float. */
+    private static boolean isMove(List<Argument> a) {
+        return a.size() == 2 && TIME.test(plain(a, 0)) && NumberRules.isFloating(plain(a, 1));
+    }
+
+    private static ScalarFunction moving(String name) {
+        return Composition.of(f -> f.call(name, converted(f,
+                NumberRules::isFloating, each -> f.call("toInt64", f.call("ifNotFinite", each, f.integer(0))))));
     }
 
     private static List<Composition.Term> converted(Composition f, Predicate<DataType> isChosen,

@@ -11,13 +11,11 @@ import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
-import io.millrace.sql.function.ScalarFunction;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.time.TimeFunctions;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.text.Integers;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
@@ -28,38 +26,30 @@ import java.util.function.Predicate;
 
 /** Optional arguments that are built from the short forms of their functions. */
 public final class OptionalArguments implements FunctionFamily {
-    private record Form(String name, Predicate<List<DataType>> applies, ScalarFunction function) {}
-
-    private static final List<Form> FORMS = List.of(
-            new Form("arrayUniq", types -> types.size() > 1, overTuples("arrayUniq")),
-            new Form("arrayEnumerateUniq", types -> types.size() > 1, overTuples("arrayEnumerateUniq")),
-            new Form("arrayEnumerateDense", types -> types.size() > 1, overTuples("arrayEnumerateDense")),
-            new Form("countSubstrings", types -> types.size() == 3, fromPosition("countSubstrings", "substring")),
-            new Form("countSubstringsCaseInsensitive", types -> types.size() == 3,
-                    fromPosition("countSubstringsCaseInsensitive", "substring")),
-            new Form("countSubstringsCaseInsensitiveUTF8", types -> types.size() == 3,
-                    fromPosition("countSubstringsCaseInsensitiveUTF8", "substringUTF8")),
-            new Form("port", types -> types.size() == 2 && INTEGER.test(types.getLast()), Composition.of(
-                    f -> f.call("firstNonDefault", f.call("port", f.argument(0)), f.call("toUInt16", f.argument(1))))),
-            new Form("toStartOfInterval", types -> types.size() == 4 && TIME.test(types.getLast()),
-                    OptionalArguments::fromOrigin));
-
     @Override
     public void register(FunctionRegistry.Registration r) {
-        for (Form form : FORMS) {
-            r.overload(form.name(),
-                    a -> form.applies().test(a.stream().map(Argument::type).map(TypeTraits::plain).toList()),
-                    form.function());
-        }
+        overTuples(r, "arrayUniq");
+        overTuples(r, "arrayEnumerateUniq");
+        overTuples(r, "arrayEnumerateDense");
+        fromPosition(r, "countSubstrings", "substring");
+        fromPosition(r, "countSubstringsCaseInsensitive", "substring");
+        fromPosition(r, "countSubstringsCaseInsensitiveUTF8", "substringUTF8");
+        r.overload("port", endsWith(2, INTEGER), Composition.of(
+                f -> f.call("firstNonDefault", f.call("port", f.argument(0)), f.call("toUInt16", f.argument(1)))));
+        r.overload("toStartOfInterval", endsWith(4, TIME), OptionalArguments::fromOrigin);
     }
 
-    private static ScalarFunction overTuples(String name) {
-        return Composition.of(f -> f.call(name, f.call("arrayZip", f.argumentsFrom(0))));
+    private static Predicate<List<Argument>> endsWith(int count, Predicate<DataType> last) {
+        return a -> a.size() == count && last.test(TypeTraits.plain(a.getLast().type()));
     }
 
-    private static ScalarFunction fromPosition(String name, String substring) {
-        return Composition.of(f -> f.call(name,
-                f.call(substring, f.argument(0), f.call("greatest", f.argument(2), f.integer(1))), f.argument(1)));
+    private static void overTuples(FunctionRegistry.Registration r, String name) {
+        r.overload(name, a -> a.size() > 1, Composition.of(f -> f.call(name, f.call("arrayZip", f.argumentsFrom(0)))));
+    }
+
+    private static void fromPosition(FunctionRegistry.Registration r, String name, String substring) {
+        r.overload(name, a -> a.size() == 3, Composition.of(f -> f.call(name,
+                f.call(substring, f.argument(0), f.call("greatest", f.argument(2), f.integer(1))), f.argument(1))));
     }
 
     /** (time, count, 'unit', origin), for units from a second to a day. A day has 24 hours here. */
@@ -78,7 +68,7 @@ public final class OptionalArguments implements FunctionFamily {
         }
 
         long count = Signatures.constantInteger("toStartOfInterval", a, 1);
-        long unitTicks = seconds * Integers.powerOfTen(TimeFunctions.fractionDigits(type));
+        long unitTicks = seconds * TimeFunctions.ticksPerSecond(type);
         if (count <= 0 || count > Long.MAX_VALUE / unitTicks) {
             throw new UserException(ErrorCode.ARGUMENT_OUT_OF_BOUND,
                     "The interval of toStartOfInterval is out of range: " + count + " " + unit);

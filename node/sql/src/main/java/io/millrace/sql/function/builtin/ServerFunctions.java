@@ -123,11 +123,7 @@ final class ServerFunctions implements FunctionFamily {
             }
             return new FixedBytesColumn(bytes, 16, 0, n);
         }), Trait.VOLATILE);
-        r.add("UUIDNumToString", (a, c) -> {
-            Signatures.count("UUIDNumToString", a, 1);
-            if (!(a.getFirst().type() instanceof FixedStringType f) || f.lengthBytes() != 16) {
-                throw Signatures.illegal("UUIDNumToString", a, 0);
-            }
+        r.add("UUIDNumToString", Takes.takes(new FixedStringType(16)::equals), (a, c) -> {
             return new Resolved(StringType.STRING, (columns, n) -> {
                 StringInput in = StringInput.of(columns[0]);
                 ValueText text = new ValueText(UuidType.UUID, FormatSettings.defaults(c.serverZone()));
@@ -163,16 +159,9 @@ final class ServerFunctions implements FunctionFamily {
                         " billion", " trillion", " quadrillion", " quintillion", " sextillion", " septillion")));
     }
 
-    private interface FromContext {
-        String of(FunctionContext context);
-    }
-
-    private static void text(FunctionRegistry.Registration r, String name, List<String> aliases, FromContext value,
-            Trait... traits) {
-        r.add(name, aliases, (a, c) -> {
-            Signatures.count(name, a, 0);
-            return Kernels.constantString(value.of(c));
-        }, traits);
+    private static void text(FunctionRegistry.Registration r, String name, List<String> aliases,
+            Function<FunctionContext, String> value, Trait... traits) {
+        r.add(name, aliases, Takes.takes(), (a, c) -> Kernels.constantString(value.apply(c)), traits);
     }
 
     private static void names(FunctionRegistry.Registration r, String name,
@@ -259,10 +248,7 @@ final class ServerFunctions implements FunctionFamily {
     }
 
     private static Resolved readable(String name, List<Argument> a, int step, List<String> units) {
-        Signatures.count(name, a, 1);
-        if (!NumberRules.isAnyNumber(a.getFirst().type())) {
-            throw Signatures.illegal(name, a, 0);
-        }
+        Takes.takes(NumberRules::isAnyNumber).check(name, a);
         DataType type = a.getFirst().type();
         return new Resolved(StringType.STRING, (columns, n) -> {
             DoubleInput in = DoubleInput.of(columns[0], type);

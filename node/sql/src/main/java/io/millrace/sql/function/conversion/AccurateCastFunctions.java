@@ -5,6 +5,7 @@ import io.millrace.sql.function.ExactOrder;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
@@ -47,7 +48,6 @@ import org.jspecify.annotations.Nullable;
 
 /** accurateCast and related functions: CAST that does not wrap, round or cut numbers. */
 public final class AccurateCastFunctions implements FunctionFamily {
-
     /** Whose rules say what fits. */
     enum Fit {
         /** Numbers must stay exact. A time may be written in any usual way. */
@@ -258,7 +258,7 @@ public final class AccurateCastFunctions implements FunctionFamily {
 
     static Resolved orNull(DataType from, NullableType type, ZoneId zone, Fit fit) {
         if (NothingType.isNothing(from)) {
-            return new Resolved(type, (columns, n) -> Columns.defaults(type, n));
+            return Kernels.defaults(type);
         }
         Conversion attempt = attempt(TypeTraits.withoutNullable(from), type, zone, fit);
         return new Resolved(type, (columns, n) -> {

@@ -1,5 +1,11 @@
 package io.millrace.sql.function.conversion;
 
+import static io.millrace.sql.function.Takes.ANYTHING;
+import static io.millrace.sql.function.Takes.INSTANT;
+import static io.millrace.sql.function.Takes.INTEGER;
+import static io.millrace.sql.function.Takes.TEXT;
+import static io.millrace.sql.function.Takes.takes;
+
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.ByTypeKernel;
 import io.millrace.sql.function.CastSettings;
@@ -56,7 +62,7 @@ public final class ConversionFunctions implements FunctionFamily {
         family(r, "toDate", (a, from) -> DateType.DATE, 2);
         family(r, "toDate32", (a, from) -> DateType.DATE32, 2);
         family(r, "toDateTime", (a, from) -> dateTime("toDateTime", a, from), 3);
-        family(r, "toDateTime64", (a, from) -> dateTime64("toDateTime64", a, from, 1), 3);
+        family(r, "toDateTime64", (a, from) -> dateTime64("toDateTime64", a, from), 3);
         family(r, "toUUID", (a, from) -> UuidType.UUID, 1);
         family(r, "toBool", (a, from) -> BoolType.BOOL, 1);
         for (int precision : new int[] {9, 18, 38, 76}) {
@@ -68,9 +74,7 @@ public final class ConversionFunctions implements FunctionFamily {
                         (given, from) -> new DateTimeType(zone("toUnixTimestamp", given, 1)), 2, c),
                 new NullableType(NumberType.UINT32), c));
         r.add("toString", (a, c) -> string(a, c), Trait.MAY_THROW);
-        r.add("toFixedString", (a, c) -> {
-            Signatures.count("toFixedString", a, 2);
-            Signatures.string("toFixedString", a, 0);
+        r.add("toFixedString", takes(TEXT, INTEGER), (a, c) -> {
             long length = Signatures.constantInteger("toFixedString", a, 1);
             if (length <= 0 || length > MAX_FIXED_STRING) {
                 throw new UserException(length < 0 ? ErrorCode.ILLEGAL_COLUMN : ErrorCode.ARGUMENT_OUT_OF_BOUND,
@@ -91,14 +95,11 @@ public final class ConversionFunctions implements FunctionFamily {
             }
             return cast(from, from instanceof LowCardinalityType ? from : new LowCardinalityType(from), c);
         }, Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY);
-        r.add("materialize", (a, c) -> {
-            Signatures.count("materialize", a, 1);
-            return new Resolved(a.getFirst().type(), (columns, n) -> Columns.full(columns[0]));
-        }, Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY, Trait.VOLATILE);
-        r.add("identity", (a, c) -> {
-            Signatures.count("identity", a, 1);
-            return new Resolved(a.getFirst().type(), (columns, n) -> columns[0]);
-        }, Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY);
+        r.add("materialize", takes(ANYTHING),
+                (a, c) -> new Resolved(a.getFirst().type(), (columns, n) -> Columns.full(columns[0])),
+                Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY, Trait.VOLATILE);
+        r.add("identity", takes(ANYTHING), (a, c) -> new Resolved(a.getFirst().type(), (columns, n) -> columns[0]),
+                Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY);
     }
 
     /** The result type; extra arguments (scale, precision, zone) are constants. */
@@ -107,8 +108,6 @@ public final class ConversionFunctions implements FunctionFamily {
     }
 
     private static void family(FunctionRegistry.Registration r, String name, Target target, int most) {
-        Trait[] anyCase = name.equals("toUnixTimestamp") ? new Trait[] {Trait.MAY_THROW, Trait.ANY_CASE}
-                : new Trait[] {Trait.MAY_THROW};
         r.add(name, (a, c) -> {
             Signatures.count(name, a, 1, most);
             DataType to = target.of(a, a.getFirst().type());
@@ -116,13 +115,13 @@ public final class ConversionFunctions implements FunctionFamily {
                 return dayInZone(name, a, to, c);
             }
             return cast(a.getFirst().type(), to, c);
-        }, anyCase);
+        }, Trait.MAY_THROW);
         if (!name.equals("toBool") && !name.equals("toDateTime64")) {
             r.overload(name, a -> isNullableText(a) && !(name.equals("toDateTime") && hasPrecision(a)),
                     (a, c) -> ofNullableText(name, a, target, most, c), Trait.MAY_THROW);
         }
-        r.add(name + "OrZero", (a, c) -> orZero(name + "OrZero", a, target, most, c));
-        r.add(name + "OrNull", (a, c) -> orNull(name + "OrNull", a, target, most, c));
+        r.add(name + "OrZero", (a, c) -> lenient(name + "OrZero", a, target, most, false, c));
+        r.add(name + "OrNull", (a, c) -> lenient(name + "OrNull", a, target, most, true, c));
         r.add(name + "OrDefault", (a, c) -> orDefault(name + "OrDefault", a, target, most, c), Trait.HANDLES_NULLS);
     }
 
@@ -185,7 +184,7 @@ public final class ConversionFunctions implements FunctionFamily {
     private static DataType dateTime(String name, List<Argument> a, DataType from) {
         if (hasPrecision(a)) {
             // A number says how many digits of the second's fraction are kept.
-            DateTime64Type scaled = (DateTime64Type) dateTime64(name, a, from, 1);
+            DateTime64Type scaled = (DateTime64Type) dateTime64(name, a, from);
             return scaled.precision() == 0 ? new DateTimeType(scaled.zone()) : scaled;
         }
         Signatures.count(name, a, 1, 2);
@@ -203,9 +202,9 @@ public final class ConversionFunctions implements FunctionFamily {
         return (int) precision;
     }
 
-    private static DataType dateTime64(String name, List<Argument> a, DataType from, int precisionAt) {
-        int precision = precision(name, a, precisionAt);
-        ZoneId zone = zone(name, a, precisionAt + 1);
+    private static DataType dateTime64(String name, List<Argument> a, DataType from) {
+        int precision = precision(name, a, 1);
+        ZoneId zone = zone(name, a, 2);
         return new DateTime64Type(precision, zone == null ? TimeType.ownZone(from) : zone);
     }
 
@@ -234,14 +233,10 @@ public final class ConversionFunctions implements FunctionFamily {
         Signatures.count("toString", a, 1, 2);
         DataType from = a.getFirst().type();
         ZoneId zone = zone("toString", a, 1);
-        if (zone != null) {
-            from = switch (from) {
-                case DateTimeType t -> new DateTimeType(zone);
-                case DateTime64Type t -> new DateTime64Type(t.precision(), zone);
-                default -> throw Signatures.illegal("toString", a, 0);
-            };
+        if (zone != null && !INSTANT.test(from)) {
+            throw Signatures.illegal("toString", a, 0);
         }
-        return cast(from, StringType.STRING, c);
+        return cast(inZone(from, zone), StringType.STRING, c);
     }
 
     private static Resolved castTo(String name, List<Argument> a, FunctionContext c, boolean keepsZone) {
@@ -264,36 +259,28 @@ public final class ConversionFunctions implements FunctionFamily {
             return to;
         }
         return switch (to) {
-            case DateTimeType t when t.zone() == null -> new DateTimeType(zone);
-            case DateTime64Type t when t.zone() == null -> new DateTime64Type(t.precision(), zone);
+            case TimeType t when TimeType.ownZone(t) == null -> inZone(t, zone);
             case NullableType _,LowCardinalityType _ -> to.mapInnerTypes(inner -> keepingZone(from, inner));
             default -> to;
         };
     }
 
-    private static void requireString(String name, List<Argument> a) {
+    /** Text that cannot be read becomes NULL, or else zero. */
+    private static Resolved lenient(
+            String name, List<Argument> a, Target target, int most, boolean givesNull, FunctionContext c) {
+        Signatures.count(name, a, 1, most);
         if (!StringType.isStringLike(a.getFirst().type())) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Illegal type " + a.getFirst().type().text()
                     + " of first argument of function " + name
                     + ". Conversion functions with postfix 'OrZero' or 'OrNull' "
                     + "should take String argument");
         }
-    }
-
-    private static Resolved orZero(String name, List<Argument> a, Target target, int most, FunctionContext c) {
-        Signatures.count(name, a, 1, most);
-        requireString(name, a);
         DataType to = target.of(a, a.getFirst().type());
-        Conversion conversion = TextCasts.fromTextOrDefault(to, c.serverZone(), true, false);
-        return new Resolved(to, (columns, n) -> conversion.apply(Columns.full(columns[0])));
-    }
-
-    private static Resolved orNull(String name, List<Argument> a, Target target, int most, FunctionContext c) {
-        Signatures.count(name, a, 1, most);
-        requireString(name, a);
-        NullableType to = new NullableType(target.of(a, a.getFirst().type()));
-        Conversion conversion = TextCasts.fromTextOrNull(to, c.serverZone(), true, false);
-        return new Resolved(to, (columns, n) -> conversion.apply(Columns.full(columns[0])));
+        Conversion conversion = givesNull
+                ? TextCasts.fromTextOrNull(new NullableType(to), c.serverZone(), true, false)
+                : TextCasts.fromTextOrDefault(to, c.serverZone(), true, false);
+        return new Resolved(
+                givesNull ? new NullableType(to) : to, (columns, n) -> conversion.apply(Columns.full(columns[0])));
     }
 
     private static Resolved orDefault(String name, List<Argument> a, Target target, int most, FunctionContext c) {

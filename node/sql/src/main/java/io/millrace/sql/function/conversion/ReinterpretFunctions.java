@@ -1,5 +1,9 @@
 package io.millrace.sql.function.conversion;
 
+import static io.millrace.sql.function.Takes.ANYTHING;
+import static io.millrace.sql.function.Takes.TEXT;
+import static io.millrace.sql.function.Takes.takes;
+
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.ArgumentCasts;
 import io.millrace.sql.function.FunctionContext;
@@ -47,20 +51,12 @@ public final class ReinterpretFunctions implements FunctionFamily {
         Collections.addAll(types, WideIntegerType.values());
         for (DataType type : types) {
             String name = "reinterpretAs" + type.text();
-            r.add(name, (a, c) -> {
-                Signatures.count(name, a, 1);
-                return resolve(name, a, type, c);
-            });
+            r.add(name, takes(ANYTHING), (a, c) -> resolve(name, a, type, c));
         }
-        r.add("reinterpretAsFixedString", (a, c) -> {
-            Signatures.count("reinterpretAsFixedString", a, 1);
-            return resolve("reinterpretAsFixedString", a,
-                    new FixedStringType(Math.max(1, TypeTraits.widthBytes(a.getFirst().type()))), c);
-        });
-        r.add("reinterpret", (a, c) -> {
-            Signatures.count("reinterpret", a, 2);
-            return resolve("reinterpret", a, DataTypes.parse(Signatures.constantString("reinterpret", a, 1)), c);
-        });
+        r.add("reinterpretAsFixedString", takes(ANYTHING), (a, c) -> resolve("reinterpretAsFixedString", a,
+                new FixedStringType(Math.max(1, TypeTraits.widthBytes(a.getFirst().type()))), c));
+        r.add("reinterpret", takes(ANYTHING, TEXT), (a, c) ->
+                resolve("reinterpret", a, DataTypes.parse(Signatures.constantString("reinterpret", a, 1)), c));
     }
 
     private static boolean isPossible(DataType from, DataType to) {

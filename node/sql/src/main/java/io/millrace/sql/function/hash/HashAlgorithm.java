@@ -13,135 +13,62 @@ import java.nio.ByteOrder;
 
 /** How a hash function treats bytes, integers and pairs of hashes. Hashes of 32 bits stand in the low half. */
 enum HashAlgorithm {
-    CITY(true, true) {
-        @Override
-        long bytes(byte[] b, int from, int length) {
-            return CityHash.hash(b, from, length);
-        }
-
-        @Override
-        long combine(long first, long second) {
-            return CityHash.combine(first, second);
-        }
-    },
-    FARM(true, true) {
-        @Override
-        long bytes(byte[] b, int from, int length) {
-            return FarmHash.hash(b, from, length);
-        }
-
-        @Override
-        long combine(long first, long second) {
-            return CityHash.combine(first, second);
-        }
-    },
-    FARM_FINGERPRINT(true, true) {
-        @Override
-        long bytes(byte[] b, int from, int length) {
-            return FarmHash.fingerprint(b, from, length);
-        }
-
-        @Override
-        long combine(long first, long second) {
-            return FarmHash.combineFingerprints(first, second);
-        }
-    },
-    SIP(true, false) {
-        @Override
-        long bytes(byte[] b, int from, int length) {
-            return SipHash.hash(b, from, length);
-        }
-
-        @Override
-        long combine(long first, long second) {
-            return SipHash.combine(first, second);
-        }
-    },
-    MURMUR_2_32(false, false) {
-        @Override
-        long bytes(byte[] b, int from, int length) {
-            return MurmurHash.second32(b, from, length, 0) & LOW;
-        }
-    },
-    MURMUR_2_64(true, false) {
-        @Override
-        long bytes(byte[] b, int from, int length) {
-            return MurmurHash.second64(b, from, length);
-        }
-    },
-    MURMUR_3_32(false, false) {
-        @Override
-        long bytes(byte[] b, int from, int length) {
-            return MurmurHash.third32(b, from, length) & LOW;
-        }
-    },
-    MURMUR_3_64(true, false) {
-        @Override
-        long bytes(byte[] b, int from, int length) {
-            long[] halves = MurmurHash.third128(b, from, length);
-            return halves[0] ^ halves[1];
-        }
-    },
+    CITY(true),
+    FARM(true),
+    FARM_FINGERPRINT(true),
+    SIP(true),
+    MURMUR_2_32(false),
+    MURMUR_2_64(true),
+    MURMUR_3_32(false),
+    MURMUR_3_64(true),
     /** Of Kafka's partitions: its producers take this modulo their number, once the sign is dropped. */
-    KAFKA_MURMUR(false, false) {
-        @Override
-        long bytes(byte[] b, int from, int length) {
-            return MurmurHash.second32(b, from, length, 0x9747b28c) & LOW;
-        }
-    },
-    XXH3(true, false) {
-        @Override
-        long bytes(byte[] b, int from, int length) {
-            return Xxh3.hash(b, from, length);
-        }
-
-        @Override
-        long combine(long first, long second) {
-            return CityHash.combine(first, second);
-        }
-    },
-    XX_32(false, false) {
-        @Override
-        long bytes(byte[] b, int from, int length) {
-            return XxHash.hash32(b, from, length) & LOW;
-        }
-    },
-    XX_64(true, false) {
-        @Override
-        long bytes(byte[] b, int from, int length) {
-            return XxHash.hash64(b, from, length);
-        }
-
-        @Override
-        long combine(long first, long second) {
-            return CityHash.combine(first, second);
-        }
-    };
+    KAFKA_MURMUR(false),
+    XXH3(true),
+    XX_32(false),
+    XX_64(true);
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long LOW = 0xFFFFFFFFL;
 
     private final boolean wide;
-    private final boolean ownIntegers;
 
-    /**
-     * @param wide 64 bits, not 32
-     * @param ownIntegers integers are hashed by intHash64, not as their bytes
-     */
-    HashAlgorithm(boolean wide, boolean ownIntegers) {
+    /** @param wide 64 bits, not 32 */
+    HashAlgorithm(boolean wide) {
         this.wide = wide;
-        this.ownIntegers = ownIntegers;
     }
 
     boolean isWide() {
         return wide;
     }
 
-    abstract long bytes(byte[] b, int from, int length);
+    long bytes(byte[] b, int from, int length) {
+        return switch (this) {
+            case CITY -> CityHash.hash(b, from, length);
+            case FARM -> FarmHash.hash(b, from, length);
+            case FARM_FINGERPRINT -> FarmHash.fingerprint(b, from, length);
+            case SIP -> SipHash.hash(b, from, length);
+            case MURMUR_2_32 -> MurmurHash.second32(b, from, length, 0) & LOW;
+            case MURMUR_2_64 -> MurmurHash.second64(b, from, length);
+            case MURMUR_3_32 -> MurmurHash.third32(b, from, length) & LOW;
+            case MURMUR_3_64 -> {
+                long[] halves = MurmurHash.third128(b, from, length);
+                yield halves[0] ^ halves[1];
+            }
+            case KAFKA_MURMUR -> MurmurHash.second32(b, from, length, 0x9747b28c) & LOW;
+            case XXH3 -> Xxh3.hash(b, from, length);
+            case XX_32 -> XxHash.hash32(b, from, length) & LOW;
+            case XX_64 -> XxHash.hash64(b, from, length);
+        };
+    }
 
-    /** Two hashes into one; most functions do it so. */
+    /** Two hashes into one. */
     long combine(long first, long second) {
-        return length(first) ^ second;
+        return switch (this) {
+            case CITY, FARM, XXH3, XX_64 -> CityHash.combine(first, second);
+            case FARM_FINGERPRINT -> FarmHash.combineFingerprints(first, second);
+            case SIP -> SipHash.combine(first, second);
+            case MURMUR_2_32, MURMUR_2_64, MURMUR_3_32, MURMUR_3_64, KAFKA_MURMUR, XX_32 -> length(first) ^ second;
+        };
     }
 
     /** Of an array's length, which goes before its elements. */
@@ -149,8 +76,9 @@ enum HashAlgorithm {
         return wide ? IntHash.hash64(value) : IntHash.hash32(value);
     }
 
+    /** Most functions hash an integer as its bytes. */
     long integer(long value, int widthBytes) {
-        if (ownIntegers) {
+        if (this == CITY || this == FARM || this == FARM_FINGERPRINT) {
             return IntHash.hash64(value);
         }
         byte[] b = new byte[8];

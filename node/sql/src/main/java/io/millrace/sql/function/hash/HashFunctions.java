@@ -1,5 +1,9 @@
 package io.millrace.sql.function.hash;
 
+import static io.millrace.sql.function.Takes.INTEGER;
+import static io.millrace.sql.function.Takes.TEXT;
+import static io.millrace.sql.function.Takes.takes;
+
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.ArgumentCasts;
 import io.millrace.sql.function.Composition;
@@ -7,7 +11,6 @@ import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
-import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.number.ArithmeticFunctions;
 import io.millrace.sql.function.tuple.Subcolumn;
@@ -85,8 +88,9 @@ public final class HashFunctions implements FunctionFamily {
                     md5.update(b, from, end - from);
                     return Long.reverseBytes((long) LONGS.get(md5.digest(), 0));
                 })));
-        CHAINED.forEach(name -> r.overload(name, a -> isChain(name, a.stream().map(Argument::type).toList()),
-                Composition.of(f -> chain(name, f, f.argumentsFrom(0)))));
+        for (String name : CHAINED) {
+            r.overload(name, HashFunctions::isChain, Composition.of(f -> chain(name, f)));
+        }
         r.add("CRC32", (a, c) -> Kernels.measureString("CRC32", a, NumberType.UINT32, (b, from, end) -> {
             CRC32 crc = new CRC32();
             crc.update(b, from, end - from);
@@ -96,15 +100,14 @@ public final class HashFunctions implements FunctionFamily {
         integer(r, "intHash32", NumberType.UINT32, (x, y) -> IntHash.hash32(x));
     }
 
-    /** Whether the call hashes several values with a function whose kernel takes one. */
-    private static boolean isChain(String function, List<DataType> types) {
-        return CHAINED.contains(function) && (types.size() > 1
-                || types.stream().anyMatch(type -> type instanceof TupleType tuple && !tuple.elements().isEmpty()));
+    /** Whether the call hashes several values. The kernels of {@link #CHAINED} take one. */
+    private static boolean isChain(List<Argument> a) {
+        return a.size() > 1 || a.stream().anyMatch(x -> x.type() instanceof TupleType t && !t.elements().isEmpty());
     }
 
     /** The hash so far and that of the next value are hashed together. */
-    private static Composition.Term chain(String name, Composition f, List<Composition.Term> values) {
-        return values.stream()
+    private static Composition.Term chain(String name, Composition f) {
+        return f.argumentsFrom(0).stream()
                 .flatMap(value -> members(f, value))
                 .map(value -> f.call(name, value))
                 .reduce((before, next) -> f.call(name, f.call("concat", f.call("reinterpretAsFixedString", before),
@@ -120,15 +123,9 @@ public final class HashFunctions implements FunctionFamily {
                 : Stream.of(value);
     }
 
-    private static void integer(FunctionRegistry.Registration r, String name, NumberType type,
-            LongBinaryOperator hash) {
-        r.add(name, (a, c) -> {
-            Signatures.count(name, a, 1);
-            if (a.getFirst().type() != IpType.IPV4) {
-                Signatures.integer(name, a, 0);
-            }
-            return ArithmeticFunctions.longs(type, a, hash);
-        });
+    private static void integer(
+            FunctionRegistry.Registration r, String name, NumberType type, LongBinaryOperator hash) {
+        r.add(name, takes(INTEGER.or(IpType.IPV4::equals)), (a, c) -> ArithmeticFunctions.longs(type, a, hash));
     }
 
     private static void any(FunctionRegistry.Registration r, String name, HashAlgorithm algorithm) {
@@ -248,8 +245,7 @@ public final class HashFunctions implements FunctionFamily {
 
     private static void halves(FunctionRegistry.Registration r, String name, Halves hash) {
         r.add(name, ArgumentCasts.asBytes(type -> true, (a, c) -> {
-            Signatures.count(name, a, 1);
-            Signatures.string(name, a, 0);
+            takes(TEXT).check(name, a);
             return new Resolved(new FixedStringType(16), (columns, n) -> {
                 StringInput in = StringInput.of(columns[0]);
                 byte[] out = new byte[16 * n];
@@ -273,8 +269,7 @@ public final class HashFunctions implements FunctionFamily {
 
     private static void digest(FunctionRegistry.Registration r, String name, String algorithm, int width) {
         r.add(name, ArgumentCasts.asBytes(IpType.IPV6::equals, (a, c) -> {
-            Signatures.count(name, a, 1);
-            Signatures.string(name, a, 0);
+            takes(TEXT).check(name, a);
             return new Resolved(new FixedStringType(width), (columns, n) -> {
                 MessageDigest digest = algorithm(algorithm);
                 StringInput in = StringInput.of(columns[0]);

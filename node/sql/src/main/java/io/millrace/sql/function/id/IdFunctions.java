@@ -22,7 +22,6 @@ import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
-import io.millrace.values.text.Integers;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
@@ -147,7 +146,7 @@ public final class IdFunctions implements FunctionFamily {
     private static void toSnowflake(FunctionRegistry.Registration r, String name, Predicate<DataType> time) {
         r.add(name, takes(time).optional(INTEGER), (a, c) -> {
             long epochMs = epochMs(name, a);
-            long ticks = Integers.powerOfTen(TimeFunctions.fractionDigits(a.getFirst().type()));
+            long ticks = TimeFunctions.ticksPerSecond(a.getFirst().type());
             return ArithmeticFunctions.longs(NumberType.UINT64, a.subList(0, 1),
                     (x, _) -> (x / ticks * 1000 + x % ticks * 1000 / ticks - epochMs) << SNOWFLAKE_TIME_SHIFT);
         });

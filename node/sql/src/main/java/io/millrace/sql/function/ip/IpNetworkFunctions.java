@@ -6,6 +6,7 @@ import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Takes;
 import io.millrace.sql.function.Trait;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
@@ -37,12 +38,8 @@ public final class IpNetworkFunctions implements FunctionFamily {
             String name = kind.text() + "CIDRToRange";
             r.add(name, (a, c) -> range(name, a, kind));
         }
-        r.add("IPv4ToIPv6", (a, c) -> {
-            Signatures.count("IPv4ToIPv6", a, 1);
+        r.add("IPv4ToIPv6", Takes.takes(type -> type == IpType.IPV4 || type == NumberType.UINT32), (a, c) -> {
             DataType from = a.getFirst().type();
-            if (from != IpType.IPV4 && from != NumberType.UINT32) {
-                throw Signatures.illegal("IPv4ToIPv6", a, 0);
-            }
             Conversion conversion = Casts.of(IpType.IPV4, IpType.IPV6, c.serverZone());
             return new Resolved(from == IpType.IPV4 ? IpType.IPV6 : IpType.IPV6.storedAs(),
                     (columns, n) -> conversion.apply(columns[0]));

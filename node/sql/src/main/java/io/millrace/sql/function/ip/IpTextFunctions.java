@@ -1,5 +1,9 @@
 package io.millrace.sql.function.ip;
 
+import static io.millrace.sql.function.Takes.ANYTHING;
+import static io.millrace.sql.function.Takes.TEXT;
+import static io.millrace.sql.function.Takes.takes;
+
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.CastSettings;
 import io.millrace.sql.function.FunctionFamily;
@@ -53,10 +57,8 @@ public final class IpTextFunctions implements FunctionFamily {
 
     private static void register(FunctionRegistry.Registration r, IpType kind, String aliasPrefix) {
         String toText = kind.text() + "NumToString";
-        r.add(toText, List.of(aliasPrefix + "_NTOA"), (a, c) -> {
-            Signatures.count(toText, a, 1);
-            return format(toText, a, kind, (address, out) -> address.write(kind, out));
-        }, Trait.ANY_CASE);
+        r.add(toText, List.of(aliasPrefix + "_NTOA"), takes(ANYTHING),
+                (a, c) -> format(toText, a, kind, (address, out) -> address.write(kind, out)), Trait.ANY_CASE);
         String toNumber = kind.text() + "StringToNum";
         r.add(toNumber, List.of(aliasPrefix + "_ATON"),
                 (a, c) -> parse(toNumber, a, kind, kind.storedAs(), !CastSettings.forgivesAddresses(c)),
@@ -65,17 +67,12 @@ public final class IpTextFunctions implements FunctionFamily {
         r.add(toNumber + "OrNull",
                 (a, c) -> parse(toNumber + "OrNull", a, kind, new NullableType(kind.storedAs()), false));
         String test = "is" + kind.text() + "String";
-        r.add(test, (a, c) -> {
-            Signatures.count(test, a, 1);
-            Signatures.string(test, a, 0);
-            return new Resolved(Kernels.UINT8, (columns, n) -> {
-                StringInput in = StringInput.of(columns[0]);
-                IpAddress address = new IpAddress();
-                return Kernels.longs(Kernels.UINT8, n,
-                        row -> IpArguments.parseStrictly(address, kind, in.bytes(), in.start(row), in.end(row)) ? 1
-                                : 0);
-            });
-        });
+        r.add(test, takes(TEXT), (a, c) -> new Resolved(Kernels.UINT8, (columns, n) -> {
+            StringInput in = StringInput.of(columns[0]);
+            IpAddress address = new IpAddress();
+            return Kernels.longs(Kernels.UINT8, n,
+                    row -> IpArguments.parseStrictly(address, kind, in.bytes(), in.start(row), in.end(row)) ? 1 : 0);
+        }));
     }
 
     private static int bitsToCut(List<Argument> a, int index) {
@@ -110,8 +107,7 @@ public final class IpTextFunctions implements FunctionFamily {
     }
 
     private static Resolved parse(String name, List<Argument> a, IpType kind, DataType type, boolean isStrict) {
-        Signatures.count(name, a, 1);
-        Signatures.string(name, a, 0);
+        takes(TEXT).check(name, a);
         if (a.getFirst().type().equals(kind.storedAs())) {
             return new Resolved(type, (columns,
                     n) -> type.isNullable() ? ColumnShapes.withMask(Columns.full(columns[0]), null) : columns[0]);

@@ -11,7 +11,6 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.ScalarFunction;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
-import io.millrace.sql.function.string.SplitFunctions;
 import io.millrace.sql.json.JsonCursor;
 import io.millrace.sql.json.JsonReader;
 import io.millrace.values.column.Append;
@@ -44,6 +43,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /** JSONExtract and related functions over strings. */
 public final class JsonFunctions implements FunctionFamily {
@@ -53,11 +53,6 @@ public final class JsonFunctions implements FunctionFamily {
                     new EnumType.Entry(
                             "Int64", 105),
                     new EnumType.Entry("UInt64", 117), new EnumType.Entry("Object", 123)));
-
-    /** Answers for one value; {@code cursor} stands on it. */
-    private interface Answer {
-        long of(JsonCursor cursor);
-    }
 
     @Override
     public void register(FunctionRegistry.Registration registration) {
@@ -78,14 +73,11 @@ public final class JsonFunctions implements FunctionFamily {
         });
         r.add("JSONExtractKeysAndValuesRaw",
                 (a, c) -> members("JSONExtractKeysAndValuesRaw", a, StringType.STRING, JsonFunctions::rawReader));
-        r.add("JSONExtractRaw", (a, c) -> strings("JSONExtractRaw", a, JsonCursor::raw));
-        r.add("JSONExtractArrayRaw", (a, c) -> arrays("JSONExtractArrayRaw", a, '['));
-        r.add("JSONExtractKeys", (a, c) -> keys("JSONExtractKeys", a));
+        r.add("JSONExtractRaw", (a, c) -> raw("JSONExtractRaw", a));
+        r.add("JSONExtractArrayRaw", (a, c) -> listing("JSONExtractArrayRaw", a, '['));
+        r.add("JSONExtractKeys", (a, c) -> listing("JSONExtractKeys", a, '{'));
         r.add("JSONHas", (a, c) -> answer("JSONHas", a, NumberType.UINT8, cursor -> 1));
-        r.add("JSONLength",
-                (a, c) -> answer("JSONLength", a, NumberType.UINT64, cursor -> Math.max(0, cursor.forEach((nameFrom,
-                        nameEnd, start, stop) -> {
-                }))));
+        r.add("JSONLength", (a, c) -> answer("JSONLength", a, NumberType.UINT64, at -> Math.max(0, at.count())));
         r.add("JSONKey", (a, c) -> key(a, c));
         r.add("JSONType", (a, c) -> answer("JSONType", a, KINDS, JsonFunctions::kind));
         r.add("isValidJSON",
@@ -100,22 +92,24 @@ public final class JsonFunctions implements FunctionFamily {
             registration.add(name, ArgumentCasts.casting(t -> t instanceof JsonType ? StringType.STRING : t, function),
                     Trait.PLAIN_RESULT, Trait.KEEPS_NULLS);
         }
-
     }
 
     private static void typed(Plain r, String name, DataType type) {
         r.add(name, (a, c) -> extract(name, a, type, type == StringType.STRING, c));
     }
 
-    /** Moves a cursor along the arguments from {@code first} on: keys and places. */
+    /** The documents of the first argument, and in each the value that the other arguments lead to: keys and places. */
     private static final class Path {
+        final JsonCursor cursor = new JsonCursor();
+        private final StringInput json;
         private final StringInput[] keys;
         private final LongInput[] places;
 
-        Path(List<Argument> a, Column[] columns, int first) {
+        Path(List<Argument> a, Column[] columns) {
+            json = StringInput.of(columns[0]);
             keys = new StringInput[a.size()];
             places = new LongInput[a.size()];
-            for (int i = first; i < a.size(); i++) {
+            for (int i = 1; i < a.size(); i++) {
                 if (StringType.isStringLike(a.get(i).type())) {
                     keys[i] = StringInput.of(columns[i]);
                 } else {
@@ -124,24 +118,22 @@ public final class JsonFunctions implements FunctionFamily {
             }
         }
 
-        boolean follow(JsonCursor cursor, int row, int first) {
-            for (int i = first; i < keys.length; i++) {
+        /** Puts the cursor on the row's value, and returns whether there is one. */
+        boolean find(int row) {
+            boolean isThere = cursor.open(json.bytes(), json.start(row), json.end(row));
+            for (int i = 1; isThere && i < keys.length; i++) {
                 StringInput key = keys[i];
-                boolean there = key != null ? cursor.member(key.bytes(), key.start(row), key.end(row))
-                        : cursor.element(places[i]
-                                .at(row));
-                if (!there) {
-                    return false;
-                }
+                isThere = key != null
+                        ? cursor.member(key.bytes(), key.start(row), key.end(row))
+                        : cursor.element(places[i].at(row));
             }
-            return true;
+            return isThere;
         }
     }
 
-    private static void checkPath(String name, List<Argument> a, int first) {
-        Signatures.count(name, a, first, Integer.MAX_VALUE);
+    private static void checkPath(String name, List<Argument> a) {
         Signatures.string(name, a, 0);
-        for (int i = first; i < a.size(); i++) {
+        for (int i = 1; i < a.size(); i++) {
             if (!StringType.isStringLike(a.get(i).type()) && !NumberRules.isInteger(a.get(i).type())) {
                 throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                         "The argument " + (i + 1) + " of function " + name
@@ -176,16 +168,13 @@ public final class JsonFunctions implements FunctionFamily {
 
     private static Resolved extract(String name, List<Argument> a, DataType type,
             Supplier<BiPredicate<JsonCursor, ColumnBuilder>> readers) {
-        checkPath(name, a, 1);
+        checkPath(name, a);
         return new Resolved(type, (columns, n) -> {
-            StringInput json = StringInput.of(columns[0]);
-            Path path = new Path(a, columns, 1);
-            JsonCursor cursor = new JsonCursor();
+            Path path = new Path(a, columns);
             BiPredicate<JsonCursor, ColumnBuilder> reader = readers.get();
             ColumnBuilder out = type.newBuilder(n);
             for (int i = 0; i < n; i++) {
-                if (!cursor.open(json.bytes(), json.start(i), json.end(i)) || !path.follow(cursor, i, 1)
-                        || !reader.test(cursor, out)) {
+                if (!path.find(i) || !reader.test(path.cursor, out)) {
                     out.appendDefault();
                 }
             }
@@ -218,12 +207,11 @@ public final class JsonFunctions implements FunctionFamily {
     /** An object as (name, value) tuples, without the members whose value the reader refuses. */
     private static Resolved members(String name, List<Argument> a, DataType value,
             Supplier<BiPredicate<JsonCursor, ColumnBuilder>> readers) {
-        checkPath(name, a, 1);
+        checkPath(name, a);
         ArrayType type = new MapType(StringType.STRING, value).asArray();
         return new Resolved(type, (columns, n) -> {
-            StringInput json = StringInput.of(columns[0]);
-            Path path = new Path(a, columns, 1);
-            JsonCursor cursor = new JsonCursor();
+            Path path = new Path(a, columns);
+            JsonCursor cursor = path.cursor;
             BiPredicate<JsonCursor, ColumnBuilder> reader = readers.get();
             ByteSink key = new ByteSink(64);
             ArrayColumnBuilder out = (ArrayColumnBuilder) type.newBuilder(n);
@@ -238,8 +226,7 @@ public final class JsonFunctions implements FunctionFamily {
                 }
             };
             for (int row = 0; row < n; row++) {
-                if (cursor.open(json.bytes(), json.start(row), json.end(row)) && path.follow(cursor, row, 1)
-                        && cursor.kind() == '{') {
+                if (path.find(row) && cursor.kind() == '{') {
                     cursor.forEach(member);
                 }
                 out.endRow();
@@ -248,33 +235,24 @@ public final class JsonFunctions implements FunctionFamily {
         });
     }
 
-    private interface ToText {
-        void put(JsonCursor cursor, ByteSink out);
-    }
-
-    private static Resolved strings(String name, List<Argument> a, ToText text) {
-        checkPath(name, a, 1);
+    private static Resolved raw(String name, List<Argument> a) {
+        checkPath(name, a);
         return new Resolved(StringType.STRING, (columns, n) -> {
-            StringInput json = StringInput.of(columns[0]);
-            Path path = new Path(a, columns, 1);
-            JsonCursor cursor = new JsonCursor();
+            Path path = new Path(a, columns);
             return Kernels.strings(n, (row, out) -> {
-                if (cursor.open(json.bytes(), json.start(row), json.end(row)) && path.follow(cursor, row, 1)) {
-                    text.put(cursor, out);
+                if (path.find(row)) {
+                    path.cursor.raw(out);
                 }
             });
         });
     }
 
-    private static Resolved answer(String name, List<Argument> a, DataType type, Answer answer) {
-        checkPath(name, a, 1);
+    /** @param answer gets a cursor that stands on the value */
+    private static Resolved answer(String name, List<Argument> a, DataType type, ToLongFunction<JsonCursor> answer) {
+        checkPath(name, a);
         return new Resolved(type, (columns, n) -> {
-            StringInput json = StringInput.of(columns[0]);
-            Path path = new Path(a, columns, 1);
-            JsonCursor cursor = new JsonCursor();
-            return Kernels.longs(type, n,
-                    row -> cursor.open(json.bytes(), json.start(row), json.end(row)) && path.follow(cursor,
-                            row, 1) ? answer.of(cursor) : 0);
+            Path path = new Path(a, columns);
+            return Kernels.longs(type, n, row -> path.find(row) ? answer.applyAsLong(path.cursor) : 0);
         });
     }
 
@@ -294,42 +272,24 @@ public final class JsonFunctions implements FunctionFamily {
         };
     }
 
-    private static Resolved arrays(String name, List<Argument> a, char kind) {
-        checkPath(name, a, 1);
+    /** The elements of an array as JSON, or the names in an object. */
+    private static Resolved listing(String name, List<Argument> a, char kind) {
+        checkPath(name, a);
         return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
-            StringInput json = StringInput.of(columns[0]);
-            Path path = new Path(a, columns, 1);
-            JsonCursor cursor = new JsonCursor();
-            JsonCursor each = new JsonCursor();
+            Path path = new Path(a, columns);
+            JsonCursor cursor = path.cursor;
             ByteSink text = new ByteSink(64);
-            return SplitFunctions.arrays(n, (row, add) -> {
-                if (cursor.open(json.bytes(), json.start(row), json.end(row)) && path.follow(cursor, row, 1) && cursor
-                        .kind() == kind) {
-                    cursor.forEach((nameFrom, nameEnd, start, stop) -> {
-                        each.open(cursor.bytes(), start, stop);
-                        text.clear();
-                        each.raw(text);
-                        add.accept(text.copyBytes());
-                    });
-                }
-            });
-        });
-    }
-
-    private static Resolved keys(String name, List<Argument> a) {
-        checkPath(name, a, 1);
-        return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
-            StringInput json = StringInput.of(columns[0]);
-            Path path = new Path(a, columns, 1);
-            JsonCursor cursor = new JsonCursor();
-            ByteSink text = new ByteSink(64);
-            return SplitFunctions.arrays(n, (row, add) -> {
-                if (cursor.open(json.bytes(), json.start(row), json.end(row)) && path.follow(cursor, row, 1) && cursor
-                        .kind() == '{') {
+            return Kernels.arrays(StringType.STRING, n, (row, out) -> {
+                if (path.find(row) && cursor.kind() == kind) {
                     cursor.forEach((nameFrom, nameEnd, start, stop) -> {
                         text.clear();
-                        cursor.unescape(nameFrom, nameEnd, text);
-                        add.accept(text.copyBytes());
+                        if (kind == '{') {
+                            cursor.unescape(nameFrom, nameEnd, text);
+                        } else {
+                            cursor.enter(start, stop);
+                            cursor.raw(text);
+                        }
+                        Append.bytes(out, text.array(), 0, text.length());
                     });
                 }
             });
@@ -340,7 +300,7 @@ public final class JsonFunctions implements FunctionFamily {
     private static Resolved key(List<Argument> a, FunctionContext c) {
         Signatures.count("JSONKey", a, 2, Integer.MAX_VALUE);
         Signatures.integer("JSONKey", a, a.size() - 1);
-        Resolved names = keys("JSONKey", a.subList(0, a.size() - 1));
+        Resolved names = listing("JSONKey", a.subList(0, a.size() - 1), '{');
         Resolved pick = FunctionBinder.bind("arrayElement",
                 List.of(new Argument(names.type(), null), new Argument(a.getLast().type(),
                         null)),

@@ -1,11 +1,12 @@
 package io.millrace.sql.function.json;
 
-import io.millrace.sql.function.Argument;
+import static io.millrace.sql.function.Takes.TEXT;
+import static io.millrace.sql.function.Takes.takes;
+
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
-import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.json.JsonCursor;
 import io.millrace.values.column.ByteText;
@@ -25,16 +26,14 @@ import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** JSONMergePatch and JSONArrayLength. */
 public final class JsonMergeFunctions implements FunctionFamily {
-
     @Override
     public void register(FunctionRegistry.Registration r) {
-        r.add("JSONMergePatch", (a, c) -> merge(a), Trait.ANY_CASE, Trait.PLAIN_RESULT);
-        r.add("JSONArrayLength", List.of("JSON_ARRAY_LENGTH"), (a, c) -> {
-            Signatures.count("JSONArrayLength", a, 1);
-            Signatures.string("JSONArrayLength", a, 0);
+        r.add("JSONMergePatch", takes(TEXT).orMore(), (a, c) -> merge(), Trait.ANY_CASE, Trait.PLAIN_RESULT);
+        r.add("JSONArrayLength", List.of("JSON_ARRAY_LENGTH"), takes(TEXT), (a, c) -> {
             return new Resolved(new NullableType(NumberType.UINT64), (columns, n) -> {
                 StringInput in = StringInput.of(columns[0]);
                 JsonCursor cursor = new JsonCursor();
@@ -43,25 +42,16 @@ public final class JsonMergeFunctions implements FunctionFamily {
                 for (int row = 0; row < n; row++) {
                     boolean array = cursor.open(in.bytes(), in.start(row), in.end(row)) && cursor.kind() == '[';
                     nulls[row] = (byte) (array ? 0 : 1);
-                    out[row] = array ? cursor.forEach((nameFrom, nameEnd, start, stop) -> {
-                        // only counted
-                    }) : 0;
+                    out[row] = array ? cursor.count() : 0;
                 }
                 return ColumnShapes.withMask(ColumnShapes.ofLongs(NumberType.UINT64, out, n), nulls);
             });
         }, Trait.ANY_CASE, Trait.PLAIN_RESULT);
     }
 
-    private static Resolved merge(List<Argument> a) {
-        Signatures.count("JSONMergePatch", a, 1, Integer.MAX_VALUE);
-        for (int i = 0; i < a.size(); i++) {
-            Signatures.string("JSONMergePatch", a, i);
-        }
+    private static Resolved merge() {
         return new Resolved(StringType.STRING, (columns, n) -> {
-            StringInput[] in = new StringInput[columns.length];
-            for (int i = 0; i < in.length; i++) {
-                in[i] = StringInput.of(columns[i]);
-            }
+            StringInput[] in = Stream.of(columns).map(StringInput::of).toArray(StringInput[]::new);
             return Kernels.strings(n, (row, out) -> {
                 Map<String, Object> merged = new LinkedHashMap<>();
                 for (StringInput text : in) {

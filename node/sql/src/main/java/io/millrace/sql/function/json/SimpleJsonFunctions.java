@@ -1,6 +1,8 @@
 package io.millrace.sql.function.json;
 
-import io.millrace.sql.function.Argument;
+import static io.millrace.sql.function.Takes.TEXT;
+import static io.millrace.sql.function.Takes.takes;
+
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
@@ -10,6 +12,7 @@ import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.string.TextSearch;
 import io.millrace.sql.json.JsonCursor;
 import io.millrace.values.column.ByteText;
+import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.text.ByteSink;
@@ -29,7 +32,6 @@ import java.util.List;
  * take what follows it at once.
  */
 public final class SimpleJsonFunctions implements FunctionFamily {
-
     @Override
     public void register(FunctionRegistry.Registration r) {
         numbers(r, "Has", NumberType.UINT8, (b, from, end) -> 1);
@@ -42,19 +44,17 @@ public final class SimpleJsonFunctions implements FunctionFamily {
         texts(r, "ExtractRaw", SimpleJsonFunctions::raw);
     }
 
-    private interface Signature {
-        Resolved resolve(String name, List<Argument> a);
+    private interface Extraction {
+        /** @param key as it stands in a text: in quotes, and with its colon */
+        Column of(StringInput in, byte[] key, int rowCount);
     }
 
-    private static void add(FunctionRegistry.Registration r, String suffix, Signature signature) {
+    private static void add(FunctionRegistry.Registration r, String suffix, DataType type, Extraction extraction) {
         String name = "simpleJSON" + suffix;
-        r.add(name, List.of("visitParam" + suffix), (a, c) -> signature.resolve(name, a), Trait.PLAIN_RESULT);
-    }
-
-    private static byte[] key(String name, List<Argument> a) {
-        Signatures.count(name, a, 2);
-        Signatures.string(name, a, 0);
-        return ByteText.encode("\"" + Signatures.constantString(name, a, 1) + "\":");
+        r.add(name, List.of("visitParam" + suffix), takes(TEXT, TEXT), (a, c) -> {
+            byte[] key = ByteText.encode("\"" + Signatures.constantString(name, a, 1) + "\":");
+            return new Resolved(type, (columns, n) -> extraction.of(StringInput.of(columns[0]), key, n));
+        }, Trait.PLAIN_RESULT);
     }
 
     /** Where the field's value begins, or -1. */
@@ -63,33 +63,21 @@ public final class SimpleJsonFunctions implements FunctionFamily {
         return found < 0 ? -1 : found + key.length;
     }
 
-    private static void numbers(FunctionRegistry.Registration r, String suffix, DataType type,
-            Kernels.StringToLong value) {
-        add(r, suffix, (name, a) -> {
-            byte[] key = key(name, a);
-            return new Resolved(type, (columns, n) -> {
-                StringInput in = StringInput.of(columns[0]);
-                return Kernels.longs(type, n, row -> {
-                    int at = after(in, row, key);
-                    return at < 0 ? 0 : value.apply(in.bytes(), at, in.end(row));
-                });
-            });
-        });
+    private static void numbers(
+            FunctionRegistry.Registration r, String suffix, DataType type, Kernels.StringToLong value) {
+        add(r, suffix, type, (in, key, n) -> Kernels.longs(type, n, row -> {
+            int at = after(in, row, key);
+            return at < 0 ? 0 : value.apply(in.bytes(), at, in.end(row));
+        }));
     }
 
     private static void texts(FunctionRegistry.Registration r, String suffix, Kernels.StringToString value) {
-        add(r, suffix, (name, a) -> {
-            byte[] key = key(name, a);
-            return new Resolved(StringType.STRING, (columns, n) -> {
-                StringInput in = StringInput.of(columns[0]);
-                return Kernels.strings(n, (row, out) -> {
-                    int at = after(in, row, key);
-                    if (at >= 0) {
-                        value.apply(in.bytes(), at, in.end(row), out);
-                    }
-                });
-            });
-        });
+        add(r, suffix, StringType.STRING, (in, key, n) -> Kernels.strings(n, (row, out) -> {
+            int at = after(in, row, key);
+            if (at >= 0) {
+                value.apply(in.bytes(), at, in.end(row), out);
+            }
+        }));
     }
 
     /** Numbers may stand in quotes. */
@@ -98,23 +86,18 @@ public final class SimpleJsonFunctions implements FunctionFamily {
     }
 
     private static void values(FunctionRegistry.Registration r, String suffix, DataType type) {
-        add(r, suffix, (name, a) -> {
-            byte[] key = key(name, a);
-            return new Resolved(type, (columns, n) -> {
-                StringInput in = StringInput.of(columns[0]);
-                ValueText text = new ValueText(type, FormatSettings.defaults(ZoneOffset.UTC), true);
-                ColumnBuilder out = type.newBuilder(n);
-                for (int row = 0; row < n; row++) {
-                    int at = after(in, row, key);
-                    int end = in.end(row);
-                    int start = at < 0 ? end : unquoted(in.bytes(), at, end);
-                    if (!FloatText.mayStart(in.bytes(), start, end)
-                            || !text.tryParseStart(in.bytes(), start, end, out)) {
-                        out.appendDefault();
-                    }
+        add(r, suffix, type, (in, key, n) -> {
+            ValueText text = new ValueText(type, FormatSettings.defaults(ZoneOffset.UTC), true);
+            ColumnBuilder out = type.newBuilder(n);
+            for (int row = 0; row < n; row++) {
+                int at = after(in, row, key);
+                int end = in.end(row);
+                int start = at < 0 ? end : unquoted(in.bytes(), at, end);
+                if (!FloatText.mayStart(in.bytes(), start, end) || !text.tryParseStart(in.bytes(), start, end, out)) {
+                    out.appendDefault();
                 }
-                return out.build();
-            });
+            }
+            return out.build();
         });
     }
 

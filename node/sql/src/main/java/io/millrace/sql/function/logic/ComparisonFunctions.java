@@ -1,5 +1,8 @@
 package io.millrace.sql.function.logic;
 
+import static io.millrace.sql.function.Takes.INSTANT;
+import static io.millrace.sql.function.Takes.NUMBER;
+
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.ArgumentCasts;
 import io.millrace.sql.function.ExactOrder;
@@ -37,7 +40,6 @@ import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.state.StateType;
 import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
-import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.TimeType;
 import io.millrace.values.type.tuple.TupleType;
@@ -47,11 +49,11 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntToDoubleFunction;
 
 /** The six comparisons. Numbers compare by value whatever their types; a constant string is read as the other side's type. */
 public final class ComparisonFunctions implements FunctionFamily {
-
     private enum Op {
         EQUALS, NOT_EQUALS, LESS, LESS_OR_EQUALS, GREATER, GREATER_OR_EQUALS;
 
@@ -162,7 +164,8 @@ public final class ComparisonFunctions implements FunctionFamily {
             return Columns.defaults(type, 1).single();
         }
         try {
-            return Columns.full(Casts.of(StringType.STRING, type, context.serverZone()).apply(constant(text)));
+            Conversion parse = Casts.of(StringType.STRING, type, context.serverZone());
+            return Columns.full(parse.apply(Objects.requireNonNull(text.constant())));
         } catch (UserException e) {
             if (type instanceof EnumType || TimeType.isTime(type) || type == UuidType.UUID || type instanceof IpType
                     || type instanceof TupleType) {
@@ -175,25 +178,17 @@ public final class ComparisonFunctions implements FunctionFamily {
         }
     }
 
-    private static Column constant(Argument argument) {
-        Column constant = argument.constant();
-        if (constant == null) {
-            throw new IllegalStateException("not a constant");
-        }
-        return constant;
-    }
-
     private static void check(String name, List<Argument> a) {
         DataType left = a.get(0).type();
         DataType right = a.get(1).type();
-        boolean numbers = isNumeric(left) && isNumeric(right);
+        boolean numbers = NUMBER.test(left) && NUMBER.test(right);
         boolean texts = StringType.isStringLike(left) && StringType.isStringLike(right);
         boolean times = TimeType.isTime(left) && TimeType.isTime(right);
         boolean enums = left instanceof EnumType && (left.equals(right) || WideIntegerType.isAnyInteger(right))
                 || right instanceof EnumType && WideIntegerType.isAnyInteger(left);
         // A date is no number of days here: 20240303 or a year would be meant.
-        boolean timeNumbers = isMoment(left) && NumberRules.isAnyNumber(right)
-                || isMoment(right) && NumberRules.isAnyNumber(left);
+        boolean timeNumbers = INSTANT.test(left) && NumberRules.isAnyNumber(right)
+                || INSTANT.test(right) && NumberRules.isAnyNumber(left);
         boolean nothing = left == NothingType.NOTHING || right == NothingType.NOTHING;
         boolean arrays = left instanceof ArrayType && right instanceof ArrayType
                 || left instanceof MapType && right instanceof MapType;
@@ -204,14 +199,6 @@ public final class ComparisonFunctions implements FunctionFamily {
                     "Illegal types of arguments (" + left.text() + ", " + right
                             .text() + ") of function " + name);
         }
-    }
-
-    private static boolean isMoment(DataType type) {
-        return type instanceof DateTimeType || type instanceof DateTime64Type;
-    }
-
-    private static boolean isNumeric(DataType type) {
-        return NumberRules.isAnyNumber(type) || type instanceof DecimalType;
     }
 
     private static Column compare(Op op, DataType left, DataType right, Column[] columns, int n,
@@ -225,9 +212,10 @@ public final class ComparisonFunctions implements FunctionFamily {
         } else if (has64Bits(left) && NumberRules.isFloating(right)
                 || has64Bits(right) && NumberRules.isFloating(left)) {
             exactly(op, left, right, columns, n, out);
-        } else if (isMoment(left) && NumberRules.isFloating(right) || isMoment(right) && NumberRules.isFloating(left)
-                || NumberRules.isFloating(left) && isNumeric(right)
-                || NumberRules.isFloating(right) && isNumeric(left)) {
+        } else if (INSTANT.test(left) && NumberRules.isFloating(right)
+                || INSTANT.test(right) && NumberRules.isFloating(left)
+                || NumberRules.isFloating(left) && NUMBER.test(right)
+                || NumberRules.isFloating(right) && NUMBER.test(left)) {
             DoubleInput x = DoubleInput.of(columns[0], left);
             DoubleInput y = DoubleInput.of(columns[1], right);
             for (int i = 0; i < n; i++) {

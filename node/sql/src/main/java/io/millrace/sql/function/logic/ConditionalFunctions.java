@@ -1,11 +1,15 @@
 package io.millrace.sql.function.logic;
 
+import static io.millrace.sql.function.Takes.ANYTHING;
+import static io.millrace.sql.function.Takes.takes;
+
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.CastSettings;
 import io.millrace.sql.function.FunctionBinder;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
@@ -42,22 +46,16 @@ public final class ConditionalFunctions implements FunctionFamily {
         r.add("if", (a, c) -> branches("if", a, c), with(Trait.ANY_CASE));
         r.add("multiIf", List.of("caseWithoutExpression"), (a, c) -> branches("multiIf", a, c), RAW);
         r.add("coalesce", (a, c) -> coalesce("coalesce", a, c), with(Trait.ANY_CASE));
-        r.add("ifNull", (a, c) -> {
-            Signatures.count("ifNull", a, 2);
-            return coalesce("ifNull", a, c);
-        }, with(Trait.ANY_CASE));
+        r.add("ifNull", takes(ANYTHING, ANYTHING), (a, c) -> coalesce("ifNull", a, c), with(Trait.ANY_CASE));
         r.add("nullIf", (a, c) -> nullIf(a, c), with(Trait.ANY_CASE));
         r.add("isNull", (a, c) -> isNull("isNull", a, 1), with(Trait.ANY_CASE));
         r.add("isNotNull", (a, c) -> isNull("isNotNull", a, 0), RAW);
         r.add("assumeNotNull", (a, c) -> assumeNotNull(a), RAW);
         r.add("toNullable", (a, c) -> toNullable(a, c), RAW);
-        r.add("defaultValueOfArgumentType", (a, c) -> {
-            Signatures.count("defaultValueOfArgumentType", a, 1);
-            return defaultOf(a.getFirst().type());
-        }, RAW);
+        r.add("defaultValueOfArgumentType", takes(ANYTHING), (a, c) -> Kernels.defaults(a.getFirst().type()), RAW);
         r.add("defaultValueOfTypeName", (a, c) -> {
             Signatures.count("defaultValueOfTypeName", a, 1);
-            return defaultOf(DataTypes.parse(Signatures.constantString("defaultValueOfTypeName", a, 0)));
+            return Kernels.defaults(DataTypes.parse(Signatures.constantString("defaultValueOfTypeName", a, 0)));
         }, RAW);
         r.add("isZeroOrNull", (a, c) -> {
             Signatures.count("isZeroOrNull", a, 1);
@@ -202,7 +200,7 @@ public final class ConditionalFunctions implements FunctionFamily {
             }
         }
         if (kept.isEmpty()) {
-            return new Resolved(NothingType.NULL, (columns, n) -> Columns.defaults(NothingType.NULL, n));
+            return Kernels.defaults(NothingType.NULL);
         }
         List<DataType> types = new ArrayList<>(kept.stream().map(Argument::type).toList());
         boolean total = closed;
@@ -234,7 +232,7 @@ public final class ConditionalFunctions implements FunctionFamily {
     private static Resolved nullIf(List<Argument> a, FunctionContext context) {
         Signatures.count("nullIf", a, 2);
         if (NothingType.isNothing(a.getFirst().type())) {
-            return new Resolved(NothingType.NULL, (columns, n) -> Columns.defaults(NothingType.NULL, n));
+            return Kernels.defaults(NothingType.NULL);
         }
         Resolved test = FunctionBinder.bind("equals", a, context);
         // An array cannot be NULL and becomes empty. ClickHouse rejects it, but stored views may have it.
@@ -258,8 +256,7 @@ public final class ConditionalFunctions implements FunctionFamily {
     private static Resolved isNull(String name, List<Argument> a, int whenNull) {
         Signatures.count(name, a, 1);
         if (!a.getFirst().type().isNullable()) {
-            return new Resolved(NumberType.UINT8,
-                    (columns, n) -> ColumnShapes.constantLong(NumberType.UINT8, 1 - whenNull, n));
+            return Kernels.constantLong(NumberType.UINT8, 1 - whenNull);
         }
         return new Resolved(NumberType.UINT8, (columns, n) -> {
             byte[] out = new byte[n];
@@ -291,10 +288,6 @@ public final class ConditionalFunctions implements FunctionFamily {
                     "Nested type " + type.text() + " cannot be inside Nullable type");
         }
         return nullable;
-    }
-
-    private static Resolved defaultOf(DataType type) {
-        return new Resolved(type, (columns, n) -> Columns.defaults(type, n));
     }
 
     private static Resolved toNullable(List<Argument> a, FunctionContext context) {

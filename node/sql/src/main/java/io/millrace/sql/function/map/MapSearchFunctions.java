@@ -19,7 +19,6 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.Shape;
 import io.millrace.values.type.ColumnShapes;
-import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.enumeration.EnumType;
@@ -69,7 +68,7 @@ public final class MapSearchFunctions implements FunctionFamily {
         MapType map = MapFunctions.mapAt(name, a, 0);
         DataType wanted = a.get(1).type();
         if (NothingType.isNothing(wanted)) {
-            return new Resolved(NothingType.NULL, (columns, n) -> Columns.defaults(NothingType.NULL, n));
+            return Kernels.defaults(NothingType.NULL);
         }
         DataType key = TypeTraits.plain(map.key());
         if (!isKeyOf(TypeTraits.plain(wanted), key)) {

@@ -1,5 +1,8 @@
 package io.millrace.sql.function.number;
 
+import static io.millrace.sql.function.Takes.INTEGER;
+import static io.millrace.sql.function.Takes.takes;
+
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
@@ -18,7 +21,7 @@ import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.time.DateTime64Type;
-import io.millrace.values.type.time.DateTimeType;
+import io.millrace.values.type.time.DateType;
 import io.millrace.values.type.time.TimeType;
 import io.millrace.values.type.wide.WideIntegerType;
 import java.util.List;
@@ -29,7 +32,6 @@ import java.util.function.LongBinaryOperator;
 
 /** The arithmetic operators, on numbers, decimals and times. */
 public final class ArithmeticFunctions implements FunctionFamily {
-
     /** The result type of two number types. */
     private interface Rule extends BinaryOperator<NumberType> {}
 
@@ -46,21 +48,15 @@ public final class ArithmeticFunctions implements FunctionFamily {
         operator(r, "bitXor", (a, c) -> bits("bitXor", a, (x, y) -> x ^ y));
         operator(r, "bitShiftLeft", (a, c) -> shift("bitShiftLeft", a, true));
         operator(r, "bitShiftRight", (a, c) -> shift("bitShiftRight", a, false));
-        r.add("bitTest", (a, c) -> bitTest(a));
-        r.add("bitNot", (a, c) -> {
-            Signatures.count("bitNot", a, 1);
-            if (a.getFirst().type() instanceof WideIntegerType wide) {
-                return WideArithmetic.bitNot(wide, a);
-            }
-            Signatures.integer("bitNot", a, 0);
-            return longs(a.getFirst().type(), a, (x, y) -> ~x);
+        r.add("bitTest", takes(INTEGER, INTEGER), (a, c) -> longs(NumberType.UINT8, a, (x, y) -> x >> y & 1));
+        r.add("bitNot", takes(WideIntegerType::isAnyInteger), (a, c) -> {
+            DataType type = a.getFirst().type();
+            return type instanceof WideIntegerType wide ? WideArithmetic.bitNot(wide, a) : longs(type, a, (x, y) -> ~x);
         });
-        r.add("bitCount", (a, c) -> {
-            Signatures.count("bitCount", a, 1);
+        r.add("bitCount", takes(WideIntegerType::isAnyInteger), (a, c) -> {
             if (a.getFirst().type() instanceof WideIntegerType wide) {
                 return WideArithmetic.bitCount(wide);
             }
-            Signatures.integer("bitCount", a, 0);
             int bits = TypeTraits.widthBytes(a.getFirst().type()) * 8;
             return longs(NumberType.UINT8, a, (x, y) -> Long.bitCount(bits == 64 ? x : x & (1L << bits) - 1));
         });
@@ -107,36 +103,25 @@ public final class ArithmeticFunctions implements FunctionFamily {
     /** Days are added to dates, seconds to times. */
     private static Resolved timeShift(DataType type, List<Argument> a, int sign) {
         boolean timeFirst = TimeType.isTime(a.getFirst().type());
-        long unit = type instanceof DateTime64Type t
-                ? Integers.powerOfTen(t.precision())
-                : 1;
+        long unit = Integers.powerOfTen(type instanceof DateTime64Type t ? t.precision() : 0);
         return longs(type, a, timeFirst ? (x, y) -> x + sign * y * unit : (x, y) -> x * unit + y);
     }
 
     private static Resolved timeDifference(String name, List<Argument> a) {
         DataType left = a.get(0).type();
         DataType right = a.get(1).type();
-        if (left instanceof DateTime64Type || right instanceof DateTime64Type) {
-            int p = left instanceof DateTime64Type t ? t.precision() : 0;
-            int q = right instanceof DateTime64Type t ? t.precision() : 0;
-            if (left instanceof DateTime64Type && right instanceof DateTime64Type && p == q) {
-                return longs(new DecimalType(18, p), a, (x, y) -> x - y);
-            }
-            int most = Math.max(p, q);
-            long up = Integers.powerOfTen(most - p);
-            long upOther = Integers.powerOfTen(most - q);
-            if (left instanceof DateTime64Type && right instanceof DateTimeType
-                    || left instanceof DateTimeType && right instanceof DateTime64Type
-                    || left instanceof DateTime64Type && right instanceof DateTime64Type) {
-                return longs(new DecimalType(18, most), a, (x, y) -> x * up - y * upOther);
-            }
+        if (left instanceof DateType != right instanceof DateType) {
             throw Signatures.illegalPair(name, a);
         }
-        boolean dates = !(left instanceof DateTimeType) && !(right instanceof DateTimeType);
-        if (dates || left instanceof DateTimeType && right instanceof DateTimeType) {
+        if (!(left instanceof DateTime64Type) && !(right instanceof DateTime64Type)) {
             return longs(NumberType.INT32, a, (x, y) -> x - y);
         }
-        throw Signatures.illegalPair(name, a);
+        int p = left instanceof DateTime64Type t ? t.precision() : 0;
+        int q = right instanceof DateTime64Type t ? t.precision() : 0;
+        int most = Math.max(p, q);
+        long up = Integers.powerOfTen(most - p);
+        long upOther = Integers.powerOfTen(most - q);
+        return longs(new DecimalType(18, most), a, (x, y) -> x * up - y * upOther);
     }
 
     private static Resolved binary(String name, List<Argument> a, Rule rule,
@@ -187,32 +172,16 @@ public final class ArithmeticFunctions implements FunctionFamily {
     }
 
     private static Resolved bits(String name, List<Argument> a, LongBinaryOperator operator) {
-        Signatures.count(name, a, 2);
-        Signatures.integer(name, a, 0);
-        Signatures.integer(name, a, 1);
-        NumberType left = NumberRules.number(a.get(0).type());
-        NumberType right = NumberRules.number(a.get(1).type());
-        if (left == null || right == null) {
-            throw Signatures.illegalPair(name, a);
-        }
-        return longs(NumberRules.bitwise(left, right), a, operator);
+        takes(INTEGER, INTEGER).check(name, a);
+        return longs(NumberRules.bitwise(BitFunctions.type(a, 0), BitFunctions.type(a, 1)), a, operator);
     }
 
     private static Resolved shift(String name, List<Argument> a, boolean isLeft) {
-        Signatures.count(name, a, 2);
-        Signatures.integer(name, a, 0);
-        Signatures.integer(name, a, 1);
+        takes(INTEGER, INTEGER).check(name, a);
         DataType type = a.getFirst().type();
         int bits = TypeTraits.widthBytes(type) * 8;
         boolean isSigned = TypeTraits.isSigned(type);
         return longs(type, a, (x, by) -> by < 0 || by >= bits ? 0 : isLeft ? x << by : isSigned ? x >> by : x >>> by);
-    }
-
-    private static Resolved bitTest(List<Argument> a) {
-        Signatures.count("bitTest", a, 2);
-        Signatures.integer("bitTest", a, 0);
-        Signatures.integer("bitTest", a, 1);
-        return longs(NumberType.UINT8, a, (x, y) -> x >> y & 1);
     }
 
     /** One or two long-backed arguments; for one the operator's second operand is 0. */

@@ -43,7 +43,8 @@ public final class BitFunctions implements FunctionFamily {
                 Composition.of(f -> f.call("arrayStringConcat", f.call("bitmaskToArray", f.argument(0)), f.text(","))));
     }
 
-    private static NumberType type(List<Argument> a, int index) {
+    /** Of an argument that was checked to be an integer. */
+    static NumberType type(List<Argument> a, int index) {
         return Objects.requireNonNull(NumberRules.number(a.get(index).type()));
     }
 

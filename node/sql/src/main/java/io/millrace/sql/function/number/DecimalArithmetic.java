@@ -39,8 +39,8 @@ final class DecimalArithmetic {
         if (!isExact(left) || !isExact(right)) {
             throw Signatures.illegalPair(name, a);
         }
-        int p = scale(left);
-        int q = scale(right);
+        int p = left.scale();
+        int q = right.scale();
         int scale = switch (name) {
             case "plus", "minus" -> Math.max(p, q);
             case "multiply" -> p + q;
@@ -94,8 +94,8 @@ final class DecimalArithmetic {
         if (!isExact(left) || !isExact(right)) {
             throw Signatures.illegalPair(name, a);
         }
-        int p = scale(left);
-        int q = scale(right);
+        int p = left.scale();
+        int q = right.scale();
         if (left instanceof DecimalType && q > p) {
             throw new UserException(ErrorCode.ARGUMENT_OUT_OF_BOUND,
                     "Decimal result's scale is less than argument's one");
@@ -126,8 +126,8 @@ final class DecimalArithmetic {
 
     /** multiplyDecimal and divideDecimal: exact, then cut to the third argument or else to the larger scale. */
     static Resolved atScale(String name, List<Argument> a, boolean isDivision) {
-        int p = scale(a.get(0).type());
-        int q = scale(a.get(1).type());
+        int p = a.get(0).type().scale();
+        int q = a.get(1).type().scale();
         long scale = a.size() > 2 ? Signatures.constantInteger(name, a, 2) : Math.max(p, q);
         if (scale < 0 || scale > MAX_PRECISION) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
@@ -168,10 +168,6 @@ final class DecimalArithmetic {
 
     private static boolean isExact(DataType type) {
         return type instanceof DecimalType || WideIntegerType.isAnyInteger(type);
-    }
-
-    private static int scale(DataType type) {
-        return type instanceof DecimalType d ? d.scale() : 0;
     }
 
     private static int precision(DataType type) {

@@ -4,6 +4,7 @@ import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
+import io.millrace.sql.function.OnFailure;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Takes;
@@ -17,7 +18,6 @@ import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.LongInput;
-import io.millrace.values.type.NullableType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.number.NumberRules;
@@ -31,18 +31,6 @@ import java.util.List;
 
 /** Division of integers with its remainders, and what comes of common divisors. ClickHouse computes them as C++ does. */
 public final class DivisionFunctions implements FunctionFamily {
-
-    /** What a division that cannot be done gives. */
-    private enum OnFailure {
-        THROW(""), ZERO("OrZero"), NULL("OrNull");
-
-        private final String suffix;
-
-        OnFailure(String suffix) {
-            this.suffix = suffix;
-        }
-    }
-
     private enum Operation {
         QUOTIENT("intDiv"), REMAINDER("modulo"), POSITIVE_REMAINDER("positiveModulo");
 
@@ -77,7 +65,7 @@ public final class DivisionFunctions implements FunctionFamily {
                 if (operation == Operation.POSITIVE_REMAINDER && failure == OnFailure.ZERO) {
                     continue;
                 }
-                String name = operation.function + failure.suffix;
+                String name = operation.function + failure.suffix();
                 Trait[] traits = failure == OnFailure.THROW ? new Trait[] {Trait.MAY_THROW} : new Trait[0];
                 r.add(name, failure == OnFailure.THROW ? operation.aliases() : List.of(),
                         WideArithmetic.withAddresses((a, c) -> resolve(name, a, operation, failure)), traits);
@@ -111,7 +99,7 @@ public final class DivisionFunctions implements FunctionFamily {
             throw Signatures.illegalPair(name, a);
         }
         NumberType type = operation.result(x, y);
-        DataType shown = failure == OnFailure.NULL ? new NullableType(type) : type;
+        DataType shown = failure.resultType(type);
         if (x.isFloating() || y.isFloating()) {
             return new Resolved(shown, (columns, n) -> floating(operation, type, x, y, columns, n, failure));
         }
@@ -132,7 +120,7 @@ public final class DivisionFunctions implements FunctionFamily {
                     fail(reason, failure, failed, i);
                 }
             }
-            return masked(ColumnShapes.ofLongs(type, out, n), failed, failure);
+            return failure.result(ColumnShapes.ofLongs(type, out, n), failed);
         });
     }
 
@@ -147,7 +135,7 @@ public final class DivisionFunctions implements FunctionFamily {
                 WideIntegerType.integer(x.isSigned(), y.widthBytes() * (x.isSigned() && y.widthBytes() < 8 ? 2 : 1));
             case POSITIVE_REMAINDER -> WideIntegerType.integer(false, y.widthBytes());
         };
-        return new Resolved(failure == OnFailure.NULL ? new NullableType(type) : type,
+        return new Resolved(failure.resultType(type),
                 hasFloat ? (columns, n) -> floating(operation, type, left, right, columns, n, failure)
                         : (columns, n) -> wideIntegers(operation, type, x, y, columns, n, failure));
     }
@@ -173,7 +161,7 @@ public final class DivisionFunctions implements FunctionFamily {
             BigInteger rest = WideIntegers.wrap(a, width, isSigned).remainder(WideIntegers.wrap(b, width, isSigned));
             return operation == Operation.POSITIVE_REMAINDER && rest.signum() < 0 ? rest.add(b.abs()) : rest;
         });
-        return masked(values, failed, failure);
+        return failure.result(values, failed);
     }
 
     private static void fail(String reason, OnFailure failure, byte[] failed, int row) {
@@ -181,10 +169,6 @@ public final class DivisionFunctions implements FunctionFamily {
             throw new UserException(ErrorCode.ILLEGAL_DIVISION, reason);
         }
         failed[row] = 1;
-    }
-
-    private static Column masked(Column values, byte[] failed, OnFailure failure) {
-        return failure == OnFailure.NULL ? ColumnShapes.withMask(values, failed) : values;
     }
 
     /** Why the processor would refuse it, or null. */
@@ -239,7 +223,7 @@ public final class DivisionFunctions implements FunctionFamily {
             Column whole = type instanceof WideIntegerType
                     ? WideIntegers.column(type.shape(), n, row -> new BigDecimal(out[row]).toBigInteger())
                     : Kernels.longs(type, n, row -> (long) out[row]);
-            return masked(whole, failed, failure);
+            return failure.result(whole, failed);
         }
         double[] out = new double[n];
         for (int i = 0; i < n; i++) {
@@ -250,7 +234,7 @@ public final class DivisionFunctions implements FunctionFamily {
             }
             failed[i] = (byte) (by.at(i) == 0 ? 1 : 0);
         }
-        return masked(ColumnShapes.ofDoubles(type, out, n), failed, failure);
+        return failure.result(ColumnShapes.ofDoubles(type, out, n), failed);
     }
 
     private static Resolved divisors(String name, List<Argument> a, boolean multiple) {

@@ -1,5 +1,9 @@
 package io.millrace.sql.function.number;
 
+import static io.millrace.sql.function.Takes.INTEGER;
+import static io.millrace.sql.function.Takes.NUMBER;
+import static io.millrace.sql.function.Takes.takes;
+
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
@@ -23,11 +27,12 @@ import io.millrace.values.type.wide.WideIntegerType;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
+import java.util.function.DoublePredicate;
 import java.util.function.DoubleUnaryOperator;
+import java.util.function.Predicate;
 
 /** Functions of real numbers, and rounding. */
 public final class MathFunctions implements FunctionFamily {
-
     @Override
     public void register(FunctionRegistry.Registration r) {
         real(r, "sqrt", Math::sqrt);
@@ -61,17 +66,10 @@ public final class MathFunctions implements FunctionFamily {
         r.add("hypot", (a, c) -> real2("hypot", a, Math::hypot), Trait.ANY_CASE);
         r.add("pi", (a, c) -> constant("pi", a, Math.PI), Trait.ANY_CASE);
         r.add("e", (a, c) -> constant("e", a, Math.E));
-        r.add("sign", (a, c) -> {
-            Signatures.count("sign", a, 1);
-            if (!(a.getFirst().type() instanceof DecimalType) && !a.getFirst().type().isWholeNumber()) {
-                Signatures.number("sign", a, 0);
-            }
-            DataType type = a.getFirst().type();
-            return new Resolved(NumberType.INT8, (columns, n) -> {
-                DoubleInput in = DoubleInput.of(columns[0], type);
-                return Kernels.longs(NumberType.INT8, n, row -> (long) Math.signum(in.at(row)));
-            });
-        }, Trait.ANY_CASE);
+        r.add("sign", takes(NUMBER), (a, c) -> new Resolved(NumberType.INT8, (columns, n) -> {
+            DoubleInput in = DoubleInput.of(columns[0], a.getFirst().type());
+            return Kernels.longs(NumberType.INT8, n, row -> (long) Math.signum(in.at(row)));
+        }), Trait.ANY_CASE);
         test(r, "isNaN", Double::isNaN);
         test(r, "isInfinite", Double::isInfinite);
         test(r, "isFinite", Double::isFinite);
@@ -82,29 +80,18 @@ public final class MathFunctions implements FunctionFamily {
         rounding(r, "floor", RoundingMode.FLOOR, List.of());
         rounding(r, "ceil", RoundingMode.CEILING, List.of("ceiling"));
         rounding(r, "trunc", RoundingMode.DOWN, List.of("truncate"));
-        r.add("roundToExp2", (a, c) -> {
-            Signatures.count("roundToExp2", a, 1);
-            Signatures.integer("roundToExp2", a, 0);
+        r.add("roundToExp2", takes(INTEGER), (a, c) -> {
             boolean isSigned = TypeTraits.isSigned(a.getFirst().type());
             return ArithmeticFunctions.longs(a.getFirst().type(), a,
                     (x, y) -> isSigned && x < 0 ? 0 : Long.highestOneBit(x));
         });
     }
 
-    private interface DoubleTest {
-        boolean test(double value);
-    }
-
-    private static void test(FunctionRegistry.Registration r, String name, DoubleTest test) {
-        r.add(name, (a, c) -> {
-            Signatures.count(name, a, 1);
-            Signatures.number(name, a, 0);
-            DataType type = a.getFirst().type();
-            return new Resolved(Kernels.UINT8, (columns, n) -> {
-                DoubleInput in = DoubleInput.of(columns[0], type);
-                return Kernels.longs(Kernels.UINT8, n, row -> test.test(in.at(row)) ? 1 : 0);
-            });
-        });
+    private static void test(FunctionRegistry.Registration r, String name, DoublePredicate test) {
+        r.add(name, takes(NumberRules::isNumber), (a, c) -> new Resolved(Kernels.UINT8, (columns, n) -> {
+            DoubleInput in = DoubleInput.of(columns[0], a.getFirst().type());
+            return Kernels.longs(Kernels.UINT8, n, row -> test.test(in.at(row)) ? 1 : 0);
+        }));
     }
 
     private static void real(FunctionRegistry.Registration r, String name, DoubleUnaryOperator operator) {
@@ -112,21 +99,14 @@ public final class MathFunctions implements FunctionFamily {
     }
 
     private static Resolved real(String name, List<Argument> a, DoubleUnaryOperator operator) {
-        Signatures.count(name, a, 1);
-        if (!NumberRules.isAnyNumber(a.getFirst().type()) && !(a.getFirst().type() instanceof DecimalType)) {
-            throw Signatures.illegal(name, a, 0);
-        }
+        takes(NUMBER).check(name, a);
         DataType type = a.getFirst().type() == NumberType.FLOAT32 ? NumberType.FLOAT32 : NumberType.FLOAT64;
         return ArithmeticFunctions.doubles(type, a, (x, y) -> operator.applyAsDouble(x));
     }
 
     private static Resolved real2(String name, List<Argument> a, java.util.function.DoubleBinaryOperator operator) {
-        Signatures.count(name, a, 2);
-        for (int i = 0; i < 2; i++) {
-            if (!NumberRules.isNumber(a.get(i).type()) && !(a.get(i).type() instanceof DecimalType)) {
-                throw Signatures.illegal(name, a, i);
-            }
-        }
+        Predicate<DataType> narrowOrDecimal = type -> NumberRules.isNumber(type) || type instanceof DecimalType;
+        takes(narrowOrDecimal, narrowOrDecimal).check(name, a);
         return ArithmeticFunctions.doubles(NumberType.FLOAT64, a, operator);
     }
 

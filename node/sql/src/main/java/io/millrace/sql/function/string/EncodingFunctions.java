@@ -1,14 +1,15 @@
 package io.millrace.sql.function.string;
 
 import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.ArgumentCasts;
+import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
-import io.millrace.sql.function.Kernel;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
-import io.millrace.values.cast.Casts;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.FloatColumn;
@@ -17,7 +18,6 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.Columns;
-import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.TypeTraits;
@@ -29,7 +29,7 @@ import io.millrace.values.type.state.StateType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.uuid.UuidType;
 import io.millrace.values.type.wide.WideIntegerType;
-import java.time.ZoneOffset;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 
@@ -39,20 +39,19 @@ public final class EncodingFunctions implements FunctionFamily {
 
     @Override
     public void register(FunctionRegistry.Registration r) {
-        r.add("hex", (a, c) -> digits("hex", a, 4), Trait.ANY_CASE);
-        r.add("bin", (a, c) -> digits("bin", a, 1), Trait.ANY_CASE);
+        r.add("hex", (a, c) -> digits("hex", a, 4, c), Trait.ANY_CASE);
+        r.add("bin", (a, c) -> digits("bin", a, 1, c), Trait.ANY_CASE);
         r.add("unhex", (a, c) -> Kernels.mapString("unhex", a, (b, from, end, out) -> unhex(b, from, end, out)),
                 Trait.ANY_CASE);
         r.add("base64Encode", List.of("TO_BASE64"),
                 (a, c) -> Kernels.mapString("base64Encode", a, (b, from, end, out) -> {
-                    byte[] encoded = Base64.getEncoder().encode(java.util.Arrays.copyOfRange(b, from, end));
-                    out.put(encoded, 0, encoded.length);
+                    out.put(Base64.getEncoder().encode(Arrays.copyOfRange(b, from, end)));
                 }), Trait.ANY_CASE);
         r.add("base64Decode", List.of("FROM_BASE64"),
                 (a, c) -> Kernels.mapString("base64Decode", a, (b, from, end, out) -> {
                     if (!decode(b, from, end, out)) {
                         throw new UserException(ErrorCode.INCORRECT_DATA,
-                                "Failed to base64Decode input '" + StringFunctions.text(b, from, end)
+                                "Failed to base64Decode input '" + ByteText.decode(b, from, end)
                                         + "'");
                     }
                 }), Trait.MAY_THROW, Trait.ANY_CASE);
@@ -62,14 +61,11 @@ public final class EncodingFunctions implements FunctionFamily {
         }));
     }
 
-    private static Resolved digits(String name, List<Argument> a, int bitsPerDigit) {
+    private static Resolved digits(String name, List<Argument> a, int bitsPerDigit, FunctionContext c) {
         Signatures.count(name, a, 1);
         DataType type = a.getFirst().type();
         if (type instanceof StateType) {
-            Conversion toBytes = Casts.of(type, StringType.STRING, ZoneOffset.UTC);
-            Kernel ofBytes = digits(name, List.of(new Argument(StringType.STRING, null)), bitsPerDigit).kernel();
-            return new Resolved(StringType.STRING,
-                    (columns, n) -> ofBytes.apply(new Column[] {toBytes.apply(columns[0])}, n));
+            return ArgumentCasts.withFirstAs(StringType.STRING, a, c, (s, _) -> digits(name, s, bitsPerDigit, c));
         }
         if (type instanceof WideIntegerType) {
             return new Resolved(StringType.STRING, (columns, n) -> {
@@ -150,8 +146,7 @@ public final class EncodingFunctions implements FunctionFamily {
 
     private static boolean decode(byte[] b, int from, int end, ByteSink out) {
         try {
-            byte[] decoded = Base64.getDecoder().decode(java.util.Arrays.copyOfRange(b, from, end));
-            out.put(decoded, 0, decoded.length);
+            out.put(Base64.getDecoder().decode(Arrays.copyOfRange(b, from, end)));
             return true;
         } catch (IllegalArgumentException e) {
             return false; // the caller decides what invalid input means

@@ -1,5 +1,9 @@
 package io.millrace.sql.function.string;
 
+import static io.millrace.sql.function.Takes.INTEGER;
+import static io.millrace.sql.function.Takes.TEXT;
+import static io.millrace.sql.function.Takes.takes;
+
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
@@ -23,26 +27,20 @@ public final class PaddingFunctions implements FunctionFamily {
     public void register(FunctionRegistry.Registration r) {
         r.add("leftPad", List.of("lpad"), (a, c) -> pad("leftPad", a, true), Trait.MAY_THROW, Trait.ANY_CASE);
         r.add("rightPad", List.of("rpad"), (a, c) -> pad("rightPad", a, false), Trait.MAY_THROW, Trait.ANY_CASE);
-        r.add("repeat", (a, c) -> repeat(a), Trait.MAY_THROW, Trait.ANY_CASE);
-        r.add("space", (a, c) -> {
-            Signatures.count("space", a, 1);
-            Signatures.integer("space", a, 0);
-            return new Resolved(StringType.STRING, (columns, n) -> {
-                LongInput count = Kernels.integers(columns, a, 0);
-                return Kernels.strings(n, (row, out) -> {
-                    long spaces = repetitions(count.at(row));
-                    for (long i = 0; i < spaces; i++) {
-                        out.put(' ');
-                    }
-                });
+        r.add("repeat", takes(TEXT, INTEGER), (a, c) -> repeat(a), Trait.MAY_THROW, Trait.ANY_CASE);
+        r.add("space", takes(INTEGER), (a, c) -> new Resolved(StringType.STRING, (columns, n) -> {
+            LongInput count = Kernels.integers(columns, a, 0);
+            return Kernels.strings(n, (row, out) -> {
+                long spaces = repetitions(count.at(row));
+                for (long i = 0; i < spaces; i++) {
+                    out.put(' ');
+                }
             });
-        }, Trait.MAY_THROW, Trait.ANY_CASE);
+        }), Trait.MAY_THROW, Trait.ANY_CASE);
     }
 
     private static Resolved pad(String name, List<Argument> a, boolean left) {
-        Signatures.count(name, a, 2, 3);
-        Signatures.string(name, a, 0);
-        Signatures.integer(name, a, 1);
+        takes(TEXT, INTEGER).optional(TEXT).check(name, a);
         String fill = a.size() == 3 ? Signatures.constantString(name, a, 2) : " ";
         byte[] padding = ByteText.encode(fill.isEmpty() ? " " : fill);
         return new Resolved(StringType.STRING, (columns, n) -> {
@@ -70,9 +68,6 @@ public final class PaddingFunctions implements FunctionFamily {
     }
 
     private static Resolved repeat(List<Argument> a) {
-        Signatures.count("repeat", a, 2);
-        Signatures.string("repeat", a, 0);
-        Signatures.integer("repeat", a, 1);
         return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             LongInput times = Kernels.integers(columns, a, 1);

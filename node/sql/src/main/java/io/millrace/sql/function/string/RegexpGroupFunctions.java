@@ -18,20 +18,16 @@ import java.util.stream.IntStream;
 
 /** What the groups of a regular expression match: of the first match, or of all. */
 public final class RegexpGroupFunctions implements FunctionFamily {
-
     @Override
     public void register(FunctionRegistry.Registration r) {
         r.add("extractGroups", (a, c) -> {
             RegularExpression pattern = pattern("extractGroups", a);
             int groupCount = pattern.groupCount();
-            return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
-                StringInput in = StringInput.of(columns[0]);
-                return SplitFunctions.arrays(n, (row, add) -> {
-                    RegularExpression.Search search = pattern.in(in, row);
-                    if (search.find()) {
-                        groups(search, groupCount).forEach(add);
-                    }
-                });
+            return SplitFunctions.pieces(0, (in, row, out) -> {
+                RegularExpression.Search search = pattern.in(in, row);
+                if (search.find()) {
+                    groups(search, groupCount).forEach(out::append);
+                }
             });
         });
         r.add("extractAllGroupsVertical", List.of("extractAllGroups"),

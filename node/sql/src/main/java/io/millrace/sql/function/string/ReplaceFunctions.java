@@ -1,5 +1,8 @@
 package io.millrace.sql.function.string;
 
+import static io.millrace.sql.function.Takes.TEXT;
+import static io.millrace.sql.function.Takes.takes;
+
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
@@ -81,10 +84,7 @@ public final class ReplaceFunctions implements FunctionFamily {
     }
 
     private static Resolved replace(String name, List<Argument> a, boolean all) {
-        Signatures.count(name, a, 3);
-        for (int i = 0; i < 3; i++) {
-            Signatures.string(name, a, i);
-        }
+        takes(TEXT, TEXT, TEXT).check(name, a);
         return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput text = StringInput.of(columns[0]);
             StringInput part = StringInput.of(columns[1]);
@@ -110,10 +110,7 @@ public final class ReplaceFunctions implements FunctionFamily {
     }
 
     private static Resolved replaceRegexp(String name, List<Argument> a, boolean all) {
-        Signatures.count(name, a, 3);
-        for (int i = 0; i < 3; i++) {
-            Signatures.string(name, a, i);
-        }
+        takes(TEXT, TEXT, TEXT).check(name, a);
         if (a.get(1).isConstant() && a.get(2).isConstant()) {
             Substitution substitution = new Substitution(Signatures.constantString(name, a, 1), all);
             List<Piece> replacement = substitution.piecesOf(Signatures.constantString(name, a, 2));
@@ -129,16 +126,12 @@ public final class ReplaceFunctions implements FunctionFamily {
                 if (compiled.size() > MAX_KEPT_PATTERNS) {
                     compiled.clear();
                 }
-                Substitution substitution = compiled.computeIfAbsent(textAt(patterns, row),
+                Substitution substitution = compiled.computeIfAbsent(patterns.string(row),
                         regexp -> new Substitution(regexp, all));
-                substitution.apply(substitution.piecesOf(textAt(with, row)), text.bytes(), text.start(row),
+                substitution.apply(substitution.piecesOf(with.string(row)), text.bytes(), text.start(row),
                         text.end(row), out);
             });
         });
-    }
-
-    private static String textAt(StringInput texts, int row) {
-        return ByteText.decode(texts.bytes(), texts.start(row), texts.end(row));
     }
 
     /** {@code \1} is a group and {@code \\} a backslash; everything else stands for itself. */

@@ -1,7 +1,13 @@
 package io.millrace.sql.function.string;
 
+import static io.millrace.sql.function.Takes.ANYTHING;
+import static io.millrace.sql.function.Takes.ARRAY;
+import static io.millrace.sql.function.Takes.INTEGER;
+import static io.millrace.sql.function.Takes.TEXT;
+import static io.millrace.sql.function.Takes.takes;
+
 import io.millrace.sql.function.Argument;
-import io.millrace.sql.function.FunctionBinder;
+import io.millrace.sql.function.Composition;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
@@ -9,6 +15,7 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ByteText;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.StringInput;
@@ -16,10 +23,8 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.ColumnShapes;
-import io.millrace.values.type.Columns;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.NullableType;
-import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +32,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.IntStream;
 
 /** Finding in strings: plain, LIKE, and regular expressions. */
@@ -37,20 +41,12 @@ public final class SearchFunctions implements FunctionFamily {
         for (Letters letters : Letters.values()) {
             position(r, letters);
         }
-        r.add("locate", (a, c) -> {
-            // MySQL's order: what is looked for comes first.
-            Signatures.count("locate", a, 2, 3);
-            List<Argument> turned = new ArrayList<>(a);
+        // MySQL's order: what is looked for comes first.
+        r.add("locate", takes(ANYTHING, ANYTHING).optional(ANYTHING), Composition.of(f -> {
+            List<Composition.Term> turned = new ArrayList<>(f.argumentsFrom(0));
             Collections.swap(turned, 0, 1);
-            Resolved position = FunctionBinder.bind(
-                    Objects.requireNonNull(c.functions().find("position")), turned, c);
-            return new Resolved(position.type(), (columns, n) -> {
-                Column[] order = columns.clone();
-                order[0] = columns[1];
-                order[1] = columns[0];
-                return position.kernel().apply(order, n);
-            });
-        }, Trait.ANY_CASE);
+            return f.call("position", turned);
+        }), Trait.ANY_CASE);
         count(r, Letters.BYTES);
         count(r, Letters.ASCII_ANY_CASE);
         count(r, Letters.UTF8_ANY_CASE);
@@ -61,7 +57,7 @@ public final class SearchFunctions implements FunctionFamily {
         r.add("match", List.of("REGEXP_MATCHES"), (a, c) -> matches("match", a));
         r.add("extract", (a, c) -> extract(a));
         r.add("regexpExtract", List.of("REGEXP_EXTRACT"), (a, c) -> regexpExtract(a));
-        r.add("extractAll", (a, c) -> extractAll(a));
+        r.add("extractAll", takes(TEXT, TEXT), (a, c) -> extractAll(a));
         r.add("countMatches", (a, c) -> {
             RegularExpression pattern = RegularExpression.of("countMatches", a, 1);
             return Kernels.measureString("countMatches", a.subList(0, 1), NumberType.UINT64, (b, from, end) -> {
@@ -75,19 +71,20 @@ public final class SearchFunctions implements FunctionFamily {
         });
         any(r, "multiSearchAny", false);
         any(r, "multiMatchAny", true);
-        r.add("hasToken", (a, c) -> token("hasToken", a, false));
-        r.add("hasTokenCaseInsensitive", (a, c) -> token("hasTokenCaseInsensitive", a, true));
-        r.add("hasTokenOrNull", (a, c) -> tokenOrNull("hasTokenOrNull", a, false));
-        r.add("hasTokenCaseInsensitiveOrNull", (a, c) -> tokenOrNull("hasTokenCaseInsensitiveOrNull", a, true));
+        hasToken(r, "hasToken", false);
+        hasToken(r, "hasTokenCaseInsensitive", true);
+    }
+
+    private static void hasToken(FunctionRegistry.Registration r, String name, boolean fold) {
+        r.add(name, takes(TEXT, TEXT), (a, c) -> token(name, a, fold));
+        r.add(name + "OrNull", takes(TEXT, TEXT), (a, c) -> tokenOrNull(name + "OrNull", a, fold));
     }
 
     /** NULL if what is looked for is no token. */
     private static Resolved tokenOrNull(String name, List<Argument> a, boolean fold) {
-        Signatures.count(name, a, 2);
-        Signatures.string(name, a, 0);
         NullableType type = new NullableType(Kernels.UINT8);
         if (!isToken(latin1(Signatures.constantString(name, a, 1)))) {
-            return new Resolved(type, (columns, n) -> Columns.defaults(type, n));
+            return Kernels.defaults(type);
         }
         Resolved found = token(name, a, fold);
         return new Resolved(type, (columns, n) -> ColumnShapes.withMask(found.kernel().apply(columns, n), null));
@@ -98,8 +95,6 @@ public final class SearchFunctions implements FunctionFamily {
     }
 
     private static Resolved token(String name, List<Argument> a, boolean fold) {
-        Signatures.count(name, a, 2);
-        Signatures.string(name, a, 0);
         String token = latin1(Signatures.constantString(name, a, 1));
         if (!isToken(token)) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
@@ -151,13 +146,7 @@ public final class SearchFunctions implements FunctionFamily {
 
     private static void position(FunctionRegistry.Registration r, Letters letters) {
         String name = "position" + letters.suffix();
-        r.add(name, (a, c) -> {
-            Signatures.count(name, a, 2, 3);
-            Signatures.string(name, a, 0);
-            Signatures.string(name, a, 1);
-            if (a.size() == 3) {
-                Signatures.integer(name, a, 2);
-            }
+        r.add(name, takes(TEXT, TEXT).optional(INTEGER), (a, c) -> {
             return new Resolved(NumberType.UINT64, (columns, n) -> {
                 StringInput text = StringInput.of(columns[0]);
                 StringInput part = StringInput.of(columns[1]);
@@ -208,19 +197,14 @@ public final class SearchFunctions implements FunctionFamily {
     }
 
     private static void any(FunctionRegistry.Registration r, String name, boolean regexp) {
-        r.add(name, (a, c) -> {
-            Signatures.count(name, a, 2);
-            Signatures.string(name, a, 0);
-            if (!(a.get(1).type() instanceof ArrayType t) || t.element() != StringType.STRING
-                    || !a.get(1).isConstant()) {
+        r.add(name, takes(TEXT, ARRAY), (a, c) -> {
+            Column given = a.get(1).constant();
+            if (given == null || Signatures.element(name, a, 1) != StringType.STRING) {
                 throw Signatures.illegal(name, a, 1);
             }
-            StringInput parts = StringInput
-                    .of(ColumnShapes.compact(Objects.requireNonNull(a.get(1)
-                            .constant())).elements());
-            int count = ColumnShapes
-                    .compact(Objects.requireNonNull(a.get(1).constant()))
-                    .lengthAt(0);
+            ArrayColumn needles = ColumnShapes.compact(given);
+            StringInput parts = StringInput.of(needles.elements());
+            int count = needles.lengthAt(0);
             if (!regexp) {
                 return anyPart(IntStream.range(0, count).mapToObj(parts::copy).toList());
             }
@@ -251,10 +235,7 @@ public final class SearchFunctions implements FunctionFamily {
     }
 
     private static void like(FunctionRegistry.Registration r, String name, boolean fold, boolean negated) {
-        r.add(name, (a, c) -> {
-            Signatures.count(name, a, 2);
-            Signatures.string(name, a, 0);
-            Signatures.string(name, a, 1);
+        r.add(name, takes(TEXT, TEXT), (a, c) -> {
             LikePattern constant = a.get(1).isConstant() ? new LikePattern(a.get(1).string(), fold) : null;
             return new Resolved(Kernels.UINT8, (columns, n) -> {
                 byte[] truths = constant == null ? likeByRow(columns, n, fold)
@@ -317,19 +298,14 @@ public final class SearchFunctions implements FunctionFamily {
     }
 
     private static Resolved extractAll(List<Argument> a) {
-        Signatures.count("extractAll", a, 2);
-        Signatures.string("extractAll", a, 0);
         RegularExpression pattern = RegularExpression.of("extractAll", a, 1);
         int group = Math.min(1, pattern.groupCount());
-        return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
-            StringInput text = StringInput.of(columns[0]);
-            return SplitFunctions.arrays(n, (row, add) -> {
-                RegularExpression.Search search = pattern.in(text, row);
-                // Nothing can follow a match of nothing.
-                while (search.find() && !search.isEmpty()) {
-                    add.accept(search.group(group));
-                }
-            });
+        return SplitFunctions.pieces(0, (text, row, out) -> {
+            RegularExpression.Search search = pattern.in(text, row);
+            // Nothing can follow a match of nothing.
+            while (search.find() && !search.isEmpty()) {
+                out.append(search.group(group));
+            }
         });
     }
 }

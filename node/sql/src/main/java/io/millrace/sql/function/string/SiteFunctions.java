@@ -12,7 +12,6 @@ import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.ScalarFunction;
 import io.millrace.sql.function.Takes;
-import io.millrace.values.column.Append;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.StringInput;
@@ -20,9 +19,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.hash.CityHash;
 import io.millrace.values.type.ColumnShapes;
-import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.number.NumberType;
-import io.millrace.values.type.string.StringType;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -67,7 +64,7 @@ public final class SiteFunctions implements FunctionFamily {
                                 from, end - from - (end > from && "/?#".indexOf(b[end - 1]) >= 0 ? 1 : 0))));
     }
 
-    private static String withoutWww(String host) {
+    static String withoutWww(String host) {
         return host.startsWith("www.") ? host.substring(4) : host;
     }
 
@@ -116,20 +113,17 @@ public final class SiteFunctions implements FunctionFamily {
     }
 
     private static Resolved levels(boolean hasRoot) {
-        return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
-            StringInput in = StringInput.of(columns[0]);
-            return Kernels.arrays(StringType.STRING, n, (row, out) -> {
-                String url = in.latin1(row);
-                Matcher root = ROOT.matcher(url);
-                int path = root.lookingAt() ? root.end() : url.length();
-                if (hasRoot && !url.isEmpty()) {
-                    Append.bytes(out, in.bytes(), in.start(row), Math.min(path + 1, url.length()));
-                }
-                int from = hasRoot ? 0 : path;
-                for (Matcher level = LEVEL.matcher(url).region(path, url.length()); level.find();) {
-                    Append.bytes(out, in.bytes(), in.start(row) + from, level.end() - from);
-                }
-            });
+        return SplitFunctions.pieces(0, (in, row, out) -> {
+            String url = in.latin1(row);
+            Matcher root = ROOT.matcher(url);
+            int path = root.lookingAt() ? root.end() : url.length();
+            if (hasRoot && !url.isEmpty()) {
+                out.append(in.bytes(), in.start(row), Math.min(path + 1, url.length()));
+            }
+            int from = hasRoot ? 0 : path;
+            for (Matcher level = LEVEL.matcher(url).region(path, url.length()); level.find(); ) {
+                out.append(in.bytes(), in.start(row) + from, level.end() - from);
+            }
         });
     }
 }

@@ -23,18 +23,15 @@ import io.millrace.values.type.LongInput;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.string.StringType;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Strings to arrays of strings and back. */
 public final class SplitFunctions implements FunctionFamily {
-
-    /** Appends one row's elements. */
-    public interface RowToStrings {
-        void apply(int row, Consumer<byte[]> add);
+    /** Appends the pieces of one row. */
+    interface Splitter {
+        void split(StringInput texts, int row, StringColumnBuilder out);
     }
 
     @Override
@@ -102,14 +99,18 @@ public final class SplitFunctions implements FunctionFamily {
         });
     }
 
-    public static Column arrays(int rowCount, RowToStrings row) {
-        ArrayColumnBuilder out = (ArrayColumnBuilder) new ArrayType(StringType.STRING).newBuilder(rowCount);
-        StringColumnBuilder elements = (StringColumnBuilder) out.elements();
-        for (int i = 0; i < rowCount; i++) {
-            row.apply(i, elements::append);
-            out.endRow();
-        }
-        return out.build();
+    /** An array of strings for each row of the argument at {@code index}. */
+    static Resolved pieces(int index, Splitter splitter) {
+        ArrayType type = new ArrayType(StringType.STRING);
+        return new Resolved(type, (columns, n) -> {
+            StringInput texts = StringInput.of(columns[index]);
+            ArrayColumnBuilder out = (ArrayColumnBuilder) type.newBuilder(n);
+            for (int row = 0; row < n; row++) {
+                splitter.split(texts, row, (StringColumnBuilder) out.elements());
+                out.endRow();
+            }
+            return out.build();
+        });
     }
 
     private static Resolved split(String name, List<Argument> a, String separator) {
@@ -117,27 +118,22 @@ public final class SplitFunctions implements FunctionFamily {
         Signatures.string(name, a, 1);
         byte[] by = ByteText.encode(separator);
         long most = a.size() == 3 ? Signatures.constantInteger(name, a, 2) : 0;
-        return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
-            StringInput in = StringInput.of(columns[1]);
-            return arrays(n, (row, add) -> {
-                byte[] bytes = in.bytes();
-                int at = in.start(row);
-                int end = in.end(row);
-                if (at == end && by.length == 0) {
-                    return;
+        return pieces(1, (in, row, out) -> {
+            byte[] bytes = in.bytes();
+            int at = in.start(row);
+            int end = in.end(row);
+            if (at == end && by.length == 0) {
+                return;
+            }
+            for (int made = 0; most <= 0 || made < most; made++) {
+                int found = by.length == 0 ? at + 1 : TextSearch.indexOf(bytes, at, end, by, 0, by.length);
+                int stop = found < 0 ? end : Math.min(found, end);
+                out.append(bytes, at, stop - at);
+                if (found < 0 || by.length == 0 && found >= end) {
+                    break;
                 }
-                int made = 0;
-                while (most <= 0 || made < most) {
-                    int found = by.length == 0 ? at + 1 : TextSearch.indexOf(bytes, at, end, by, 0, by.length);
-                    int stop = found < 0 ? end : Math.min(found, end);
-                    add.accept(java.util.Arrays.copyOfRange(bytes, at, stop));
-                    made++;
-                    if (found < 0 || by.length == 0 && found >= end) {
-                        break;
-                    }
-                    at = found + by.length;
-                }
-            });
+                at = found + by.length;
+            }
         });
     }
 
@@ -151,20 +147,17 @@ public final class SplitFunctions implements FunctionFamily {
         RegularExpression pattern = new RegularExpression(regexp);
         long limit = a.size() == 3 ? Signatures.constantInteger("splitByRegexp", a, 2) : 0;
         long most = limit <= 0 ? Long.MAX_VALUE : limit;
-        return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
-            StringInput in = StringInput.of(columns[1]);
-            return arrays(n, (row, add) -> {
-                RegularExpression.Search search = pattern.in(in, row);
-                long made = 0;
-                // As in ClickHouse, an empty match ends the splitting.
-                while (made < most && search.find() && !search.isEmpty()) {
-                    add.accept(search.takeBefore());
-                    made++;
-                }
-                if (made < most) {
-                    add.accept(search.rest());
-                }
-            });
+        return pieces(1, (in, row, out) -> {
+            RegularExpression.Search search = pattern.in(in, row);
+            long made = 0;
+            // As in ClickHouse, an empty match ends the splitting.
+            while (made < most && search.find() && !search.isEmpty()) {
+                out.append(search.takeBefore());
+                made++;
+            }
+            if (made < most) {
+                out.append(search.rest());
+            }
         });
     }
 
@@ -172,14 +165,11 @@ public final class SplitFunctions implements FunctionFamily {
         Signatures.count(name, a, 1, 2);
         Signatures.string(name, a, 0);
         long most = a.size() == 2 ? Signatures.constantInteger(name, a, 1) : 0;
-        return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
-            StringInput in = StringInput.of(columns[0]);
-            return arrays(n, (row, add) -> {
-                Matcher m = WatchedText.matcher(word, in.latin1(row));
-                for (long made = 0; (most <= 0 || made < most) && m.find(); made++) {
-                    add.accept(m.group().getBytes(StandardCharsets.ISO_8859_1));
-                }
-            });
+        return pieces(0, (in, row, out) -> {
+            Matcher m = WatchedText.matcher(word, in.latin1(row));
+            for (long made = 0; (most <= 0 || made < most) && m.find(); made++) {
+                out.append(in.bytes(), in.start(row) + m.start(), m.end() - m.start());
+            }
         });
     }
 

@@ -1,5 +1,9 @@
 package io.millrace.sql.function.string;
 
+import static io.millrace.sql.function.Takes.INTEGER;
+import static io.millrace.sql.function.Takes.TEXT;
+import static io.millrace.sql.function.Takes.takes;
+
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.ArgumentCasts;
 import io.millrace.sql.function.FunctionContext;
@@ -30,10 +34,10 @@ import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.uuid.UuidType;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 
 /** Strings as bytes: length, case, parts, joining. Functions named UTF8 count code points. */
 public final class StringFunctions implements FunctionFamily {
@@ -45,29 +49,19 @@ public final class StringFunctions implements FunctionFamily {
                         .measureString("lengthUTF8", a, NumberType.UINT64, StringFunctions::codePoints));
         r.add("empty", ArgumentCasts.asBytes(IpType.class::isInstance, (a, c) -> emptiness("empty", a, 1)));
         r.add("notEmpty", ArgumentCasts.asBytes(IpType.class::isInstance, (a, c) -> emptiness("notEmpty", a, 0)));
-        r.add("lower", List.of("lcase"), (a, c) -> {
-            Signatures.count("lower", a, 1);
-            Signatures.string("lower", a, 0);
-            return new Resolved(StringType.STRING,
-                    (columns, n) -> AsciiCase.lowerColumn(StringInput.of(columns[0]), n));
-        }, Trait.ANY_CASE);
+        r.add("lower", List.of("lcase"), takes(TEXT), (a, c) -> new Resolved(StringType.STRING,
+                (columns, n) -> AsciiCase.lowerColumn(StringInput.of(columns[0]), n)), Trait.ANY_CASE);
         r.add("upper", List.of("ucase"), (a, c) -> Kernels.mapString("upper", a, StringFunctions::upper),
                 Trait.ANY_CASE);
-        r.add("lowerUTF8",
-                (a, c) -> Kernels.mapString("lowerUTF8", a, (b, from, end, out) -> out.put(text(b, from, end)
-                        .toLowerCase(Locale.ROOT))));
-        r.add("upperUTF8",
-                (a, c) -> Kernels.mapString("upperUTF8", a, (b, from, end, out) -> out.put(text(b, from, end)
-                        .toUpperCase(Locale.ROOT))));
+        decoded(r, "lowerUTF8", text -> text.toLowerCase(Locale.ROOT));
+        decoded(r, "upperUTF8", text -> text.toUpperCase(Locale.ROOT));
         r.add("reverse", (a, c) -> a.size() == 1 && a.getFirst().type() instanceof ArrayType ? ArrayFunctions.reverse(a)
                 : Kernels.mapString("reverse", a, (b, from, end, out) -> {
                     for (int i = end - 1; i >= from; i--) {
                         out.put(b[i]);
                     }
                 }), Trait.ANY_CASE);
-        r.add("reverseUTF8",
-                (a, c) -> Kernels.mapString("reverseUTF8", a, (b, from, end, out) -> out.put(new StringBuilder(
-                        text(b, from, end)).reverse().toString())));
+        decoded(r, "reverseUTF8", text -> new StringBuilder(text).reverse().toString());
         trim(r, "trimBoth", "trim", true, true);
         trim(r, "trimLeft", "ltrim", true, false);
         trim(r, "trimRight", "rtrim", false, true);
@@ -77,8 +71,8 @@ public final class StringFunctions implements FunctionFamily {
         r.add("substring", List.of("substr", "mid", "byteSlice"), (a, c) -> substring("substring", a, false),
                 Trait.ANY_CASE);
         r.add("substringUTF8", List.of("substrUTF8"), (a, c) -> substring("substringUTF8", a, true));
-        r.add("left", (a, c) -> side("left", a, true), Trait.ANY_CASE);
-        r.add("right", (a, c) -> side("right", a, false), Trait.ANY_CASE);
+        r.add("left", takes(TEXT, INTEGER), (a, c) -> side(a, true), Trait.ANY_CASE);
+        r.add("right", takes(TEXT, INTEGER), (a, c) -> side(a, false), Trait.ANY_CASE);
         r.add("startsWith",
                 (a, c) -> Kernels.compareStrings("startsWith", a, Kernels.UINT8, (x, y, i) -> matchesAt(x, x.start(i),
                         y, i)));
@@ -96,36 +90,24 @@ public final class StringFunctions implements FunctionFamily {
                         (b, from, end) -> end > from ? b[from] : 0),
                 Trait.ANY_CASE);
         r.add("char", (a, c) -> character(a), Trait.ANY_CASE);
-        r.add("appendTrailingCharIfAbsent", (a, c) -> {
-            Signatures.count("appendTrailingCharIfAbsent", a, 2);
-            Signatures.string("appendTrailingCharIfAbsent", a, 0);
+        r.add("appendTrailingCharIfAbsent", takes(TEXT, TEXT), (a, c) -> {
             byte[] suffix = ByteText.encode(Signatures.constantString("appendTrailingCharIfAbsent", a, 1));
-            return new Resolved(StringType.STRING, (columns, n) -> {
-                StringInput in = StringInput.of(columns[0]);
-                return Kernels.strings(n, (row, out) -> {
-                    out.put(in.bytes(), in.start(row), in.length(row));
-                    int last = Math.max(in.start(row), in.end(row) - suffix.length);
-                    if (in.length(row) > 0 && !Arrays.equals(in.bytes(), last, in.end(row), suffix, 0, suffix.length)) {
-                        out.put(suffix);
-                    }
-                });
+            return Kernels.mapString("appendTrailingCharIfAbsent", a.subList(0, 1), (b, from, end, out) -> {
+                out.put(b, from, end - from);
+                int last = Math.max(from, end - suffix.length);
+                if (end > from && !Arrays.equals(b, last, end, suffix, 0, suffix.length)) {
+                    out.put(suffix);
+                }
             });
         });
-        r.add("isValidUTF8", (a, c) -> Kernels.measureString("isValidUTF8", a, Kernels.UINT8, (b, from, end) -> {
-            try {
-                StandardCharsets.UTF_8.newDecoder().decode(java.nio.ByteBuffer.wrap(b, from, end - from));
-                return 1;
-            } catch (java.nio.charset.CharacterCodingException e) {
-                return 0; // this is the result, not a failure
-            }
-        }));
-        r.add("toValidUTF8",
-                (a, c) -> Kernels.mapString("toValidUTF8", a, Utf8::repair));
+        r.add("isValidUTF8", (a, c) -> Kernels.measureString(
+                "isValidUTF8", a, Kernels.UINT8, (b, from, end) -> Utf8.isWellFormed(b, from, end) ? 1 : 0));
+        TextEditFunctions.map(r, "toValidUTF8", Utf8::repair);
         r.add("format", (a, c) -> format(a, c));
     }
 
-    static String text(byte[] bytes, int from, int end) {
-        return ByteText.decode(bytes, from, end);
+    private static void decoded(FunctionRegistry.Registration r, String name, UnaryOperator<String> edit) {
+        TextEditFunctions.map(r, name, (b, from, end, out) -> out.put(edit.apply(ByteText.decode(b, from, end))));
     }
 
     private static void upper(byte[] b, int from, int end, ByteSink out) {
@@ -197,9 +179,7 @@ public final class StringFunctions implements FunctionFamily {
     }
 
     private static void trim(FunctionRegistry.Registration r, String name, String alias, boolean left, boolean right) {
-        r.add(name, List.of(alias), (a, c) -> {
-            Signatures.count(name, a, 1, 2);
-            Signatures.string(name, a, 0);
+        r.add(name, List.of(alias), takes(TEXT).optional(TEXT), (a, c) -> {
             String strip = SearchFunctions.latin1(a.size() > 1 ? Signatures.constantString(name, a, 1) : " ");
             return new Resolved(StringType.STRING, (columns, n) -> {
                 StringInput in = StringInput.of(columns[0]);
@@ -261,12 +241,7 @@ public final class StringFunctions implements FunctionFamily {
     }
 
     private static Resolved substring(String name, List<Argument> a, boolean utf8) {
-        Signatures.count(name, a, 2, 3);
-        Signatures.string(name, a, 0);
-        Signatures.integer(name, a, 1);
-        if (a.size() == 3) {
-            Signatures.integer(name, a, 2);
-        }
+        takes(TEXT, INTEGER).optional(INTEGER).check(name, a);
         return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             LongInput offset = Kernels.integers(columns, a, 1);
@@ -298,10 +273,7 @@ public final class StringFunctions implements FunctionFamily {
         return new long[] {start, Math.clamp(end, start, Math.max(start, size))};
     }
 
-    private static Resolved side(String name, List<Argument> a, boolean left) {
-        Signatures.count(name, a, 2);
-        Signatures.string(name, a, 0);
-        Signatures.integer(name, a, 1);
+    private static Resolved side(List<Argument> a, boolean left) {
         return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             LongInput count = Kernels.integers(columns, a, 1);
@@ -322,10 +294,7 @@ public final class StringFunctions implements FunctionFamily {
             Signatures.number("char", a, i);
         }
         return new Resolved(StringType.STRING, (columns, n) -> {
-            DoubleInput[] codes = new DoubleInput[columns.length];
-            for (int i = 0; i < codes.length; i++) {
-                codes[i] = DoubleInput.of(columns[i], a.get(i).type());
-            }
+            DoubleInput[] codes = Kernels.numbers(columns, a);
             return Kernels.strings(n, (row, out) -> {
                 for (DoubleInput code : codes) {
                     out.put((int) (long) code.at(row));

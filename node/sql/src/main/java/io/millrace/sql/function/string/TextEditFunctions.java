@@ -66,13 +66,8 @@ public final class TextEditFunctions implements FunctionFamily {
                 out.put(b[i]);
             }
         });
-        r.add("isValidASCII", (a, c) -> Kernels.measureString("isValidASCII", a, Kernels.UINT8, (b, from, end) -> {
-            int bits = 0;
-            for (int i = from; i < end; i++) {
-                bits |= b[i];
-            }
-            return bits < 0 ? 0 : 1;
-        }));
+        r.add("isValidASCII", (a, c) -> Kernels.measureString(
+                "isValidASCII", a, Kernels.UINT8, (b, from, end) -> AsciiCase.isAscii(b, from, end) ? 1 : 0));
     }
 
     static void map(FunctionRegistry.Registration r, String name, Kernels.StringToString edit, Trait... traits) {

@@ -1,14 +1,20 @@
 package io.millrace.sql.function.string;
 
+import static io.millrace.sql.function.Takes.INTEGER;
+import static io.millrace.sql.function.Takes.TEXT;
+import static io.millrace.sql.function.Takes.takes;
+
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Takes;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.conversion.ConversionFunctions;
 import io.millrace.sql.parser.SqlWords;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
@@ -34,7 +40,8 @@ public final class TextLayoutFunctions implements FunctionFamily {
 
     @Override
     public void register(FunctionRegistry.Registration r) {
-        r.add("printf", (a, c) -> printf(a), Trait.ANY_CASE);
+        Takes printed = takes(TEXT).optional(TEXT.or(NumberRules::isNumber)).orMore();
+        r.add("printf", printed, (a, c) -> printf(a), Trait.ANY_CASE);
         r.add("normalizeQuery", (a, c) -> Kernels.mapString("normalizeQuery", a,
                 (bytes, from, end, out) -> SqlWords.normalize(Arrays.copyOfRange(bytes, from, end), out)));
         r.add("bar", (a, c) -> bar(a), Trait.MAY_THROW);
@@ -47,7 +54,7 @@ public final class TextLayoutFunctions implements FunctionFamily {
         r.add("initcapUTF8", (a, c) -> Kernels.mapString("initcapUTF8", a, (bytes, from, end, out) -> {
             StringBuilder text = new StringBuilder();
             boolean inWord = false;
-            for (int letter : StringFunctions.text(bytes, from, end).codePoints().toArray()) {
+            for (int letter : ByteText.decode(bytes, from, end).codePoints().toArray()) {
                 text.appendCodePoint(inWord ? Character.toLowerCase(letter) : Character.toUpperCase(letter));
                 inWord = Character.isLetterOrDigit(letter);
             }
@@ -74,10 +81,7 @@ public final class TextLayoutFunctions implements FunctionFamily {
             }
         }
         return new Resolved(StringType.STRING, (columns, n) -> {
-            DoubleInput[] in = new DoubleInput[columns.length];
-            for (int i = 0; i < in.length; i++) {
-                in[i] = DoubleInput.of(columns[i], a.get(i).type());
-            }
+            DoubleInput[] in = Kernels.numbers(columns, a);
             return Kernels.strings(n, (row, out) -> {
                 double most = in.length == 4 ? in[3].at(row) : 80;
                 if (!(most >= 1 && most <= MAX_BAR)) {
@@ -96,14 +100,6 @@ public final class TextLayoutFunctions implements FunctionFamily {
     }
 
     private static Resolved printf(List<Argument> a) {
-        Signatures.count("printf", a, 1, Integer.MAX_VALUE);
-        Signatures.string("printf", a, 0);
-        for (int i = 1; i < a.size(); i++) {
-            DataType type = a.get(i).type();
-            if (!NumberRules.isNumber(type) && !StringType.isStringLike(type)) {
-                throw Signatures.illegal("printf", a, i);
-            }
-        }
         if (a.getFirst().isConstant()) {
             check(PrintfPattern.of(a.getFirst().string()), a);
         }

@@ -7,22 +7,16 @@ import static io.millrace.sql.function.Takes.takes;
 import io.millrace.sql.function.Composition;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
-import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Takes;
-import io.millrace.values.column.Append;
-import io.millrace.values.column.Column;
+import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.type.array.ArrayType;
-import io.millrace.values.type.string.StringType;
 
 /** Text as words or as n-grams. A word is a run of letters, digits and bytes above ASCII. */
 public final class TokenFunctions implements FunctionFamily {
-    private static final ArrayType TEXTS = new ArrayType(StringType.STRING);
-
     @Override
     public void register(FunctionRegistry.Registration r) {
         r.add("tokens", takes(TEXT).optional(TEXT), (a, c) -> {
@@ -30,7 +24,7 @@ public final class TokenFunctions implements FunctionFamily {
                 throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Not supported: the tokenizer '" + a.get(1).string()
                         + "'. Function tokens has only splitByNonAlpha");
             }
-            return new Resolved(TEXTS, TokenFunctions::words);
+            return SplitFunctions.pieces(0, TokenFunctions::words);
         });
         r.add("ngrams", takes(TEXT, INTEGER), (a, c) -> ngrams(Signatures.constantInteger("ngrams", a, 1)));
         has(r, "hasAnyTokens", "hasAny");
@@ -45,19 +39,16 @@ public final class TokenFunctions implements FunctionFamily {
         }));
     }
 
-    private static Column words(Column[] columns, int n) {
-        StringInput in = StringInput.of(columns[0]);
+    private static void words(StringInput in, int row, StringColumnBuilder out) {
         byte[] b = in.bytes();
-        return Kernels.arrays(StringType.STRING, n, (row, out) -> {
-            for (int at = in.start(row), from = at; at <= in.end(row); at++) {
-                if (at == in.end(row) || (b[at] >= 0 && !Character.isLetterOrDigit(b[at]))) {
-                    if (at > from) {
-                        Append.bytes(out, b, from, at - from);
-                    }
-                    from = at + 1;
+        for (int at = in.start(row), from = at; at <= in.end(row); at++) {
+            if (at == in.end(row) || (b[at] >= 0 && !Character.isLetterOrDigit(b[at]))) {
+                if (at > from) {
+                    out.append(b, from, at - from);
                 }
+                from = at + 1;
             }
-        });
+        }
     }
 
     private static Resolved ngrams(long length) {
@@ -65,16 +56,14 @@ public final class TokenFunctions implements FunctionFamily {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "The length in function ngrams must be at least 1, not " + length);
         }
-        return new Resolved(TEXTS, (columns, n) -> {
-            StringInput in = StringInput.of(columns[0]);
-            return Kernels.arrays(StringType.STRING, n, (row, out) -> {
-                int from = in.start(row);
-                for (int end = TextEditFunctions.skip(in, row, from, length - 1); end < in
-                        .end(row); from = TextEditFunctions.skip(in, row, from, 1)) {
-                    end = TextEditFunctions.skip(in, row, end, 1);
-                    Append.bytes(out, in.bytes(), from, end - from);
-                }
-            });
+        return SplitFunctions.pieces(0, (in, row, out) -> {
+            int from = in.start(row);
+            for (int end = TextEditFunctions.skip(in, row, from, length - 1);
+                    end < in.end(row);
+                    from = TextEditFunctions.skip(in, row, from, 1)) {
+                end = TextEditFunctions.skip(in, row, end, 1);
+                out.append(in.bytes(), from, end - from);
+            }
         });
     }
 }

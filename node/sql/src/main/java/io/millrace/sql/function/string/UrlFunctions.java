@@ -1,13 +1,14 @@
 package io.millrace.sql.function.string;
 
+import static io.millrace.sql.function.Takes.TEXT;
+import static io.millrace.sql.function.Takes.takes;
+
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
-import io.millrace.sql.function.Signatures;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.text.ByteSink;
-import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,6 @@ import java.util.regex.Pattern;
 
 /** Parts of URLs, found without checking the whole for validity. */
 public final class UrlFunctions implements FunctionFamily {
-
     private static final byte[] AFTER_SCHEME = {':', '/', '/'};
     private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*");
     private static final Pattern ADDRESS = Pattern.compile("[0-9.]+");
@@ -31,8 +31,8 @@ public final class UrlFunctions implements FunctionFamily {
     @Override
     public void register(FunctionRegistry.Registration r) {
         part(r, "protocol", UrlFunctions::protocol);
-        r.add("domain", (a, c) -> Kernels.mapString("domain", a, UrlFunctions::domain));
-        part(r, "domainWithoutWWW", url -> domain(url).startsWith("www.") ? domain(url).substring(4) : domain(url));
+        TextEditFunctions.map(r, "domain", UrlFunctions::domain);
+        part(r, "domainWithoutWWW", url -> SiteFunctions.withoutWww(domain(url)));
         part(r, "topLevelDomain", url -> {
             String domain = domain(url);
             int dot = domain.lastIndexOf('.');
@@ -59,30 +59,18 @@ public final class UrlFunctions implements FunctionFamily {
         });
         part(r, "cutFragment", url -> beforeAny(url, "#"));
         part(r, "cutQueryStringAndFragment", url -> beforeAny(url, "?#"));
-        part(r, "netloc", url -> {
-            int from = url.indexOf("://") + 3;
-            return from < 3 ? "" : beforeAny(url.substring(from), "/?#");
-        });
+        part(r, "netloc", UrlFunctions::authority);
         r.add("port", (a, c) -> Kernels.measureString("port", a, NumberType.UINT16, (b, from, end) -> {
-            String url = SearchFunctions.latin1(b, from, end);
-            int start = url.indexOf("://") + 3;
-            String authority = start < 3 ? "" : beforeAny(url.substring(start), "/?#");
+            String authority = authority(SearchFunctions.latin1(b, from, end));
             String port = authority.substring(authority.lastIndexOf(':') + 1);
             return authority.contains(":") && PORT.matcher(port).matches() && Integer.parseInt(port) < 65536
                     ? Integer.parseInt(port)
                     : 0;
         }));
-        r.add("decodeURLComponent",
-                (a, c) -> Kernels.mapString("decodeURLComponent", a, (b, from, end, out) -> decode(b, from, end,
-                        out, false)));
-        r.add("decodeURLFormComponent",
-                (a, c) -> Kernels.mapString("decodeURLFormComponent", a, (b, from, end, out) -> decode(b,
-                        from, end, out, true)));
-        r.add("encodeURLComponent", (a, c) -> Kernels.mapString("encodeURLComponent", a, UrlFunctions::encode));
-        r.add("extractURLParameter", (a, c) -> {
-            Signatures.count("extractURLParameter", a, 2);
-            Signatures.string("extractURLParameter", a, 0);
-            Signatures.string("extractURLParameter", a, 1);
+        TextEditFunctions.map(r, "decodeURLComponent", (b, from, end, out) -> decode(b, from, end, out, false));
+        TextEditFunctions.map(r, "decodeURLFormComponent", (b, from, end, out) -> decode(b, from, end, out, true));
+        TextEditFunctions.map(r, "encodeURLComponent", UrlFunctions::encode);
+        r.add("extractURLParameter", takes(TEXT, TEXT), (a, c) -> {
             return new Resolved(StringType.STRING, (columns, n) -> {
                 StringInput url = StringInput.of(columns[0]);
                 StringInput name = StringInput.of(columns[1]);
@@ -102,27 +90,18 @@ public final class UrlFunctions implements FunctionFamily {
     }
 
     static void part(FunctionRegistry.Registration r, String name, Part part) {
-        r.add(name,
-                (a, c) -> Kernels.mapString(name, a,
-                        (b, from, end, out) -> SearchFunctions.put(out, part.of(SearchFunctions
-                                .latin1(b, from, end)))));
+        TextEditFunctions.map(r, name, (b, from, end, out) ->
+                SearchFunctions.put(out, part.of(SearchFunctions.latin1(b, from, end))));
     }
 
     private static void list(FunctionRegistry.Registration r, String name, Part part) {
-        r.add(name, (a, c) -> {
-            Signatures.count(name, a, 1);
-            Signatures.string(name, a, 0);
-            return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
-                StringInput url = StringInput.of(columns[0]);
-                return SplitFunctions.arrays(n, (row, add) -> {
-                    for (String parameter : parameters(url.latin1(row))) {
-                        if (parameter.indexOf('=') >= 0) {
-                            add.accept(part.of(parameter).getBytes(StandardCharsets.ISO_8859_1));
-                        }
-                    }
-                });
-            });
-        });
+        r.add(name, takes(TEXT), (a, c) -> SplitFunctions.pieces(0, (url, row, out) -> {
+            for (String parameter : parameters(url.latin1(row))) {
+                if (parameter.indexOf('=') >= 0) {
+                    out.append(part.of(parameter).getBytes(StandardCharsets.ISO_8859_1));
+                }
+            }
+        }));
     }
 
     private static List<String> parameters(String url) {
@@ -147,6 +126,11 @@ public final class UrlFunctions implements FunctionFamily {
     private static String protocol(String url) {
         int colon = url.indexOf("://");
         return colon > 0 && SCHEME.matcher(url).region(0, colon).matches() ? url.substring(0, colon) : "";
+    }
+
+    private static String authority(String url) {
+        int from = url.indexOf("://") + 3;
+        return from < 3 ? "" : beforeAny(url.substring(from), "/?#");
     }
 
     /** The host: what stands before port and path and behind a user's name. */

@@ -37,7 +37,6 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -57,8 +56,8 @@ public final class CalendarFunctions implements FunctionFamily {
         relative(r, "toRelativeSecondNum", 1);
         relative(r, "toRelativeMinuteNum", 60);
         relative(r, "toRelativeHourNum", 3600);
-        r.add("toMicrosecond", takes(INSTANT).optional(TEXT), (a, c) -> fraction(a, 1_000_000));
-        r.add("toNanosecond", takes(INSTANT).optional(TEXT), (a, c) -> fraction(a, 1_000_000_000));
+        r.add("toMicrosecond", takes(INSTANT).optional(TEXT), (a, c) -> fraction(NumberType.UINT32, a, 1_000_000));
+        r.add("toNanosecond", takes(INSTANT).optional(TEXT), (a, c) -> fraction(NumberType.UINT32, a, 1_000_000_000));
         fromDays(r, "fromDaysSinceYearZero", DateType.DATE);
         fromDays(r, "fromDaysSinceYearZero32", DateType.DATE32);
         r.add("YYYYMMDDToDate", takes(NUMBER), Composition.of(f -> f.call("makeDate", digitPairs(f, 2))));
@@ -72,7 +71,7 @@ public final class CalendarFunctions implements FunctionFamily {
         }));
         r.add("toLastDayOfWeek", takes(TIME).optional(INTEGER).optional(TEXT), (a, c) -> {
             int lastDay = a.size() > 1 && (Signatures.constantInteger("toLastDayOfWeek", a, 1) & 1) != 0 ? 7 : 6;
-            ZoneId zone = zone("toLastDayOfWeek", a, 2, c);
+            ZoneId zone = TimeFunctions.zone("toLastDayOfWeek", a, 2, c);
             return TimeRoundFunctions.toDate(a.getFirst().type(), zone,
                     day -> day + Math.floorMod(lastDay - CivilDate.dayOfWeek(day), 7));
         });
@@ -93,12 +92,6 @@ public final class CalendarFunctions implements FunctionFamily {
         r.add("timeSlots", takes(INSTANT, NUMBER).optional(NUMBER), CalendarFunctions::slots, Trait.MAY_THROW);
     }
 
-    /** The zone that an argument names, or else that of the first argument. */
-    static ZoneId zone(String name, List<Argument> a, int index, FunctionContext c) {
-        return Objects.requireNonNullElse(ConversionFunctions.zone(name, a, index),
-                TimeFunctions.zone(a.getFirst().type(), c));
-    }
-
     private static void ofDate(FunctionRegistry.Registration r, String name, DataType type,
             ToLongFunction<CivilDate> part) {
         TimeFunctions.part(r, name, List.of(), type, (day, second) -> part.applyAsLong(CivilDate.of(day)));
@@ -106,9 +99,9 @@ public final class CalendarFunctions implements FunctionFamily {
 
     private static void relative(FunctionRegistry.Registration r, String name, int unitSeconds) {
         r.add(name, takes(TIME).optional(TEXT), (a, c) -> {
-            ZoneId zone = zone(name, a, 1, c);
+            ZoneId zone = TimeFunctions.zone(name, a, 1, c);
             DataType from = a.getFirst().type();
-            long ticks = Integers.powerOfTen(TimeFunctions.fractionDigits(from));
+            long ticks = TimeFunctions.ticksPerSecond(from);
             // Where hours do not start with those of UTC, ClickHouse counts from another origin.
             int offset = new ZoneClock(zone).offsetAt(0);
             long origin = unitSeconds == 3600 && offset % 3600 != 0 ? offset - 86_400L : 0;
@@ -123,10 +116,10 @@ public final class CalendarFunctions implements FunctionFamily {
         });
     }
 
-    private static Resolved fraction(List<Argument> a, long perSecond) {
-        long ticks = Integers.powerOfTen(TimeFunctions.fractionDigits(a.getFirst().type()));
-        return ArithmeticFunctions.longs(NumberType.UINT32, a.subList(0, 1),
-                (x, y) -> Math.floorMod(x, ticks) * perSecond / ticks);
+    /** The part of a time that is less than a second. */
+    static Resolved fraction(DataType type, List<Argument> a, long perSecond) {
+        long ticks = TimeFunctions.ticksPerSecond(a.getFirst().type());
+        return ArithmeticFunctions.longs(type, a.subList(0, 1), (x, y) -> Math.floorMod(x, ticks) * perSecond / ticks);
     }
 
     private static void fromDays(FunctionRegistry.Registration r, String name, DateType type) {
@@ -155,9 +148,9 @@ public final class CalendarFunctions implements FunctionFamily {
         Predicate<DataType> withoutZone = type -> type.equals(new DateTimeType(null))
                 || (type instanceof DateTime64Type t && t.zone() == null);
         r.add(name, takes(withoutZone, TEXT), (a, c) -> {
-            ZoneId zone = zone(name, a, 1, c);
+            ZoneId zone = TimeFunctions.zone(name, a, 1, c);
             DataType type = a.getFirst().type();
-            long ticks = Integers.powerOfTen(TimeFunctions.fractionDigits(type));
+            long ticks = TimeFunctions.ticksPerSecond(type);
             return new Resolved(type, (columns, n) -> {
                 LongInput in = Kernels.integers(columns, a, 0);
                 ZoneClock clock = new ZoneClock(zone);

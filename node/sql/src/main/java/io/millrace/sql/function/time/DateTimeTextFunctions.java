@@ -1,10 +1,14 @@
 package io.millrace.sql.function.time;
 
+import static io.millrace.sql.function.Takes.ANYTHING;
+import static io.millrace.sql.function.Takes.takes;
+
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
+import io.millrace.sql.function.OnFailure;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
@@ -12,18 +16,14 @@ import io.millrace.sql.function.conversion.ConversionFunctions;
 import io.millrace.sql.time.TimeNames;
 import io.millrace.values.calendar.CivilDate;
 import io.millrace.values.calendar.ZoneClock;
-import io.millrace.values.column.ColumnBuilder;
-import io.millrace.values.column.IntColumnBuilder;
-import io.millrace.values.column.LongColumnBuilder;
-import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.Integers;
+import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
-import io.millrace.values.type.NullableType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
@@ -38,25 +38,14 @@ import java.util.Map;
 
 /** Dates and times to text by a pattern, and from text of any notation. */
 public final class DateTimeTextFunctions implements FunctionFamily {
-    private enum OnFailure {
-        THROW, NULL, ZERO
-    }
-
     @Override
     public void register(FunctionRegistry.Registration r) {
         r.add("formatDateTime", List.of("DATE_FORMAT"), (a, c) -> format(a, c), Trait.ANY_CASE);
         r.add("dateName", (a, c) -> dateName(a, c), Trait.ANY_CASE);
-        r.add("monthName", (a, c) -> {
-            Signatures.count("monthName", a, 1);
-            return name("monthName", a, 0, c, "month");
-        }, Trait.ANY_CASE);
+        r.add("monthName", takes(ANYTHING), (a, c) -> name("monthName", a, 0, c, "month"), Trait.ANY_CASE);
         for (boolean us : new boolean[] {false, true}) {
             for (OnFailure failure : OnFailure.values()) {
-                String suffix = switch (failure) {
-                    case THROW -> "";
-                    case NULL -> "OrNull";
-                    case ZERO -> "OrZero";
-                };
+                String suffix = failure.suffix();
                 String name = "parseDateTimeBestEffort" + (us ? "US" : "") + suffix;
                 Trait[] traits = us || failure != OnFailure.THROW ? new Trait[] {Trait.MAY_THROW}
                         : new Trait[] {Trait.MAY_THROW, Trait.ANY_CASE};
@@ -80,43 +69,33 @@ public final class DateTimeTextFunctions implements FunctionFamily {
         int digits = hasDigits ? ConversionFunctions.precision(name, a, 1) : 0;
         ZoneId given = ConversionFunctions.zone(name, a, hasDigits ? 2 : 1);
         DataType plain = is64 || digits > 0 ? new DateTime64Type(digits, given) : new DateTimeType(given);
-        DataType type = failure == OnFailure.NULL ? new NullableType(plain) : plain;
         ZoneId zone = given == null ? c.serverZone() : given;
         long perSecond = Integers.powerOfTen(digits);
-        return new Resolved(type, (columns, n) -> {
+        boolean isWide = plain instanceof DateTime64Type;
+        return new Resolved(failure.resultType(plain), (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             BestEffort parser = BestEffort.in(zone, us, InstantSource.fixed(c.now()));
-            ColumnBuilder out = type.newBuilder(n);
-            ColumnBuilder values = out instanceof NullableColumnBuilder b ? b.values() : out;
+            long[] out = new long[n];
+            byte[] failed = new byte[n];
             for (int i = 0; i < n; i++) {
-                boolean parsed = parser.readWhole(in.bytes(), in.start(i), in.end(i));
-                if (!parsed && failure == OnFailure.THROW) {
-                    throw new UserException(ErrorCode.CANNOT_PARSE_DATETIME,
+                boolean isRead = parser.readWhole(in.bytes(), in.start(i), in.end(i));
+                if (isRead && Math.abs(parser.epochSecond()) < Long.MAX_VALUE / perSecond) {
+                    out[i] = isWide
+                            ? parser.epochSecond() * perSecond + parser.nanos() / (1_000_000_000L / perSecond)
+                            : Math.clamp(parser.epochSecond(), 0L, 0xFFFFFFFFL);
+                } else if (failure != OnFailure.THROW) {
+                    failed[i] = 1;
+                } else if (isRead) {
+                    throw new UserException(
+                            ErrorCode.DECIMAL_OVERFLOW,
+                            "The time '" + in.string(i) + "' does not fit " + plain.text() + ": in function " + name);
+                } else {
+                    throw new UserException(
+                            ErrorCode.CANNOT_PARSE_DATETIME,
                             "Cannot parse DateTime: '" + in.string(i) + "' is no date or time: in function " + name);
                 }
-                if (parsed && Math.abs(parser.epochSecond()) >= Long.MAX_VALUE / perSecond) {
-                    if (failure == OnFailure.THROW) {
-                        throw new UserException(ErrorCode.DECIMAL_OVERFLOW,
-                                "The time '" + in.string(i) + "' does not fit " + plain.text() + ": in function "
-                                        + name);
-                    }
-                    parsed = false;
-                }
-                if (!parsed && out instanceof NullableColumnBuilder b) {
-                    b.appendNull();
-                    continue;
-                }
-                long seconds = parsed ? parser.epochSecond() : 0;
-                if (values instanceof LongColumnBuilder b) {
-                    b.append(parsed ? seconds * perSecond + parser.nanos() / (1_000_000_000L / perSecond) : 0);
-                } else {
-                    ((IntColumnBuilder) values).append((int) Math.clamp(seconds, 0L, 0xFFFFFFFFL));
-                }
-                if (out instanceof NullableColumnBuilder b) {
-                    b.endValue();
-                }
             }
-            return out.build();
+            return failure.result(ColumnShapes.ofLongs(plain, out, n), failed);
         });
     }
 
@@ -171,9 +150,9 @@ public final class DateTimeTextFunctions implements FunctionFamily {
                     "'%' must not be the last character in the format string, use '%%' instead");
         }
         DataType from = a.getFirst().type();
-        ZoneId zone = CalendarFunctions.zone("formatDateTime", a, 2, c);
-        boolean date = from == DateType.DATE || from == DateType.DATE32;
-        int digits = from instanceof DateTime64Type t ? t.precision() : 0;
+        ZoneId zone = TimeFunctions.zone("formatDateTime", a, 2, c);
+        boolean date = from instanceof DateType;
+        int digits = TimeFunctions.fractionDigits(from);
         long ticks = Integers.powerOfTen(digits);
         return new Resolved(StringType.STRING, (columns, n) -> {
             LongInput in = LongInput.of(columns[0], from);
@@ -203,8 +182,7 @@ public final class DateTimeTextFunctions implements FunctionFamily {
                 case 'Y' -> out.putPadded(d.year(), 4);
                 case 'y' -> out.putPadded(d.year() % 100, 2);
                 case 'C' -> out.putPadded(d.year() / 100, 2);
-                case 'm' -> out.putPadded(d.month(), 2);
-                case 'c' -> out.putPadded(d.month(), 2);
+                case 'm', 'c' -> out.putPadded(d.month(), 2);
                 case 'd' -> out.putPadded(d.day(), 2);
                 case 'e' -> out.putLong(d.day());
                 case 'H', 'k' -> out.putPadded(hour, 2);

@@ -47,10 +47,10 @@ public final class JodaFormatFunctions implements FunctionFamily {
     }
 
     private static Resolved format(String name, List<Argument> a, FunctionContext c) {
-        ZoneId zone = CalendarFunctions.zone(name, a, 2, c);
+        ZoneId zone = TimeFunctions.zone(name, a, 2, c);
         List<Piece> pieces = parse(Signatures.constantString(name, a, 1), zone);
         DataType type = a.getFirst().type();
-        long ticks = Integers.powerOfTen(TimeFunctions.fractionDigits(type));
+        long ticks = TimeFunctions.ticksPerSecond(type);
         return new Resolved(StringType.STRING, (columns, n) -> {
             LongInput in = Kernels.integers(columns, a, 0);
             ZoneClock clock = new ZoneClock(zone);

@@ -46,13 +46,15 @@ public final class MakeTimeFunctions implements FunctionFamily {
     }
 
     /** Fractions are cut; a value far outside any calendar is clamped to one that is still invalid. */
-    private static int[] parts(Column[] columns, List<Argument> a, int index, int rowCount) {
-        DoubleInput in = DoubleInput.of(columns[index], a.get(index).type());
-        int[] out = new int[rowCount];
-        for (int i = 0; i < rowCount; i++) {
-            out[i] = (int) in.at(i);
+    private static int[][] parts(Column[] columns, List<Argument> a, int count, int rowCount) {
+        int[][] parts = new int[count][rowCount];
+        for (int part = 0; part < count; part++) {
+            DoubleInput in = DoubleInput.of(columns[part], a.get(part).type());
+            for (int row = 0; row < rowCount; row++) {
+                parts[part][row] = (int) in.at(row);
+            }
         }
-        return out;
+        return parts;
     }
 
     /** Days since the epoch, where a month has 31 days that run over into the next one; Long.MIN_VALUE where there is none. */
@@ -66,16 +68,14 @@ public final class MakeTimeFunctions implements FunctionFamily {
         Signatures.count(name, a, 2, 3);
         numbers(name, a, 3);
         return new Resolved(type, (columns, n) -> {
-            int[] years = parts(columns, a, 0, n);
-            int[] seconds = parts(columns, a, 1, n);
-            int[] days = a.size() == 3 ? parts(columns, a, 2, n) : new int[0];
+            int[][] parts = parts(columns, a, a.size(), n);
             return Kernels.longs(type, n, row -> {
                 long made;
                 if (a.size() == 3) {
-                    made = day(years[row], seconds[row], days[row], leastYear);
+                    made = day(parts[0][row], parts[1][row], parts[2][row], leastYear);
                 } else {
-                    boolean valid = seconds[row] >= 1 && seconds[row] <= 365;
-                    made = valid ? day(years[row], 1, 1, leastYear) + seconds[row] - 1 : Long.MIN_VALUE;
+                    boolean valid = parts[1][row] >= 1 && parts[1][row] <= 365;
+                    made = valid ? day(parts[0][row], 1, 1, leastYear) + parts[1][row] - 1 : Long.MIN_VALUE;
                 }
                 return made < CivilDate.epochDay(leastYear, 1, 1) || made > lastDay ? 0 : made;
             });
@@ -95,10 +95,7 @@ public final class MakeTimeFunctions implements FunctionFamily {
         ZoneId given = ConversionFunctions.zone("makeDateTime", a, 6);
         DataType type = new DateTimeType(given);
         return new Resolved(type, (columns, n) -> {
-            int[][] parts = new int[6][];
-            for (int i = 0; i < 6; i++) {
-                parts[i] = parts(columns, a, i, n);
-            }
+            int[][] parts = parts(columns, a, 6, n);
             ZoneClock clock = new ZoneClock(given == null ? c.serverZone() : given);
             return Kernels.longs(type, n, row -> {
                 Long made = second(day(parts[0][row], parts[1][row], parts[2][row], 1970), parts[3][row], parts[4][row],
@@ -121,10 +118,7 @@ public final class MakeTimeFunctions implements FunctionFamily {
         DataType type = new DateTime64Type((int) precision, given);
         long ticks = Integers.powerOfTen((int) precision);
         return new Resolved(type, (columns, n) -> {
-            int[][] parts = new int[6][];
-            for (int i = 0; i < 6; i++) {
-                parts[i] = parts(columns, a, i, n);
-            }
+            int[][] parts = parts(columns, a, 6, n);
             DoubleInput fractions = a.size() > 6 ? DoubleInput.of(columns[6], a.get(6).type()) : null;
             ZoneClock clock = new ZoneClock(given == null ? c.serverZone() : given);
             return Kernels.longs(type, n, row -> {

@@ -4,20 +4,19 @@ import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.OnFailure;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.conversion.ConversionFunctions;
 import io.millrace.sql.time.TimePattern;
 import io.millrace.values.calendar.ZoneClock;
-import io.millrace.values.column.Column;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.Integers;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
-import io.millrace.values.type.NullableType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
 import java.time.ZoneId;
@@ -28,16 +27,6 @@ import org.jspecify.annotations.Nullable;
 public final class ParseTimeFunctions implements FunctionFamily {
     private static final long MAX_SECONDS = 0xFFFFFFFFL;
     private static final String USUAL_JODA = "yyyy-MM-dd HH:mm:ss";
-
-    private enum OnFailure {
-        THROW(""), NULL("OrNull"), ZERO("OrZero");
-
-        private final String suffix;
-
-        OnFailure(String suffix) {
-            this.suffix = suffix;
-        }
-    }
 
     /** From a function's name and a pattern, if the call has one, to what reads by it. */
     private interface Syntax {
@@ -66,7 +55,7 @@ public final class ParseTimeFunctions implements FunctionFamily {
 
     private static void add(FunctionRegistry.Registration r, String stem, List<String> aliases, OnFailure failure,
             Syntax syntax, boolean fractions) {
-        String name = stem + failure.suffix;
+        String name = stem + failure.suffix();
         r.add(name, aliases, (a, c) -> resolve(name, a, c, failure, syntax, fractions), Trait.MAY_THROW,
                 Trait.ANY_CASE);
     }
@@ -80,11 +69,10 @@ public final class ParseTimeFunctions implements FunctionFamily {
         ZoneId zone = given == null ? c.serverZone() : given;
         int digits = syntax.compile(name, pattern).fractionDigits();
         DataType plain = fractions ? new DateTime64Type(digits, zone) : new DateTimeType(zone);
-        DataType type = failure == OnFailure.NULL ? new NullableType(plain) : plain;
         long ticks = fractions ? Integers.powerOfTen(digits) : 1;
         long leastSecond = fractions ? Long.MIN_VALUE / ticks : 0;
         long mostSecond = fractions ? Long.MAX_VALUE / ticks - 1 : MAX_SECONDS;
-        return new Resolved(type, (columns, n) -> {
+        return new Resolved(failure.resultType(plain), (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             TimePattern parser = syntax.compile(name, pattern);
             ZoneClock clock = new ZoneClock(zone);
@@ -106,8 +94,7 @@ public final class ParseTimeFunctions implements FunctionFamily {
                             + (pattern == null ? "the default format of " + name : "the format '" + pattern + "'"));
                 }
             }
-            Column values = ColumnShapes.ofLongs(plain, out, n);
-            return failure == OnFailure.NULL ? ColumnShapes.withMask(values, failed) : values;
+            return failure.result(ColumnShapes.ofLongs(plain, out, n), failed);
         });
     }
 }

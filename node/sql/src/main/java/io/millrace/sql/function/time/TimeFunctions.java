@@ -1,6 +1,12 @@
 package io.millrace.sql.function.time;
 
+import static io.millrace.sql.function.Takes.INSTANT;
+import static io.millrace.sql.function.Takes.INTEGER;
+import static io.millrace.sql.function.Takes.TEXT;
+import static io.millrace.sql.function.Takes.takes;
+
 import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.ArgumentCasts;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
@@ -31,13 +37,12 @@ import io.millrace.values.type.time.DateType;
 import io.millrace.values.type.time.TimeType;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 /** Now, parts of dates and times, unix timestamps. */
 public final class TimeFunctions implements FunctionFamily {
-
     /** From a local time to a number; {@code day} is days since the epoch, {@code second} of the day. */
     interface LocalPart {
         long of(long day, int second);
@@ -81,24 +86,17 @@ public final class TimeFunctions implements FunctionFamily {
         r.add("toWeek", List.of("week"), (a, c) -> week("toWeek", a, c, NumberType.UINT8, Weeks::week), Trait.ANY_CASE);
         r.add("toYearWeek", List.of("yearweek"),
                 (a, c) -> week("toYearWeek", a, c, NumberType.UINT32, Weeks::yearWeek), Trait.ANY_CASE);
-        r.add("timeZoneOffset", List.of("timezoneOffset"), (a, c) -> offset(a, c));
+        r.add("timeZoneOffset", List.of("timezoneOffset"), takes(INSTANT), (a, c) -> offset(a, c));
         r.add("toMillisecond", (a, c) -> {
             Signatures.count("toMillisecond", a, 1, 2);
             time("toMillisecond", a, 0);
-            DataType type = a.getFirst().type();
-            long ticks = type instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
-            return ArithmeticFunctions.longs(NumberType.UINT16, a.subList(0, 1),
-                    (x, y) -> Math.floorMod(x, ticks) * 1000
-                            / ticks);
+            return CalendarFunctions.fraction(NumberType.UINT16, a, 1000);
         });
         r.add("toUnixTimestamp", (a, c) -> unixTimestamp(a, c), Trait.MAY_THROW);
-        for (int[] unit : new int[][] {{0, 0}, {3, 1}, {6, 2}, {9, 3}}) {
-            String suffix = List.of("Second", "Milli", "Micro", "Nano").get(unit[1]);
-            int precision = unit[0];
-            r.add("toUnixTimestamp64" + suffix, (a, c) -> toUnix64("toUnixTimestamp64" + suffix, a, precision),
-                    Trait.MAY_THROW);
-            r.add("fromUnixTimestamp64" + suffix, (a, c) -> fromUnix64("fromUnixTimestamp64" + suffix, a, precision));
-        }
+        unix64(r, "Second", 0);
+        unix64(r, "Milli", 3);
+        unix64(r, "Micro", 6);
+        unix64(r, "Nano", 9);
         r.add("fromUnixTimestamp", List.of("FROM_UNIXTIME"), (a, c) -> {
             Signatures.count("fromUnixTimestamp", a, 1, 3);
             if (a.size() > 1 && TimeType.isTime(a.getFirst().type())) {
@@ -109,16 +107,7 @@ public final class TimeFunctions implements FunctionFamily {
                 return ArithmeticFunctions.longs(new DateTimeType(null), a, (x, y) -> Math.clamp(x, 0L, 0xFFFFFFFFL));
             }
             // A text is not bound to the years of DateTime.
-            DataType type = new DateTime64Type(0, null);
-            Conversion toTime = Casts.of(a.getFirst().type(), type, c.serverZone());
-            List<Argument> formatted = new ArrayList<>(a);
-            formatted.set(0, new Argument(type, null));
-            Resolved text = DateTimeTextFunctions.format(formatted, c);
-            return new Resolved(text.type(), (columns, n) -> {
-                Column[] times = columns.clone();
-                times[0] = toTime.apply(columns[0]);
-                return text.kernel().apply(times, n);
-            });
+            return ArgumentCasts.withFirstAs(new DateTime64Type(0, null), a, c, DateTimeTextFunctions::format);
         });
         r.add("toTimeZone", List.of("toTimezone"), (a, c) -> {
             Signatures.count("toTimeZone", a, 2);
@@ -139,12 +128,8 @@ public final class TimeFunctions implements FunctionFamily {
 
     /** Seconds east of UTC. */
     private static Resolved offset(List<Argument> a, FunctionContext c) {
-        Signatures.count("timeZoneOffset", a, 1);
         DataType from = a.getFirst().type();
-        if (!(from instanceof DateTimeType) && !(from instanceof DateTime64Type)) {
-            throw Signatures.illegal("timeZoneOffset", a, 0);
-        }
-        long ticks = from instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
+        long ticks = ticksPerSecond(from);
         return new Resolved(NumberType.INT32, (columns, n) -> {
             ZoneClock clock = new ZoneClock(zone(from, c));
             LongInput in = LongInput.of(columns[0], from);
@@ -171,26 +156,39 @@ public final class TimeFunctions implements FunctionFamily {
         return TimeType.zoneOf(type, c.serverZone());
     }
 
+    /** The zone that an argument names, or else that of the first argument. */
+    static ZoneId zone(String name, List<Argument> a, int index, FunctionContext c) {
+        return Objects.requireNonNullElse(ConversionFunctions.zone(name, a, index), zone(a.getFirst().type(), c));
+    }
+
     /** The digits after the point in a time or a decimal number of seconds. */
     public static int fractionDigits(DataType type) {
         return type instanceof DateTime64Type t ? t.precision() : type.scale();
+    }
+
+    public static long ticksPerSecond(DataType type) {
+        return Integers.powerOfTen(fractionDigits(type));
     }
 
     /** Reads dates and times of any type as local days and seconds. */
     static Column parts(Column column, DataType type, ZoneId zone, DataType result, int n, LocalPart part) {
         LongInput in = LongInput.of(column, type);
         long[] values = new long[n];
-        if (type == DateType.DATE || type == DateType.DATE32) {
+        if (type instanceof DateType) {
             Arrays.setAll(values, row -> in.at(row) * 86_400L);
         } else {
-            localSeconds(in, type instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1,
-                    new ZoneClock(zone), values);
+            localSeconds(in, ticksPerSecond(type), new ZoneClock(zone), values);
         }
         for (int row = 0; row < n; row++) {
             long day = Math.floorDiv(values[row], 86_400L);
             values[row] = part.of(day, (int) (values[row] - day * 86_400L));
         }
         return ColumnShapes.ofLongs(result, values, n);
+    }
+
+    /** {@link #parts} of the first argument. */
+    static Resolved ofLocalTime(DataType from, ZoneId zone, DataType result, LocalPart part) {
+        return new Resolved(result, (columns, n) -> parts(columns[0], from, zone, result, n, part));
     }
 
     private static void localSeconds(LongInput times, long ticks, ZoneClock clock, long[] out) {
@@ -211,10 +209,7 @@ public final class TimeFunctions implements FunctionFamily {
         r.add(name, aliases, (a, c) -> {
             Signatures.count(name, a, 1, 2);
             time(name, a, 0);
-            DataType from = a.getFirst().type();
-            ZoneId given = ConversionFunctions.zone(name, a, 1);
-            ZoneId zone = given == null ? zone(from, c) : given;
-            return new Resolved(type, (columns, n) -> parts(columns[0], from, zone, type, n, part));
+            return ofLocalTime(a.getFirst().type(), zone(name, a, 1, c), type, part);
         }, aliases.isEmpty() ? new Trait[0] : new Trait[] {Trait.ANY_CASE});
     }
 
@@ -243,19 +238,15 @@ public final class TimeFunctions implements FunctionFamily {
         Signatures.count("toDayOfWeek", a, 1, 3);
         time("toDayOfWeek", a, 0);
         long mode = a.size() > 1 ? Signatures.constantInteger("toDayOfWeek", a, 1) : 0;
-        DataType from = a.getFirst().type();
-        ZoneId given = ConversionFunctions.zone("toDayOfWeek", a, 2);
-        ZoneId zone = given == null ? zone(from, c) : given;
-        return new Resolved(NumberType.UINT8,
-                (columns, n) -> parts(columns[0], from, zone, NumberType.UINT8, n, (day, second) -> {
-                    int monday = CivilDate.dayOfWeek(day);
-                    return switch ((int) mode & 3) {
-                        case 0 -> monday;
-                        case 1 -> monday - 1;
-                        case 2 -> monday % 7;
-                        default -> monday % 7 + 1;
-                    };
-                }));
+        return ofLocalTime(a.getFirst().type(), zone("toDayOfWeek", a, 2, c), NumberType.UINT8, (day, second) -> {
+            int monday = CivilDate.dayOfWeek(day);
+            return switch ((int) mode & 3) {
+                case 0 -> monday;
+                case 1 -> monday - 1;
+                case 2 -> monday % 7;
+                default -> monday % 7 + 1;
+            };
+        });
     }
 
     private interface WeekNumber {
@@ -265,22 +256,15 @@ public final class TimeFunctions implements FunctionFamily {
     private static Resolved week(String name, List<Argument> a, FunctionContext c, DataType type, WeekNumber number) {
         Signatures.count(name, a, 1, 3);
         if (StringType.isStringLike(a.getFirst().type())) {
-            Conversion read = Casts.of(a.getFirst().type(), new DateTimeType(null), c.serverZone());
-            List<Argument> asTime = new ArrayList<>(a);
-            asTime.set(0, new Argument(new DateTimeType(null), null));
-            Resolved ofTime = week(name, asTime, c, type, number);
-            return new Resolved(type, (columns, n) -> ofTime.kernel().apply(new Column[] {read.apply(columns[0])}, n));
+            return ArgumentCasts.withFirstAs(
+                    new DateTimeType(null), a, c, (cast, _) -> week(name, cast, c, type, number));
         }
         time(name, a, 0);
         long mode = a.size() > 1 ? Signatures.constantInteger(name, a, 1) : 0;
         if (mode < 0) {
             throw Signatures.illegal(name, a, 1);
         }
-        DataType from = a.getFirst().type();
-        ZoneId given = ConversionFunctions.zone(name, a, 2);
-        ZoneId zone = given == null ? zone(from, c) : given;
-        return new Resolved(type, (columns, n) -> parts(columns[0], from, zone, type, n,
-                (day, second) -> number.of(day, (int) mode)));
+        return ofLocalTime(a.getFirst().type(), zone(name, a, 2, c), type, (day, _) -> number.of(day, (int) mode));
     }
 
     private static Resolved unixTimestamp(List<Argument> a, FunctionContext c) {
@@ -295,11 +279,18 @@ public final class TimeFunctions implements FunctionFamily {
         return new Resolved(NumberType.UINT32, (columns, n) -> conversion.apply(columns[0]));
     }
 
+    private static void unix64(FunctionRegistry.Registration r, String unit, int precision) {
+        String to = "toUnixTimestamp64" + unit;
+        String from = "fromUnixTimestamp64" + unit;
+        r.add(to, takes(DateTime64Type.class::isInstance), (a, c) -> toUnix64(to, a, precision), Trait.MAY_THROW);
+        r.add(from, takes(INTEGER).optional(TEXT), (a, c) -> {
+            DataType type = new DateTime64Type(precision, ConversionFunctions.zone(from, a, 1));
+            return ArithmeticFunctions.longs(type, a.subList(0, 1), (x, y) -> x);
+        });
+    }
+
     private static Resolved toUnix64(String name, List<Argument> a, int precision) {
-        Signatures.count(name, a, 1);
-        if (!(a.getFirst().type() instanceof DateTime64Type t)) {
-            throw Signatures.illegal(name, a, 0);
-        }
+        DateTime64Type t = (DateTime64Type) a.getFirst().type();
         long up = Integers.powerOfTen(Math.max(0, precision - t.precision()));
         long down = Integers.powerOfTen(Math.max(0, t.precision() - precision));
         return ArithmeticFunctions.longs(NumberType.INT64, a, (x, y) -> {
@@ -309,12 +300,5 @@ public final class TimeFunctions implements FunctionFamily {
             }
             return x * up / down;
         });
-    }
-
-    private static Resolved fromUnix64(String name, List<Argument> a, int precision) {
-        Signatures.count(name, a, 1, 2);
-        Signatures.integer(name, a, 0);
-        DataType type = new DateTime64Type(precision, ConversionFunctions.zone(name, a, 1));
-        return ArithmeticFunctions.longs(type, a.subList(0, 1), (x, y) -> x);
     }
 }

@@ -8,6 +8,7 @@ import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Takes;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.conversion.ConversionFunctions;
 import io.millrace.sql.syntax.ToTimeCalls;
@@ -21,7 +22,6 @@ import io.millrace.values.type.LongInput;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
-import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.dynamic.MixedType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
@@ -133,15 +133,11 @@ public final class TimeOfDayFunctions implements FunctionFamily {
         return hasTime(a) && !plain(a, 0).equals(plain(a, 1)) && a.stream()
                 .map(each -> TypeTraits.plain(each.type()))
                 .allMatch(type -> type instanceof TimeOfDayType || type instanceof DateTimeType
-                        || type instanceof DateTime64Type || isNumber(type));
-    }
-
-    private static boolean isNumber(DataType type) {
-        return NumberRules.isAnyNumber(type) || type instanceof DecimalType;
+                        || type instanceof DateTime64Type || Takes.NUMBER.test(type));
     }
 
     private static Resolved compare(String name, List<Argument> a, FunctionContext c) {
-        if (a.stream().anyMatch(each -> isNumber(each.type()))) {
+        if (a.stream().anyMatch(each -> Takes.NUMBER.test(each.type()))) {
             return inSeconds(name, a, c);
         }
         DataType common = Supertype.of(plain(a, 0), plain(a, 1));

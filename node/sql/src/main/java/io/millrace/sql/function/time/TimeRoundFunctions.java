@@ -1,5 +1,8 @@
 package io.millrace.sql.function.time;
 
+import static io.millrace.sql.function.Takes.TEXT;
+import static io.millrace.sql.function.Takes.takes;
+
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
@@ -29,6 +32,7 @@ import io.millrace.values.type.time.TimeType;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** toStartOfHour and the like, toStartOfInterval, dateTrunc: a time moved back to where its hour, day or month began. */
 public final class TimeRoundFunctions implements FunctionFamily {
@@ -67,7 +71,7 @@ public final class TimeRoundFunctions implements FunctionFamily {
         toSeconds(r, "toStartOfTenMinutes", 600);
         toSeconds(r, "toStartOfFifteenMinutes", 900);
         toSeconds(r, "timeSlot", 1800);
-        r.add("toStartOfFiveMinute", (a, c) -> seconds("toStartOfFiveMinute", a, c, 300));
+        toSeconds(r, "toStartOfFiveMinute", 300);
         subSecond(r, "toStartOfSecond", 0);
         subSecond(r, "toStartOfMillisecond", 3);
         subSecond(r, "toStartOfMicrosecond", 6);
@@ -78,7 +82,7 @@ public final class TimeRoundFunctions implements FunctionFamily {
             Signatures.count("toTime", a, 1, 2);
             TimeFunctions.time("toTime", a, 0);
             DataType from = a.getFirst().type();
-            ZoneId zone = CalendarFunctions.zone("toTime", a, 1, c);
+            ZoneId zone = TimeFunctions.zone("toTime", a, 1, c);
             DataType type = new DateTimeType(a.size() > 1 ? zone : TimeType.ownZone(from));
             return new Resolved(type, (columns, n) -> {
                 ZoneClock clock = new ZoneClock(zone);
@@ -98,10 +102,7 @@ public final class TimeRoundFunctions implements FunctionFamily {
     private static Resolved day(String name, List<Argument> a, FunctionContext c, int zoneAt,
             LongUnaryOperator operator) {
         TimeFunctions.time(name, a, 0);
-        DataType from = a.getFirst().type();
-        ZoneId given = ConversionFunctions.zone(name, a, zoneAt);
-        ZoneId zone = given == null ? TimeFunctions.zone(from, c) : given;
-        return toDate(from, zone, operator);
+        return toDate(a.getFirst().type(), TimeFunctions.zone(name, a, zoneAt, c), operator);
     }
 
     private static void toSeconds(FunctionRegistry.Registration r, String name, long unit) {
@@ -113,15 +114,13 @@ public final class TimeRoundFunctions implements FunctionFamily {
         TimeFunctions.time(name, a, 0);
         DataType from = a.getFirst().type();
         ZoneId given = ConversionFunctions.zone(name, a, 1);
-        if (unit < DAY && (from == DateType.DATE || from == DateType.DATE32)) {
+        if (unit < DAY && from instanceof DateType) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                     "Illegal type " + from.text() + " of argument of function "
                             + name + ". Should be DateTime or DateTime64");
         }
         ZoneId zone = given == null ? TimeFunctions.zone(from, c) : given;
-        DataType type = new DateTimeType(given != null ? given
-                : from instanceof DateTimeType t ? t.zone()
-                        : from instanceof DateTime64Type t ? t.zone() : null);
+        DataType type = new DateTimeType(given != null ? given : TimeType.ownZone(from));
         return toDateTime(type, c, (columns, n) -> startOf(columns[0], from, zone, n, unit));
     }
 
@@ -143,11 +142,11 @@ public final class TimeRoundFunctions implements FunctionFamily {
 
     private static Column startOf(Column column, DataType from, ZoneId zone, int n, long unit) {
         ZoneClock clock = new ZoneClock(zone);
-        if (from == DateType.DATE || from == DateType.DATE32) {
+        if (from instanceof DateType) {
             LongInput in = LongInput.of(column, from);
             return Kernels.longs(NumberType.INT64, n, row -> clock.startOfDay(in.at(row)));
         }
-        long ticks = from instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
+        long ticks = TimeFunctions.ticksPerSecond(from);
         LongInput in = LongInput.of(column, from);
         long[] out = new long[n];
         long start = 0;
@@ -166,17 +165,17 @@ public final class TimeRoundFunctions implements FunctionFamily {
     }
 
     private static void subSecond(FunctionRegistry.Registration r, String name, int digits) {
-        r.add(name, (a, c) -> {
-            Signatures.count(name, a, 1, 2);
-            if (!(a.getFirst().type() instanceof DateTime64Type t)) {
-                throw Signatures.illegal(name, a, 0);
-            }
-            ZoneId given = ConversionFunctions.zone(name, a, 1);
-            DataType type = new DateTime64Type(Math.max(t.precision(), digits), given == null ? t.zone() : given);
-            long up = Integers.powerOfTen(Math.max(0, digits - t.precision()));
-            long cut = Integers.powerOfTen(Math.max(0, t.precision() - digits));
-            return ArithmeticFunctions.longs(type, a.subList(0, 1), (x, y) -> Math.floorDiv(x * up, cut) * cut);
-        });
+        r.add(name, takes(DateTime64Type.class::isInstance).optional(TEXT), (a, c) ->
+                withinSecond(a.getFirst(), digits, 1, ConversionFunctions.zone(name, a, 1)));
+    }
+
+    /** Rounds a DateTime64 down to a multiple of {@code count} in the last of so many digits. */
+    private static Resolved withinSecond(Argument time, int digits, long count, @Nullable ZoneId given) {
+        DateTime64Type from = (DateTime64Type) time.type();
+        DataType type = new DateTime64Type(Math.max(digits, from.precision()), given == null ? from.zone() : given);
+        long up = Integers.powerOfTen(Math.max(0, digits - from.precision()));
+        long cut = Integers.powerOfTen(Math.max(0, from.precision() - digits)) * count;
+        return ArithmeticFunctions.longs(type, List.of(time), (x, y) -> Math.floorDiv(x * up, cut) * cut);
     }
 
     /** toStartOfInterval(time, count, 'unit'[, zone]): the analysis has taken the interval apart. */
@@ -195,14 +194,10 @@ public final class TimeRoundFunctions implements FunctionFamily {
     }
 
     private static Resolved rounded(String name, Argument time, TimeUnit unit, long count,
-            java.time.@org.jspecify.annotations.Nullable ZoneId given,
-            FunctionContext c) {
+            @Nullable ZoneId given, FunctionContext c) {
         DataType from = time.type();
         ZoneId zone = given == null ? TimeFunctions.zone(from, c) : given;
-        ZoneId kept = given != null ? given
-                : from instanceof DateTimeType t ? t.zone()
-                        : from instanceof DateTime64Type t ? t.zone()
-                                : null;
+        ZoneId kept = given != null ? given : TimeType.ownZone(from);
         return switch (unit) {
             case WEEK -> toDate(from, zone, day -> count == 1 ? day - CivilDate.dayOfWeek(day) + 1
                     : Math.floorDiv(day - 4, 7 * count) * 7 * count + 4);
@@ -214,8 +209,7 @@ public final class TimeRoundFunctions implements FunctionFamily {
                 return CivilDate.epochDay((int) (months / 12), (int) (months % 12) + 1, 1);
             });
             case DAY, HOUR, MINUTE, SECOND -> {
-                boolean date = from == DateType.DATE || from == DateType.DATE32;
-                if (date && unit != TimeUnit.DAY) {
+                if (from instanceof DateType && unit != TimeUnit.DAY) {
                     throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Illegal type " + from.text()
                             + " of argument of function " + name + " for an interval shorter than a day");
                 }
@@ -233,14 +227,10 @@ public final class TimeRoundFunctions implements FunctionFamily {
                         : (columns, n) -> sinceEpoch(columns[0], from, n, seconds));
             }
             case MILLISECOND, MICROSECOND, NANOSECOND -> {
-                if (!(from instanceof DateTime64Type t)) {
+                if (!(from instanceof DateTime64Type)) {
                     throw Signatures.illegal(name, List.of(time), 0);
                 }
-                int digits = unit == TimeUnit.MILLISECOND ? 3 : unit == TimeUnit.MICROSECOND ? 6 : 9;
-                DataType type = new DateTime64Type(Math.max(digits, t.precision()), kept);
-                long up = Integers.powerOfTen(Math.max(0, digits - t.precision()));
-                long cut = Integers.powerOfTen(Math.max(0, t.precision() - digits)) * count;
-                yield ArithmeticFunctions.longs(type, List.of(time), (x, y) -> Math.floorDiv(x * up, cut) * cut);
+                yield withinSecond(time, unit.fractionDigits(), count, given);
             }
         };
     }
@@ -257,7 +247,7 @@ public final class TimeRoundFunctions implements FunctionFamily {
 
     /** Minutes and seconds are counted from the epoch, whatever the zone. */
     private static Column sinceEpoch(Column column, DataType from, int n, long seconds) {
-        long ticks = from instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
+        long ticks = TimeFunctions.ticksPerSecond(from);
         LongInput in = LongInput.of(column, from);
         long[] out = new long[n];
         long start = 0;
@@ -270,9 +260,8 @@ public final class TimeRoundFunctions implements FunctionFamily {
 
     /** A day that Date does not have becomes its first or last. */
     static Resolved toDate(DataType from, ZoneId zone, LongUnaryOperator operator) {
-        return new Resolved(DateType.DATE,
-                (columns, n) -> TimeFunctions.parts(columns[0], from, zone, DateType.DATE, n, (day,
-                        second) -> Math.clamp(operator.applyAsLong(day), 0, CivilDate.MAX_DATE)));
+        return TimeFunctions.ofLocalTime(
+                from, zone, DateType.DATE, (day, _) -> Math.clamp(operator.applyAsLong(day), 0, CivilDate.MAX_DATE));
     }
 
     private static Resolved truncate(List<Argument> a, FunctionContext c) {

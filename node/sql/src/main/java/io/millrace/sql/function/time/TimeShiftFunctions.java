@@ -1,6 +1,7 @@
 package io.millrace.sql.function.time;
 
 import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.ArgumentCasts;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
@@ -61,16 +62,11 @@ public final class TimeShiftFunctions implements FunctionFamily {
         }
         if (StringType.isStringLike(from)) {
             // Text is read as a time of millisecond precision.
-            DataType type = new DateTime64Type(3, null);
-            Conversion read = Casts.of(from, type, c.serverZone());
-            Resolved inner = shift(name, List.of(new Argument(type, null), a.get(1)), c, unit, sign);
-            return new Resolved(inner.type(),
-                    (columns, n) -> inner.kernel()
-                            .apply(new Column[] {
-                                read.apply(columns[0]), columns[1]}, n));
+            return ArgumentCasts.withFirstAs(
+                    new DateTime64Type(3, null), a.subList(0, 2), c, (cast, _) -> shift(name, cast, c, unit, sign));
         }
         TimeFunctions.time(name, a, 0);
-        boolean date = from == DateType.DATE || from == DateType.DATE32;
+        boolean date = from instanceof DateType;
         DataType zoned = ConversionFunctions.inZone(from, ConversionFunctions.zone(name, a, 2));
         DataType type = result(zoned, unit, date);
         ZoneId zone = TimeFunctions.zone(zoned, c);
@@ -84,25 +80,14 @@ public final class TimeShiftFunctions implements FunctionFamily {
     }
 
     private static DataType result(DataType from, TimeUnit unit, boolean date) {
-        if (date && !unit.isDayOrLonger()) {
-            return unit.isSubSecond() ? new DateTime64Type(precision(unit), null)
-                    : from == DateType.DATE32 ? new DateTime64Type(0, null) : new DateTimeType(null);
-        }
         if (unit.isSubSecond()) {
-            int precision = from instanceof DateTime64Type t ? t.precision() : 0;
-            ZoneId zone = from instanceof DateTime64Type t ? t.zone()
-                    : from instanceof DateTimeType t ? t.zone() : null;
-            return new DateTime64Type(Math.max(precision, precision(unit)), zone);
+            int digits = Math.max(TimeFunctions.fractionDigits(from), unit.fractionDigits());
+            return new DateTime64Type(digits, TimeType.ownZone(from));
+        }
+        if (date && !unit.isDayOrLonger()) {
+            return from == DateType.DATE32 ? new DateTime64Type(0, null) : new DateTimeType(null);
         }
         return from;
-    }
-
-    private static int precision(TimeUnit unit) {
-        return switch (unit) {
-            case MILLISECOND -> 3;
-            case MICROSECOND -> 6;
-            default -> 9;
-        };
     }
 
     private static long clamp(DataType type, long value) {
@@ -115,8 +100,8 @@ public final class TimeShiftFunctions implements FunctionFamily {
             return unit.isCalendar() ? (v, n) -> CivilDate.of(v).plusMonths(n * unit.months()).epochDay()
                     : (v, n) -> v + n * (unit.nanos() / TimeUnit.DAY.nanos());
         }
-        long fromTicks = from instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
-        long ticks = type instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
+        long fromTicks = TimeFunctions.ticksPerSecond(from);
+        long ticks = TimeFunctions.ticksPerSecond(type);
         if (date) {
             return (v, n) -> clock.startOfDay(v) * ticks + units(n, unit, ticks);
         }

@@ -42,6 +42,11 @@ public enum TimeUnit {
         return !isCalendar() && nanos < 1_000_000_000L;
     }
 
+    /** The digits after the point that a unit below a second needs. */
+    int fractionDigits() {
+        return this == MILLISECOND ? 3 : this == MICROSECOND ? 6 : 9;
+    }
+
     /** {@code Day}, as in addDays. */
     public String title() {
         return name().charAt(0) + name().substring(1).toLowerCase(Locale.ROOT);

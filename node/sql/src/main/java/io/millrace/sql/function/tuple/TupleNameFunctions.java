@@ -1,14 +1,12 @@
 package io.millrace.sql.function.tuple;
 
 import io.millrace.sql.function.Argument;
-import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
-import io.millrace.sql.settings.QuerySettings;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.Column;
@@ -20,8 +18,6 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
-import io.millrace.values.type.DataType;
-import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.tuple.TupleType;
@@ -40,9 +36,6 @@ public final class TupleNameFunctions implements FunctionFamily {
         r.add("getSubcolumn", (a, c) -> subcolumn(a), RAW);
         r.add("tupleNames", (a, c) -> names(only("tupleNames", a)), RAW);
         r.add("tupleToNameValuePairs", (a, c) -> pairs(only("tupleToNameValuePairs", a)));
-        r.overload("toTypeName",
-                a -> a.size() == 1 && TypeTraits.contains(a.getFirst().type(), TupleType.class::isInstance),
-                (a, c) -> typeName(a.getFirst().type(), c), RAW);
         r.add("flattenTuple", (a, c) -> flatten(only("flattenTuple", a)), Trait.HANDLES_LOW_CARDINALITY);
         r.add("nested", (a, c) -> nested(a), Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY, Trait.MAY_THROW);
     }
@@ -61,11 +54,6 @@ public final class TupleNameFunctions implements FunctionFamily {
                     "Type " + a.getFirst().type().text() + " has no subcolumn " + path);
         }
         return found.ofFirstArgument();
-    }
-
-    private static Resolved typeName(DataType type, FunctionContext c) {
-        return Kernels.constantString(
-                c.settings().get(QuerySettings.PRINT_PRETTY_TYPE_NAMES) ? type.prettyText(0) : type.text());
     }
 
     private static Column nameColumn(TupleType tuple) {
