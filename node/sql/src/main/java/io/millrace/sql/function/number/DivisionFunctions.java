@@ -4,7 +4,7 @@ import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
-import io.millrace.sql.function.OnFailure;
+import io.millrace.sql.function.OnBadValue;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Takes;
@@ -61,13 +61,13 @@ public final class DivisionFunctions implements FunctionFamily {
     @Override
     public void register(FunctionRegistry.Registration r) {
         for (Operation operation : Operation.values()) {
-            for (OnFailure failure : OnFailure.values()) {
-                if (operation == Operation.POSITIVE_REMAINDER && failure == OnFailure.ZERO) {
+            for (OnBadValue failure : OnBadValue.values()) {
+                if (operation == Operation.POSITIVE_REMAINDER && failure == OnBadValue.ZERO) {
                     continue;
                 }
                 String name = operation.function + failure.suffix();
-                Trait[] traits = failure == OnFailure.THROW ? new Trait[] {Trait.MAY_THROW} : new Trait[0];
-                r.add(name, failure == OnFailure.THROW ? operation.aliases() : List.of(),
+                Trait[] traits = failure == OnBadValue.THROW ? new Trait[] {Trait.MAY_THROW} : new Trait[0];
+                r.add(name, failure == OnBadValue.THROW ? operation.aliases() : List.of(),
                         WideArithmetic.withAddresses((a, c) -> resolve(name, a, operation, failure)), traits);
             }
         }
@@ -81,12 +81,12 @@ public final class DivisionFunctions implements FunctionFamily {
         r.add("lcm", WideArithmetic.binary("lcm", (a, c) -> divisors("lcm", a, true)), Trait.MAY_THROW);
     }
 
-    private static Resolved resolve(String name, List<Argument> a, Operation operation, OnFailure failure) {
+    private static Resolved resolve(String name, List<Argument> a, Operation operation, OnBadValue failure) {
         Signatures.count(name, a, 2);
         DataType left = a.get(0).type();
         DataType right = a.get(1).type();
-        if ((left instanceof DecimalType || right instanceof DecimalType) && failure != OnFailure.NULL) {
-            return DecimalArithmetic.divide(name, a, operation == Operation.QUOTIENT, failure == OnFailure.THROW);
+        if ((left instanceof DecimalType || right instanceof DecimalType) && failure != OnBadValue.NULL) {
+            return DecimalArithmetic.divide(name, a, operation == Operation.QUOTIENT, failure == OnBadValue.THROW);
         }
         if (WideArithmetic.isAnyWide(a) && NumberRules.isAnyNumber(left) && NumberRules.isAnyNumber(right)) {
             return wide(operation, left, right, failure);
@@ -125,7 +125,7 @@ public final class DivisionFunctions implements FunctionFamily {
     }
 
     /** The same rules where an operand has 128 or 256 bits. */
-    private static Resolved wide(Operation operation, DataType left, DataType right, OnFailure failure) {
+    private static Resolved wide(Operation operation, DataType left, DataType right, OnBadValue failure) {
         Shape x = left.shape();
         Shape y = right.shape();
         boolean hasFloat = NumberRules.isFloating(left) || NumberRules.isFloating(right);
@@ -141,7 +141,7 @@ public final class DivisionFunctions implements FunctionFamily {
     }
 
     private static Column wideIntegers(Operation operation, DataType type, Shape x, Shape y, Column[] columns, int n,
-            OnFailure failure) {
+            OnBadValue failure) {
         BigInteger least = BigInteger.ONE.shiftLeft(x.widthBytes() * 8 - 1).negate();
         byte[] failed = new byte[n];
         Column values = WideIntegers.column(type.shape(), n, row -> {
@@ -164,8 +164,8 @@ public final class DivisionFunctions implements FunctionFamily {
         return failure.result(values, failed);
     }
 
-    private static void fail(String reason, OnFailure failure, byte[] failed, int row) {
-        if (failure == OnFailure.THROW) {
+    private static void fail(String reason, OnBadValue failure, byte[] failed, int row) {
+        if (failure == OnBadValue.THROW) {
             throw new UserException(ErrorCode.ILLEGAL_DIVISION, reason);
         }
         failed[row] = 1;
@@ -202,7 +202,7 @@ public final class DivisionFunctions implements FunctionFamily {
     }
 
     private static Column floating(Operation operation, DataType type, DataType x, DataType y, Column[] columns,
-            int n, OnFailure failure) {
+            int n, OnBadValue failure) {
         DoubleInput in = DoubleInput.of(columns[0], x);
         DoubleInput by = DoubleInput.of(columns[1], y);
         byte[] failed = new byte[n];

@@ -8,7 +8,7 @@ import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
-import io.millrace.sql.function.OnFailure;
+import io.millrace.sql.function.OnBadValue;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
@@ -44,10 +44,10 @@ public final class DateTimeTextFunctions implements FunctionFamily {
         r.add("dateName", (a, c) -> dateName(a, c), Trait.ANY_CASE);
         r.add("monthName", takes(ANYTHING), (a, c) -> name("monthName", a, 0, c, "month"), Trait.ANY_CASE);
         for (boolean us : new boolean[] {false, true}) {
-            for (OnFailure failure : OnFailure.values()) {
+            for (OnBadValue failure : OnBadValue.values()) {
                 String suffix = failure.suffix();
                 String name = "parseDateTimeBestEffort" + (us ? "US" : "") + suffix;
-                Trait[] traits = us || failure != OnFailure.THROW ? new Trait[] {Trait.MAY_THROW}
+                Trait[] traits = us || failure != OnBadValue.THROW ? new Trait[] {Trait.MAY_THROW}
                         : new Trait[] {Trait.MAY_THROW, Trait.ANY_CASE};
                 r.add(name, (a, c) -> bestEffort(name, a, c, us, failure, false), traits);
                 String name64 = "parseDateTime64BestEffort" + (us ? "US" : "") + suffix;
@@ -60,7 +60,7 @@ public final class DateTimeTextFunctions implements FunctionFamily {
         }
     }
 
-    private static Resolved bestEffort(String name, List<Argument> a, FunctionContext c, boolean us, OnFailure failure,
+    private static Resolved bestEffort(String name, List<Argument> a, FunctionContext c, boolean us, OnBadValue failure,
             boolean is64) {
         // The other functions also give a DateTime64 if a precision is passed.
         boolean hasDigits = is64 || (a.size() > 1 && NumberRules.isInteger(a.get(1).type()));
@@ -83,7 +83,7 @@ public final class DateTimeTextFunctions implements FunctionFamily {
                     out[i] = isWide
                             ? parser.epochSecond() * perSecond + parser.nanos() / (1_000_000_000L / perSecond)
                             : Math.clamp(parser.epochSecond(), 0L, 0xFFFFFFFFL);
-                } else if (failure != OnFailure.THROW) {
+                } else if (failure != OnBadValue.THROW) {
                     failed[i] = 1;
                 } else if (isRead) {
                     throw new UserException(

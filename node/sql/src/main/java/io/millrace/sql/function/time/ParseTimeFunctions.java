@@ -4,7 +4,7 @@ import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
-import io.millrace.sql.function.OnFailure;
+import io.millrace.sql.function.OnBadValue;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
@@ -35,8 +35,8 @@ public final class ParseTimeFunctions implements FunctionFamily {
 
     @Override
     public void register(FunctionRegistry.Registration r) {
-        for (OnFailure failure : OnFailure.values()) {
-            List<String> aliases = failure == OnFailure.NULL ? List.of("str_to_date") : List.of();
+        for (OnBadValue failure : OnBadValue.values()) {
+            List<String> aliases = failure == OnBadValue.NULL ? List.of("str_to_date") : List.of();
             add(r, "parseDateTime", aliases, failure, mySql("%Y-%m-%d %H:%i:%s"), false);
             add(r, "parseDateTime64", List.of(), failure, mySql("%Y-%m-%d %H:%i:%s.%f"), true);
             add(r, "parseDateTimeInJodaSyntax", List.of(), failure,
@@ -53,14 +53,14 @@ public final class ParseTimeFunctions implements FunctionFamily {
         return (name, pattern) -> TimePattern.ofMySql(name, pattern == null ? usual : pattern);
     }
 
-    private static void add(FunctionRegistry.Registration r, String stem, List<String> aliases, OnFailure failure,
+    private static void add(FunctionRegistry.Registration r, String stem, List<String> aliases, OnBadValue failure,
             Syntax syntax, boolean fractions) {
         String name = stem + failure.suffix();
         r.add(name, aliases, (a, c) -> resolve(name, a, c, failure, syntax, fractions), Trait.MAY_THROW,
                 Trait.ANY_CASE);
     }
 
-    private static Resolved resolve(String name, List<Argument> a, FunctionContext c, OnFailure failure,
+    private static Resolved resolve(String name, List<Argument> a, FunctionContext c, OnBadValue failure,
             Syntax syntax, boolean fractions) {
         Signatures.count(name, a, 1, 3);
         Signatures.string(name, a, 0);
@@ -84,7 +84,7 @@ public final class ParseTimeFunctions implements FunctionFamily {
                 long second = isRead ? parser.epochSecond(clock) : 0;
                 if (isRead && second >= leastSecond && second <= mostSecond) {
                     out[i] = second * ticks + parser.nanos() * ticks / 1_000_000_000L;
-                } else if (failure != OnFailure.THROW) {
+                } else if (failure != OnBadValue.THROW) {
                     failed[i] = 1;
                 } else if (isRead) {
                     throw new UserException(ErrorCode.VALUE_IS_OUT_OF_RANGE_OF_DATA_TYPE,

@@ -6,14 +6,14 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.NullableType;
 
 /** What a function gives for a row that it cannot compute. Each choice is a function of its own, named with a suffix. */
-public enum OnFailure {
+public enum OnBadValue {
     THROW(""),
     NULL("OrNull"),
     ZERO("OrZero");
 
     private final String suffix;
 
-    OnFailure(String suffix) {
+    OnBadValue(String suffix) {
         this.suffix = suffix;
     }
 
