@@ -21,7 +21,7 @@ final class AlterText {
         out.text("(");
         switch (action) {
             case AlterAction.AddColumn add -> {
-                out.text("ADD COLUMN ").text(add.ifNotExists() ? "IF NOT EXISTS " : "");
+                out.text("ADD COLUMN ").text(DdlText.ifNotExists(add.ifNotExists()));
                 ddl.column(add.column());
                 place(add.place());
             }
@@ -31,16 +31,13 @@ final class AlterText {
                 in(clear.partition());
             }
             case AlterAction.ModifyColumn modify -> {
-                out.text("MODIFY COLUMN ").text(modify.ifExists() ? "IF EXISTS " : "");
+                out.text("MODIFY COLUMN ").text(DdlText.ifExists(modify.ifExists()));
                 ddl.column(modify.column());
                 place(modify.place());
             }
             case AlterAction.RemoveColumnProperty remove -> {
-                out.text("MODIFY COLUMN ")
-                        .text(remove.ifExists() ? "IF EXISTS " : "")
-                        .text(SqlText.quotedIdentifier(remove.column()))
-                        .text(" REMOVE ")
-                        .text(remove.property().name());
+                out.text("MODIFY COLUMN ").text(DdlText.ifExists(remove.ifExists()));
+                out.text(SqlText.quotedIdentifier(remove.column()) + " REMOVE " + remove.property());
             }
             case AlterAction.RenameColumn rename -> {
                 column("RENAME COLUMN ", rename.ifExists(), rename.from());
@@ -54,10 +51,8 @@ final class AlterText {
                 out.text("MODIFY SETTING ");
                 queries.settingList(modify.settings());
             }
-            case AlterAction.ResetSetting reset -> {
-                out.text("RESET SETTING ");
-                out.joined(reset.names(), name -> out.text(SqlText.identifier(name)));
-            }
+            case AlterAction.ResetSetting reset ->
+                out.text("RESET SETTING " + AccessText.list(reset.names(), SqlText::identifier));
             case AlterAction.ModifyQuery modify -> {
                 out.text("MODIFY QUERY").line();
                 queries.write(modify.query());
@@ -65,10 +60,8 @@ final class AlterText {
             case AlterAction.ModifyRefresh modify -> modify.refresh().write(out.text("MODIFY "), queries);
             case AlterAction.ModifySecurity modify -> out.text("MODIFY ").text(modify.security().text());
             case AlterAction.ModifyComment modify -> out.text("MODIFY COMMENT ").text(SqlText.string(modify.comment()));
-            case AlterAction.ModifyOrderBy modify -> {
-                out.text("MODIFY ORDER BY ");
-                queries.expressions().element(modify.expression());
-            }
+            case AlterAction.ModifyOrderBy modify ->
+                queries.expressions().clause("MODIFY ORDER BY ", modify.expression());
             case AlterAction.ModifyTtl modify -> {
                 out.text("MODIFY ");
                 ddl.ttl(modify.ttl());
@@ -77,8 +70,8 @@ final class AlterText {
             case AlterAction.RemoveTtl _ -> out.text("REMOVE TTL");
             case AlterAction.MaterializeTtl materialize -> { out.text("MATERIALIZE TTL"); in(materialize.partition()); }
             case AlterAction.DropPart drop -> out.text("DROP PART ").text(SqlText.string(drop.name()));
-            case AlterAction.DropPartition drop -> partition("DROP ", drop.partition());
-            case AlterAction.OnPartition on -> new PartitionCommandText(out, ddl).write(on.command());
+            case AlterAction.DropPartition drop -> ddl.partition("DROP ", drop.partition());
+            case AlterAction.OnPartition on -> command(on.command());
             case AlterAction.MaterializeColumn materialize -> {
                 column("MATERIALIZE COLUMN ", false, materialize.column());
                 in(materialize.partition());
@@ -90,16 +83,13 @@ final class AlterText {
             case AlterAction.DeleteRows delete -> {
                 out.text("DELETE");
                 in(delete.partition());
-                where(delete.where());
+                queries.expressions().clause(" WHERE ", delete.where());
             }
             case AlterAction.UpdateRows update -> {
                 out.text("UPDATE ");
-                out.joined(update.assignments(), assignment -> {
-                    out.text(SqlText.columnName(assignment.column())).text(" = ");
-                    queries.expressions().element(assignment.value());
-                });
+                out.joined(update.assignments(), ddl::assignment);
                 in(update.partition());
-                where(update.where());
+                queries.expressions().clause(" WHERE ", update.where());
             }
         }
         out.text(")");
@@ -131,11 +121,11 @@ final class AlterText {
     }
 
     private void named(String command, boolean ifExists, String name) {
-        out.text(command).text(ifExists ? "IF EXISTS " : "").text(SqlText.identifier(name));
+        out.text(command).text(DdlText.ifExists(ifExists)).text(SqlText.identifier(name));
     }
 
     private void column(String command, boolean ifExists, String column) {
-        out.text(command).text(ifExists ? "IF EXISTS " : "").text(SqlText.columnName(column));
+        out.text(command).text(DdlText.ifExists(ifExists)).text(SqlText.columnName(column));
     }
 
     private void place(@Nullable Place place) {
@@ -148,20 +138,42 @@ final class AlterText {
         }
     }
 
-    private void partition(String command, PartitionChoice partition) {
-        out.text(command);
-        ddl.partition(partition);
-    }
-
-    private void in(@Nullable PartitionChoice partition) {
-        if (partition != null) {
-            out.text(" IN ");
-            ddl.partition(partition);
+    private void command(PartitionCommand command) {
+        switch (command) {
+            case PartitionCommand.Detach detach -> ddl.parts("DETACH ", detach.parts());
+            case PartitionCommand.Attach attach -> ddl.parts("ATTACH ", attach.parts());
+            case PartitionCommand.DropDetached drop -> ddl.parts("DROP DETACHED ", drop.parts());
+            case PartitionCommand.AttachFrom attach ->
+                withTable("ATTACH ", attach.partition(), " FROM ", attach.source());
+            case PartitionCommand.ReplaceFrom replace ->
+                withTable("REPLACE ", replace.partition(), " FROM ", replace.source());
+            case PartitionCommand.MoveTo move -> withTable("MOVE ", move.partition(), " TO TABLE ", move.target());
+            case PartitionCommand.MoveToStorage move -> {
+                ddl.parts("MOVE ", move.parts());
+                out.text(move.isVolume() ? " TO VOLUME " : " TO DISK ").text(SqlText.string(move.name()));
+            }
+            case PartitionCommand.Freeze freeze -> {
+                backup("FREEZE", freeze.partition());
+                out.text(freeze.name().isEmpty() ? "" : " WITH NAME " + SqlText.string(freeze.name()));
+            }
+            case PartitionCommand.Unfreeze unfreeze -> {
+                backup("UNFREEZE", unfreeze.partition());
+                out.text(" WITH NAME ").text(SqlText.string(unfreeze.name()));
+            }
         }
     }
 
-    private void where(Expression where) {
-        out.text(" WHERE ");
-        queries.expressions().element(where);
+    private void withTable(String command, PartitionChoice partition, String direction, QualifiedName table) {
+        ddl.partition(command, partition);
+        out.text(direction).text(SqlText.name(table));
+    }
+
+    private void backup(String command, PartitionChoice partition) {
+        out.text(command);
+        ddl.partition(" ", partition == PartitionChoice.All.ALL ? null : partition);
+    }
+
+    private void in(@Nullable PartitionChoice partition) {
+        ddl.partition(" IN ", partition);
     }
 }

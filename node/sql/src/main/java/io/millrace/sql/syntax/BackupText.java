@@ -1,6 +1,5 @@
 package io.millrace.sql.syntax;
 
-import io.millrace.sql.syntax.DdlStatement.PartitionChoice;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +37,7 @@ record BackupText(TextWriter out, QueryText queries) {
         switch (element) {
             case BackupElement.Table table -> {
                 renamed("TABLE ", SqlText.name(table.name()), SqlText.name(table.newName()));
-                list(" PARTITION", table.partitions(), this::partition);
+                list(" PARTITION", table.partitions(), new DdlText(out, queries)::partitionValue);
             }
             case BackupElement.Database database -> {
                 renamed("DATABASE ", SqlText.identifier(database.name()), SqlText.identifier(database.newName()));
@@ -62,14 +61,7 @@ record BackupText(TextWriter out, QueryText queries) {
         }
     }
 
-    private void partition(PartitionChoice partition) {
-        new DdlText(out, queries).partitionValue(partition);
-    }
-
     private void place(BackupClause.Place place) {
-        out.text(SqlText.identifier(place.engine()))
-                .text("(")
-                .joined(place.arguments(), queries.expressions()::element);
-        out.text(")");
+        queries.expressions().list(SqlText.identifier(place.engine()) + "(", place.arguments(), ")");
     }
 }

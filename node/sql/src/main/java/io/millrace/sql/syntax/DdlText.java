@@ -37,119 +37,75 @@ final class DdlText {
             case DdlStatement.CreateView create -> createView(create);
             case DdlStatement.CreateMaterializedView create -> createMaterializedView(create);
             case DdlStatement.CreateFunction create -> {
-                out.text(create.orReplace() ? "CREATE OR REPLACE FUNCTION " : "CREATE FUNCTION ");
-                out.text((create.ifNotExists() ? "IF NOT EXISTS " : "") + SqlText.identifier(create.name()));
-                out.onCluster(create.cluster());
+                String words = create.orReplace() ? "CREATE OR REPLACE FUNCTION " : "CREATE FUNCTION ";
+                head(words + ifNotExists(create.ifNotExists()), create.name(), create);
                 out.text(" AS " + SqlText.format(create.lambda()));
             }
-            case DdlStatement.DropFunction drop -> {
-                out.text("DROP FUNCTION " + (drop.ifExists() ? "IF EXISTS " : "") + SqlText.identifier(drop.name()));
-                out.onCluster(drop.cluster());
+            case DdlStatement.DropFunction drop ->
+                head("DROP FUNCTION " + ifExists(drop.ifExists()), drop.name(), drop);
+            case DdlStatement.CreateNamedCollection create -> {
+                head("CREATE NAMED COLLECTION " + ifNotExists(create.ifNotExists()), create.name(), create);
+                out.text(" AS " + collectionEntries(create.entries()));
             }
-            case DdlStatement.CreateNamedCollection create -> createNamedCollection(create);
             case DdlStatement.AlterNamedCollection alter -> {
-                out.text("ALTER NAMED COLLECTION ")
-                        .text(alter.ifExists() ? "IF EXISTS " : "")
-                        .text(SqlText.identifier(alter.name()));
-                out.onCluster(alter.cluster());
+                head("ALTER NAMED COLLECTION " + ifExists(alter.ifExists()), alter.name(), alter);
                 out.text(collectionChanges(alter));
             }
-            case DdlStatement.DropNamedCollection drop -> {
-                out.text("DROP NAMED COLLECTION ")
-                        .text(drop.ifExists() ? "IF EXISTS " : "")
-                        .text(SqlText.identifier(drop.name()));
-                out.onCluster(drop.cluster());
-            }
+            case DdlStatement.DropNamedCollection drop ->
+                head("DROP NAMED COLLECTION " + ifExists(drop.ifExists()), drop.name(), drop);
             case DdlStatement.Drop drop -> {
-                out.text("DROP ")
-                        .text(drop.temporary() ? "TEMPORARY " : "")
-                        .text(drop.kind().name())
-                        .text(drop.ifExists() ? " IF EXISTS " : " ");
-                out.joined(drop.names(), name -> out.text(SqlText.name(name)));
+                out.text((drop.temporary() ? "DROP TEMPORARY " : "DROP ") + drop.kind() + " ");
+                out.text(ifExists(drop.ifExists()) + AccessText.list(drop.names(), SqlText::name));
                 out.onCluster(drop.cluster());
                 out.text(drop.sync() ? " SYNC" : "");
             }
             case DdlStatement.Detach detach -> {
-                out.text("DETACH ")
-                        .text(detach.kind().name())
-                        .text(detach.ifExists() ? " IF EXISTS " : " ")
-                        .text(SqlText.name(detach.name()));
-                out.onCluster(detach.cluster());
+                head("DETACH " + detach.kind() + " " + ifExists(detach.ifExists()), detach.name(), detach);
                 out.text(detach.permanently() ? " PERMANENTLY" : "").text(detach.sync() ? " SYNC" : "");
             }
-            case DdlStatement.Attach attach -> {
-                out.text("ATTACH ")
-                        .text(attach.kind().name())
-                        .text(attach.ifNotExists() ? " IF NOT EXISTS " : " ")
-                        .text(SqlText.name(attach.name()));
-                out.onCluster(attach.cluster());
-            }
+            case DdlStatement.Attach attach ->
+                head("ATTACH " + attach.kind() + " " + ifNotExists(attach.ifNotExists()), attach.name(), attach);
             case DdlStatement.Truncate truncate -> {
-                out.text("TRUNCATE TABLE ")
-                        .text(truncate.ifExists() ? "IF EXISTS " : "")
-                        .text(SqlText.name(truncate.name()));
-                out.onCluster(truncate.cluster());
+                head("TRUNCATE TABLE " + ifExists(truncate.ifExists()), truncate.name(), truncate);
                 out.text(truncate.sync() ? " SYNC" : "");
             }
             case DdlStatement.Rename rename -> {
                 out.text("RENAME TABLE ");
-                out.joined(rename.pairs(),
-                        pair -> out.text(pair.ifExists() ? "IF EXISTS " : "")
-                                .text(SqlText.name(pair.from()))
-                                .text(" TO ")
-                                .text(SqlText.name(pair.to())));
+                out.joined(rename.pairs(), pair -> out.text(ifExists(pair.ifExists()))
+                        .text(SqlText.name(pair.from()) + " TO " + SqlText.name(pair.to())));
                 out.onCluster(rename.cluster());
             }
             case DdlStatement.Undrop undrop -> {
                 out.text("UNDROP TABLE ");
                 head(false, undrop.name(), undrop.uuid(), undrop.cluster());
             }
-            case DdlStatement.Exchange exchange -> {
-                out.text("EXCHANGE TABLES ")
-                        .text(SqlText.name(exchange.left()))
-                        .text(" AND ")
-                        .text(SqlText.name(exchange.right()));
-                out.onCluster(exchange.cluster());
-            }
+            case DdlStatement.Exchange exchange ->
+                head("EXCHANGE TABLES " + SqlText.name(exchange.left()) + " AND ", exchange.right(), exchange);
             case DdlStatement.Optimize optimize -> {
-                out.text("OPTIMIZE TABLE ").text(SqlText.name(optimize.name()));
-                out.onCluster(optimize.cluster());
-                if (optimize.partition() != null) {
-                    out.text(" ");
-                    partition(optimize.partition());
-                }
+                head("OPTIMIZE TABLE ", optimize.name(), optimize);
+                partition(" ", optimize.partition());
                 out.text(optimize.isFinal() ? " FINAL" : "");
                 out.text(optimize.deduplicateBy() != null ? " DEDUPLICATE" : "");
                 out.text(optimize.isCleanup() ? " CLEANUP" : "");
                 if (optimize.deduplicateBy() != null && !optimize.deduplicateBy().isEmpty()) {
-                    out.text(" BY ");
-                    expressions.list(optimize.deduplicateBy());
+                    expressions.list(" BY ", optimize.deduplicateBy(), "");
                 }
             }
             case DdlStatement.AlterTable alter -> {
-                out.text("ALTER TABLE ").text(SqlText.name(alter.name()));
-                out.onCluster(alter.cluster());
+                head("ALTER TABLE ", alter.name(), alter);
                 AlterText actions = new AlterText(out, queries, this);
                 out.below(alter.actions(), actions::write);
             }
             case DdlStatement.DeleteFrom delete -> {
-                out.text("DELETE FROM ").text(SqlText.name(delete.name()));
-                out.onCluster(delete.cluster());
-                if (delete.partition() != null) {
-                    out.text(" IN ");
-                    partition(delete.partition());
-                }
-                out.text(" WHERE ");
-                expressions.element(delete.where());
+                head("DELETE FROM ", delete.name(), delete);
+                partition(" IN ", delete.partition());
+                expressions.clause(" WHERE ", delete.where());
             }
         }
     }
 
     private void createDatabase(DdlStatement.CreateDatabase create) {
-        out.text("CREATE DATABASE ")
-                .text(create.ifNotExists() ? "IF NOT EXISTS " : "")
-                .text(SqlText.identifier(create.name()));
-        out.onCluster(create.cluster());
+        head("CREATE DATABASE " + ifNotExists(create.ifNotExists()), create.name(), create);
         if (create.engine() != null) {
             engine(create.engine());
         }
@@ -222,17 +178,24 @@ final class DdlText {
         as(create.query());
     }
 
-    private void createNamedCollection(DdlStatement.CreateNamedCollection create) {
-        out.text("CREATE NAMED COLLECTION ")
-                .text(create.ifNotExists() ? "IF NOT EXISTS " : "")
-                .text(SqlText.identifier(create.name()));
-        out.onCluster(create.cluster());
-        out.text(" AS ");
-        out.text(collectionEntries(create.entries()));
+    static String ifExists(boolean isWritten) {
+        return isWritten ? "IF EXISTS " : "";
+    }
+
+    static String ifNotExists(boolean isWritten) {
+        return isWritten ? "IF NOT EXISTS " : "";
+    }
+
+    private void head(String words, String name, DdlStatement statement) {
+        out.text(words).text(SqlText.identifier(name)).onCluster(statement.cluster());
+    }
+
+    private void head(String words, QualifiedName name, DdlStatement statement) {
+        out.text(words).text(SqlText.name(name)).onCluster(statement.cluster());
     }
 
     private void head(boolean ifNotExists, QualifiedName name, @Nullable UUID uuid, @Nullable String cluster) {
-        out.text(ifNotExists ? "IF NOT EXISTS " : "").text(SqlText.name(name));
+        out.text(ifNotExists(ifNotExists)).text(SqlText.name(name));
         if (uuid != null) {
             out.text(" UUID ").text(SqlText.string(uuid.toString()));
         }
@@ -283,22 +246,14 @@ final class DdlText {
         if (column.defaultKind() != null) {
             out.text(" ").text(column.defaultKind().name());
         }
-        if (column.defaultExpression() != null) {
-            out.text(" ");
-            expressions.element(column.defaultExpression());
-        }
+        expressions.clause(" ", column.defaultExpression());
         if (column.comment() != null) {
             out.text(" COMMENT ").text(SqlText.string(column.comment()));
         }
         if (!column.codecs().isEmpty()) {
-            out.text(" CODEC(");
-            expressions.list(column.codecs());
-            out.text(")");
+            expressions.list(" CODEC(", column.codecs(), ")");
         }
-        if (column.ttl() != null) {
-            out.text(" TTL ");
-            expressions.element(column.ttl());
-        }
+        expressions.clause(" TTL ", column.ttl());
     }
 
     void index(String keywords, IndexDefinition index) {
@@ -333,9 +288,7 @@ final class DdlText {
                 .text("ENGINE = ")
                 .text(engine.name().equals("Join") ? engine.name() : SqlText.identifier(engine.name()));
         if (engine.arguments() != null) {
-            out.text("(");
-            expressions.list(engine.arguments());
-            out.text(")");
+            expressions.list("(", engine.arguments(), ")");
         }
     }
 
@@ -346,10 +299,7 @@ final class DdlText {
         key("PARTITION BY", storage.partitionBy());
         key("PRIMARY KEY", storage.primaryKey());
         key("ORDER BY", storage.orderBy());
-        if (storage.sampleBy() != null) {
-            out.line().text("SAMPLE BY ");
-            expressions.element(storage.sampleBy());
-        }
+        queries.clause("SAMPLE BY", storage.sampleBy());
         if (!storage.ttl().isEmpty()) {
             out.line();
             ttl(storage.ttl());
@@ -385,27 +335,25 @@ final class DdlText {
                         .text(SqlText.string(move.name()));
             } else if (element
                     .destination() instanceof DdlStatement.TtlDestination.Recompress(List<Expression> codecs)) {
-                out.text(" RECOMPRESS CODEC(");
-                expressions.list(codecs);
-                out.text(")");
+                expressions.list(" RECOMPRESS CODEC(", codecs, ")");
             }
-            if (element.where() != null) {
-                out.text(" WHERE ");
-                expressions.element(element.where());
-            }
-            out.text(element.groupBy().isEmpty() ? "" : " GROUP BY ");
-            out.joined(element.groupBy(), expressions::element);
+            expressions.clause(" WHERE ", element.where());
+            expressions.list(element.groupBy().isEmpty() ? "" : " GROUP BY ", element.groupBy(), "");
             out.text(element.assignments().isEmpty() ? "" : " SET ");
-            out.joined(element.assignments(), assignment -> {
-                out.text(SqlText.columnName(assignment.column())).text(" = ");
-                expressions.element(assignment.value());
-            });
+            out.joined(element.assignments(), this::assignment);
         });
     }
 
-    void partition(PartitionChoice partition) {
-        out.text("PARTITION ");
-        partitionValue(partition);
+    void assignment(AlterAction.Assignment assignment) {
+        expressions.clause(SqlText.columnName(assignment.column()) + " = ", assignment.value());
+    }
+
+    /** Writes nothing if no partition is named. */
+    void partition(String words, @Nullable PartitionChoice partition) {
+        if (partition != null) {
+            out.text(words).text("PARTITION ");
+            partitionValue(partition);
+        }
     }
 
     void partitionValue(PartitionChoice partition) {
@@ -413,6 +361,13 @@ final class DdlText {
             case PartitionChoice.All all -> out.text("ALL");
             case PartitionChoice.ById byId -> out.text("ID ").text(SqlText.string(byId.id()));
             case PartitionChoice.ByValue byValue -> expressions.element(byValue.value());
+        }
+    }
+
+    void parts(String words, PartitionCommand.Parts parts) {
+        switch (parts) {
+            case PartitionCommand.NamedPart part -> out.text(words + "PART " + SqlText.string(part.name()));
+            case PartitionCommand.InPartition in -> partition(words, in.partition());
         }
     }
 

@@ -54,13 +54,29 @@ final class ExpressionText {
         out.joined(expressions, this::element);
     }
 
+    void list(String before, List<? extends Expression> expressions, String after) {
+        out.text(before);
+        list(expressions);
+        out.text(after);
+    }
+
+    /** Writes nothing for a clause that is absent. */
+    void clause(String words, @Nullable Expression expression) {
+        if (expression != null) {
+            out.text(words);
+            element(expression);
+        }
+    }
+
+    private void enclosed(String before, Expression expression, String after) {
+        list(before, List.of(expression), after);
+    }
+
     /** Part of a larger expression: an operator, a lambda or an alias takes parentheses. */
     private void operand(Expression expression) {
         if (expression instanceof Aliased || expression instanceof Lambda
                 || (isOperator(expression) && !enclosesItself(expression))) {
-            out.text("(");
-            element(expression);
-            out.text(")");
+            enclosed("(", expression, ")");
         } else {
             write(expression);
         }
@@ -102,21 +118,9 @@ final class ExpressionText {
                 named(over.function());
                 out.text(" OVER ").text(over.window().text(SqlText::format));
             }
-            case Cast cast -> {
-                out.text("CAST(");
-                element(cast.value());
-                out.text(", ").text(SqlText.string(SqlText.type(cast.type()))).text(")");
-            }
-            case ArrayExpression array -> {
-                out.text("[");
-                list(array.elements());
-                out.text("]");
-            }
-            case TupleExpression tuple -> {
-                out.text("(");
-                list(tuple.elements());
-                out.text(")");
-            }
+            case Cast cast -> enclosed("CAST(", cast.value(), ", " + SqlText.string(SqlText.type(cast.type())) + ")");
+            case ArrayExpression array -> list("[", array.elements(), "]");
+            case TupleExpression tuple -> list("(", tuple.elements(), ")");
             case Aliased aliased -> operand(aliased);
             case Subquery subquery -> queries.parenthesized(subquery.query());
             case Asterisk asterisk -> {
@@ -128,9 +132,8 @@ final class ExpressionText {
                 transformers(columns.transformers());
             }
             case ColumnsListed columns -> {
-                qualifier(columns.qualifier()).text("COLUMNS(");
-                list(columns.columns());
-                out.text(")");
+                qualifier(columns.qualifier());
+                list("COLUMNS(", columns.columns(), ")");
                 transformers(columns.transformers());
             }
             case QueryParameter parameter -> out.text("{")
@@ -162,14 +165,16 @@ final class ExpressionText {
 
     private void named(FunctionCall call) {
         out.text(functionName(out.style().function(call.name())));
-        if (!call.parameters().isEmpty()) {
-            out.text("(");
-            list(call.parameters());
-            out.text(")");
-        }
+        parameters(call);
         out.text("(");
         out.style().arguments(call.arguments().size() > 1, () -> list(call.arguments()));
         out.text(")");
+    }
+
+    private void parameters(FunctionCall call) {
+        if (!call.parameters().isEmpty()) {
+            list("(", call.parameters(), ")");
+        }
     }
 
     private void operator(OperatorSymbol operator, List<Expression> arguments) {
@@ -197,9 +202,7 @@ final class ExpressionText {
             }
             case SUBSCRIPT -> {
                 parenthesizedNumber(first);
-                out.text("[");
-                element(arguments.get(1));
-                out.text("]");
+                enclosed("[", arguments.get(1), "]");
             }
             case MEMBER -> {
                 parenthesizedNumber(first);
@@ -212,9 +215,7 @@ final class ExpressionText {
     /** A minus or a point beside a number would become part of it. */
     private void parenthesizedNumber(Expression expression) {
         if (expression instanceof IntegerLiteral || expression instanceof FloatLiteral) {
-            out.text("(");
-            write(expression);
-            out.text(")");
+            enclosed("(", expression, ")");
         } else {
             operand(expression);
         }
@@ -223,15 +224,9 @@ final class ExpressionText {
     /** The right side of IN stands in parentheses. */
     private void members(Expression expression) {
         switch (expression) {
-            case TupleExpression tuple -> write(tuple);
-            case Subquery subquery -> write(subquery);
-            case ArrayExpression array -> write(array);
+            case TupleExpression _, Subquery _, ArrayExpression _ -> write(expression);
             case FunctionCall call when !isOperator(call) -> write(call);
-            default -> {
-                out.text("(");
-                element(expression);
-                out.text(")");
-            }
+            default -> enclosed("(", expression, ")");
         }
     }
 
@@ -268,22 +263,11 @@ final class ExpressionText {
                     out.text(" EXCEPT ").text(SqlText.string(except.pattern()));
                 case ColumnTransformer.ApplyFunction(FunctionCall call) -> {
                     out.text(" APPLY ").text(functionName(call.name()));
-                    if (!call.parameters().isEmpty()) {
-                        out.text("(");
-                        list(call.parameters());
-                        out.text(")");
-                    }
+                    parameters(call);
                 }
-                case ColumnTransformer.ApplyLambda(Lambda lambda) -> {
-                    out.text(" APPLY (");
-                    lambda(lambda);
-                    out.text(")");
-                }
-                case ColumnTransformer.Replace replace -> {
-                    out.text(replace.isStrict() ? " REPLACE STRICT (" : " REPLACE (");
-                    list(replace.replacements());
-                    out.text(")");
-                }
+                case ColumnTransformer.ApplyLambda(Lambda lambda) -> enclosed(" APPLY (", lambda, ")");
+                case ColumnTransformer.Replace replace ->
+                    list(replace.isStrict() ? " REPLACE STRICT (" : " REPLACE (", replace.replacements(), ")");
             }
         }
     }

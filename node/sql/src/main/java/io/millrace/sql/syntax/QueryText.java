@@ -99,9 +99,7 @@ final class QueryText {
     /** A lambda is no element of a list of columns without parentheses. */
     private void column(Expression column) {
         if (column instanceof Expression.Lambda) {
-            out.text("(");
-            expressions.write(column);
-            out.text(")");
+            expressions.list("(", List.of(column), ")");
         } else if (column.alias() == null) {
             out.style().keepSpelling(() -> expressions.element(column));
         } else {
@@ -135,7 +133,8 @@ final class QueryText {
         expressions.element(limit);
     }
 
-    private void clause(String keyword, @Nullable Expression expression) {
+    /** On a line of its own. */
+    void clause(String keyword, @Nullable Expression expression) {
         if (expression != null) {
             out.line().text(keyword).text(" ");
             expressions.element(expression);
@@ -196,17 +195,10 @@ final class QueryText {
         Query.Fill fill = element.fill();
         if (fill != null) {
             out.text(" WITH FILL");
-            option(" FROM ", fill.from());
-            option(" TO ", fill.to());
-            option(" STEP ", fill.step());
-            option(" STALENESS ", fill.staleness());
-        }
-    }
-
-    private void option(String keyword, @Nullable Expression value) {
-        if (value != null) {
-            out.text(keyword);
-            expressions.element(value);
+            expressions.clause(" FROM ", fill.from());
+            expressions.clause(" TO ", fill.to());
+            expressions.clause(" STEP ", fill.step());
+            expressions.clause(" STALENESS ", fill.staleness());
         }
     }
 
@@ -220,11 +212,8 @@ final class QueryText {
     }
 
     private void groupingSets(List<Expression> sets) {
-        out.line().text("GROUPING SETS (").below(sets, set -> {
-            out.text("(");
-            expressions.list(((Expression.FunctionCall) set).arguments());
-            out.text(")");
-        });
+        out.line().text("GROUPING SETS (");
+        out.below(sets, set -> expressions.list("(", ((Expression.FunctionCall) set).arguments(), ")"));
         out.text(")");
     }
 
@@ -249,13 +238,9 @@ final class QueryText {
                 out.line();
                 source(query);
             }
-            case Table table -> {
+            case Table _, FromItem.Function _ -> {
                 out.text(" ");
-                source(table);
-            }
-            case FromItem.Function function -> {
-                out.text(" ");
-                source(function);
+                source(source);
             }
         }
     }
@@ -286,12 +271,9 @@ final class QueryText {
             leftmost(join.right());
         }
         if (join.on() != null) {
-            out.text(" ON ");
-            expressions.element(join.on());
+            expressions.clause(" ON ", join.on());
         } else if (!join.using().isEmpty()) {
-            out.text(" USING (");
-            expressions.list(join.using());
-            out.text(")");
+            expressions.list(" USING (", join.using(), ")");
         }
     }
 

@@ -74,7 +74,7 @@ final class StatementText {
             case Statement.CheckTable check -> {
                 out.text("CHECK TABLE ").text(SqlText.name(check.name()));
                 if (check.parts() != null) {
-                    new PartitionCommandText(out, new DdlText(out, queries)).parts(" ", check.parts());
+                    new DdlText(out, queries).parts(" ", check.parts());
                 }
             }
             case Statement.Exists exists -> out.text("EXISTS ")
@@ -102,14 +102,8 @@ final class StatementText {
                     .text(filter.caseInsensitive() ? " ILIKE " : " LIKE ")
                     .text(SqlText.string(filter.pattern()));
         }
-        if (filter.where() != null) {
-            out.text(" WHERE ");
-            queries.expressions().element(filter.where());
-        }
-        if (filter.limit() != null) {
-            out.text(" LIMIT ");
-            queries.expressions().element(filter.limit());
-        }
+        queries.expressions().clause(" WHERE ", filter.where());
+        queries.expressions().clause(" LIMIT ", filter.limit());
     }
 
     private void explain(Statement.Explain explain) {
@@ -128,8 +122,7 @@ final class StatementText {
     private void kill(Statement.Kill kill) {
         out.text("KILL ").text(kill.target().name());
         out.onCluster(kill.cluster());
-        out.text(" WHERE ");
-        queries.expressions().element(kill.where());
+        queries.expressions().clause(" WHERE ", kill.where());
         if (kill.mode() != KillMode.ASYNC || kill.target() == KillTarget.MUTATION) {
             out.text(" ").text(kill.mode().name());
         }
