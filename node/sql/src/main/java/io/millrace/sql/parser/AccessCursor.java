@@ -227,7 +227,7 @@ final class AccessCursor {
     RoleSet roles(String... all) {
         RoleSet roles = members(all);
         if (roles.hasCurrentUser()) {
-            throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: CURRENT_USER is not a role");
+            throw SyntaxErrors.because("CURRENT_USER is not a role");
         }
         return roles;
     }

@@ -27,7 +27,6 @@ import io.millrace.sql.grammar.SqlParserGrammar.ModifyRefreshContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ModifySecurityContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ModifySettingContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ModifyTtlContext;
-import io.millrace.sql.grammar.SqlParserGrammar.PartitionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.RemoveColumnPropertyContext;
 import io.millrace.sql.grammar.SqlParserGrammar.RemoveTtlContext;
 import io.millrace.sql.grammar.SqlParserGrammar.RenameColumnContext;
@@ -37,7 +36,6 @@ import io.millrace.sql.grammar.SqlParserGrammar.UpdateRowsContext;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.AlterAction.ColumnProperty;
 import io.millrace.sql.syntax.AlterAction.Place;
-import io.millrace.sql.syntax.DdlStatement.PartitionChoice;
 import java.util.Locale;
 import java.util.Objects;
 import org.antlr.v4.runtime.ParserRuleContext;
@@ -62,7 +60,7 @@ final class AlterReader {
             case DropColumnContext drop ->
                 new AlterAction.DropColumn(drop.ifExists() != null, TreeReader.columnName(drop.columnName()));
             case ClearColumnContext clear -> new AlterAction.ClearColumn(clear.ifExists() != null,
-                    TreeReader.columnName(clear.columnName()), partitionOrNull(clear.partition()));
+                    TreeReader.columnName(clear.columnName()), tree.partitionOrNull(clear.partition()));
             case RenameColumnContext rename -> new AlterAction.RenameColumn(rename.ifExists() != null,
                     TreeReader.columnName(rename.columnName(0)), TreeReader.columnName(rename.columnName(1)));
             case CommentColumnContext comment -> new AlterAction.CommentColumn(comment.ifExists() != null,
@@ -76,12 +74,6 @@ final class AlterReader {
                     definitions.column(TreeReader.columnName(modify.columnName()), TypeReader.read(modify.typeName()),
                             modify.columnClause()),
                     place(modify.columnPlace()));
-            default -> readTableAction(action);
-        };
-    }
-
-    private AlterAction readTableAction(AlterActionContext action) {
-        return switch (action) {
             case ModifySettingContext modify ->
                 new AlterAction.ModifySetting(TreeReader.settings(modify.settingList()));
             case ResetSettingContext reset ->
@@ -97,25 +89,20 @@ final class AlterReader {
             case ModifyTtlContext modify -> new AlterAction.ModifyTtl(definitions.ttl(modify.ttlElement()));
             case RemoveTtlContext _ -> new AlterAction.RemoveTtl();
             case MaterializeTtlContext materialize ->
-                new AlterAction.MaterializeTtl(partitionOrNull(materialize.partition()));
+                new AlterAction.MaterializeTtl(tree.partitionOrNull(materialize.partition()));
             case DropPartContext drop -> new AlterAction.DropPart(DdlReader.text(drop.STRING()));
-            case DropPartitionContext drop -> new AlterAction.DropPartition(partition(drop.partition()));
+            case DropPartitionContext drop -> new AlterAction.DropPartition(tree.partition(drop.partition()));
             case AlterPartitionContext alter ->
-                new AlterAction.OnPartition(new PartitionCommandReader(tree, this).read(alter.partitionCommand()));
+                new AlterAction.OnPartition(new PartitionCommandReader(tree).read(alter.partitionCommand()));
             case MaterializeColumnContext materialize -> new AlterAction.MaterializeColumn(
-                    TreeReader.columnName(materialize.columnName()), partitionOrNull(materialize.partition()));
-            case ApplyDeletedMaskContext apply -> new AlterAction.ApplyDeletedMask(partitionOrNull(apply.partition()));
-            case DeleteRowsContext delete -> new AlterAction.DeleteRows(partitionOrNull(delete.partition()),
+                    TreeReader.columnName(materialize.columnName()), tree.partitionOrNull(materialize.partition()));
+            case ApplyDeletedMaskContext apply ->
+                new AlterAction.ApplyDeletedMask(tree.partitionOrNull(apply.partition()));
+            case DeleteRowsContext delete -> new AlterAction.DeleteRows(tree.partitionOrNull(delete.partition()),
                     tree.expressions().aliased(delete.aliasedExpression()));
             case UpdateRowsContext update -> new AlterAction.UpdateRows(
                     definitions.assignments(update.assignment()),
-                    partitionOrNull(update.partition()), tree.expressions().aliased(update.aliasedExpression()));
-            default -> readElementAction(action);
-        };
-    }
-
-    private AlterAction readElementAction(AlterActionContext action) {
-        return switch (action) {
+                    tree.partitionOrNull(update.partition()), tree.expressions().aliased(update.aliasedExpression()));
             case AddIndexContext add -> new AlterAction.AddIndex(add.ifNotExists() != null,
                     definitions.index(TreeReader.identifier(add.identifier()), add.indexBody()),
                     place(add.columnPlace()));
@@ -131,10 +118,10 @@ final class AlterReader {
                 new AlterAction.DropConstraint(drop.ifExists() != null, TreeReader.identifier(drop.identifier()));
             case RewriteIndexContext rewrite when rewrite.PROJECTION() != null ->
                 new AlterAction.RewriteProjection(rewrite.CLEAR() != null, rewrite.ifExists() != null,
-                        TreeReader.identifier(rewrite.identifier()), partitionOrNull(rewrite.partition()));
+                        TreeReader.identifier(rewrite.identifier()), tree.partitionOrNull(rewrite.partition()));
             case RewriteIndexContext rewrite ->
                 new AlterAction.RewriteIndex(rewrite.CLEAR() != null, rewrite.ifExists() != null,
-                        TreeReader.identifier(rewrite.identifier()), partitionOrNull(rewrite.partition()));
+                        TreeReader.identifier(rewrite.identifier()), tree.partitionOrNull(rewrite.partition()));
             default -> throw LiteralReader.unknown(action);
         };
     }
@@ -145,18 +132,5 @@ final class AlterReader {
         }
         return context.FIRST() != null ? Place.First.FIRST
                 : new Place.After(TreeReader.columnName(context.columnName()));
-    }
-
-    private @Nullable PartitionChoice partitionOrNull(@Nullable PartitionContext context) {
-        return context == null ? null : partition(context);
-    }
-
-    PartitionChoice partition(PartitionContext context) {
-        if (context.ALL() != null) {
-            return PartitionChoice.All.ALL;
-        }
-        return context.ID() != null
-                ? new PartitionChoice.ById(DdlReader.text(context.STRING()))
-                : new PartitionChoice.ByValue(tree.expressions().read(context.expression()));
     }
 }

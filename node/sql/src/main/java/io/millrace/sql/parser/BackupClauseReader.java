@@ -22,14 +22,12 @@ import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.Statement;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the statements about backups. */
-record BackupClauseReader(TreeReader tree, AlterReader alter) {
+record BackupClauseReader(TreeReader tree) {
 
     Statement read(BackupStatementContext context) {
         return switch (context) {
@@ -37,9 +35,8 @@ record BackupClauseReader(TreeReader tree, AlterReader alter) {
                     DdlReader.cluster(backup.onCluster()), clause(backup.backupClause()));
             case RestoreContext restore -> new Statement.Restore(elements(restore.backupElement()),
                     DdlReader.cluster(restore.onCluster()), clause(restore.backupClause()));
-            case ShowBackupsContext show when show.backupClause() == null -> throw new UserException(
-                    ErrorCode.SYNTAX_ERROR,
-                    "Syntax error: SHOW BACKUPS needs a place, as in SHOW BACKUPS FROM File(''). The jobs are in system.backups");
+            case ShowBackupsContext show when show.backupClause() == null -> throw SyntaxErrors.because(
+                    "SHOW BACKUPS needs a place, as in SHOW BACKUPS FROM File(''). The jobs are in system.backups");
             case ShowBackupsContext show -> new Statement.ShowBackups(clause(show.backupClause()));
             case CheckBackupContext check -> new Statement.CheckBackup(clause(check.backupClause()));
             case DropBackupContext drop ->
@@ -62,7 +59,7 @@ record BackupClauseReader(TreeReader tree, AlterReader alter) {
         if (table.TEMPORARY() != null) {
             throw SyntaxErrors.notSupported("A TEMPORARY TABLE in a backup");
         }
-        List<PartitionChoice> partitions = table.partition().stream().map(alter::partition).toList();
+        List<PartitionChoice> partitions = table.partition().stream().map(tree::partition).toList();
         return new BackupElement.Table(tree.name(table.qualifiedName().getFirst()),
                 tree.name(table.qualifiedName().getLast()),
                 partitions.contains(PartitionChoice.All.ALL) ? List.of() : partitions);
@@ -73,8 +70,7 @@ record BackupClauseReader(TreeReader tree, AlterReader alter) {
         List<String> except = new ArrayList<>();
         for (QualifiedName table : exceptTables(database.exceptTables())) {
             if (!name.equals(table.inDatabase(name).database())) {
-                throw new UserException(ErrorCode.SYNTAX_ERROR,
-                        "Syntax error: " + table + " in EXCEPT TABLES is not a table of the database " + name);
+                throw SyntaxErrors.because(table + " in EXCEPT TABLES is not a table of the database " + name);
             }
             except.add(table.name());
         }
@@ -96,9 +92,8 @@ record BackupClauseReader(TreeReader tree, AlterReader alter) {
                 boolean isPlace = setting.backupPlace() != null;
                 String name = TreeReader.identifier(isPlace ? setting.identifier() : setting.setting().identifier());
                 if (isPlace != name.equalsIgnoreCase(BackupClause.BASE)) {
-                    throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: the value of " + name
-                            + (isPlace ? " must be a literal"
-                                    : " must be a place, such as File('monday'), without quotes around it"));
+                    String wanted = isPlace ? "a literal" : "a place, such as File('monday'), without quotes around it";
+                    throw SyntaxErrors.because("the value of " + name + " must be " + wanted);
                 }
                 if (isPlace) {
                     SyntaxErrors.refuseSecond(base, BackupClause.BASE);

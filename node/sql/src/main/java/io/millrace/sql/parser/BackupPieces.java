@@ -4,8 +4,6 @@ import io.millrace.sql.syntax.BackupClause;
 import io.millrace.sql.syntax.BackupElement;
 import io.millrace.sql.syntax.ParsedStatement;
 import io.millrace.sql.syntax.Statement;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
 import java.util.List;
 
 /** Reads pieces of a BACKUP statement that are given alone, as in a configuration. It throws as {@link SqlParser} does. */
@@ -29,6 +27,6 @@ public final class BackupPieces {
                 && parsed.format() == null && !backup.clause().place().arguments().isEmpty()) {
             return backup;
         }
-        throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: expected " + expected + ", and nothing else");
+        throw SyntaxErrors.because("expected " + expected + ", and nothing else");
     }
 }

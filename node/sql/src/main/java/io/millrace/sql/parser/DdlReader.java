@@ -3,7 +3,6 @@ package io.millrace.sql.parser;
 import io.millrace.sql.grammar.SqlParserGrammar.AlterNamedCollectionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.AlterTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.AttachContext;
-import io.millrace.sql.grammar.SqlParserGrammar.CheckTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CollectionEntryContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CollectionKeyContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateDatabaseContext;
@@ -41,7 +40,6 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.DdlStatement.CollectionEntry;
 import io.millrace.sql.syntax.DdlStatement.CreateMode;
 import io.millrace.sql.syntax.DdlStatement.CreateSource;
-import io.millrace.sql.syntax.DdlStatement.PartitionChoice;
 import io.millrace.sql.syntax.DdlStatement.RenamePair;
 import io.millrace.sql.syntax.DdlStatement.Storage;
 import io.millrace.sql.syntax.DdlStatement.TableElements;
@@ -49,7 +47,6 @@ import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.RefreshClause;
 import io.millrace.sql.syntax.Setting;
-import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.Statement.EntityKind;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -97,12 +94,6 @@ final class DdlReader {
             case DropIndexContext drop ->
                 new DdlStatement.AlterTable(tree.name(drop.qualifiedName()), cluster(drop.onCluster()), List.of(
                         new AlterAction.DropIndex(drop.ifExists() != null, TreeReader.identifier(drop.identifier()))));
-            default -> change(context);
-        };
-    }
-
-    private DdlStatement change(StatementContext context) {
-        return switch (context) {
             case AlterNamedCollectionContext alter -> new DdlStatement.AlterNamedCollection(alter.ifExists() != null,
                     TreeReader.identifier(alter.identifier()), cluster(alter.onCluster()),
                     entries(alter.collectionEntry()), alter.deletedKeys() == null ? List.of()
@@ -135,26 +126,18 @@ final class DdlReader {
             case UpdateSetContext update ->
                 new DdlStatement.AlterTable(tree.name(update.qualifiedName()), cluster(update.onCluster()),
                         List.of(new AlterAction.UpdateRows(definitions.assignments(update.assignment()),
-                                update.partition() == null ? null : alterations.partition(update.partition()),
+                                tree.partitionOrNull(update.partition()),
                                 tree.expressions().aliased(update.aliasedExpression()))));
             case DeleteFromContext delete -> new DdlStatement.DeleteFrom(tree.name(delete.qualifiedName()),
-                    cluster(delete.onCluster()),
-                    delete.partition() == null ? null : alterations.partition(delete.partition()),
+                    cluster(delete.onCluster()), tree.partitionOrNull(delete.partition()),
                     tree.expressions().aliased(delete.aliasedExpression()));
             default -> throw LiteralReader.unknown(context);
         };
     }
 
-    Statement checkTable(CheckTableContext context) {
-        return new Statement.CheckTable(tree.name(context.qualifiedName()),
-                context.partChoice() == null ? null
-                        : new PartitionCommandReader(tree, alterations).parts(context.partChoice()));
-    }
-
     private DdlStatement optimize(OptimizeContext context) {
-        PartitionChoice partition = context.partition() == null ? null : alterations.partition(context.partition());
-        return new DdlStatement.Optimize(tree.name(context.qualifiedName()), cluster(context.onCluster()), partition,
-                context.FINAL() != null,
+        return new DdlStatement.Optimize(tree.name(context.qualifiedName()), cluster(context.onCluster()),
+                tree.partitionOrNull(context.partition()), context.FINAL() != null,
                 (context.deduplicate() == null ? context.CLEANUP() : context.deduplicate().CLEANUP()) != null,
                 context.deduplicate() == null ? null : tree.expressions().list(context.deduplicate().expressionList()));
     }
@@ -286,7 +269,7 @@ final class DdlReader {
     /** The only element; a clause written twice is refused. */
     static <T> T once(List<T> written, String clause) {
         if (written.size() != 1) {
-            throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: " + clause + " is written twice");
+            throw SyntaxErrors.because(clause + " is written twice");
         }
         return written.getFirst();
     }

@@ -281,8 +281,7 @@ final class ExpressionReader {
             return new Identifier(Stream.concat(identifier.parts().stream(), Stream.of(part)).toList());
         }
         if (context.LBRACKET() != null) {
-            throw new UserException(ErrorCode.SYNTAX_ERROR,
-                    "Syntax error: [] without an index must follow the name of a JSON path");
+            throw SyntaxErrors.because("[] without an index must follow the name of a JSON path");
         }
         return FunctionCall.of("getSubcolumn", base, new StringLiteral(part));
     }

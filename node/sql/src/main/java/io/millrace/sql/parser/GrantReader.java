@@ -104,8 +104,7 @@ record GrantReader(AccessCursor in) {
         }
         String text = String.join(" ", words);
         Privilege privilege = Privilege.named(text)
-                .orElseThrow(
-                        () -> new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: unknown privilege " + text));
+                .orElseThrow(() -> SyntaxErrors.because("unknown privilege " + text));
         if (!in.take("(")) {
             return new Written(privilege, List.of());
         }
@@ -152,15 +151,14 @@ record GrantReader(AccessCursor in) {
         return Privilege.named(name.replace('_', ' '))
                 .filter(source -> source.level() == Privilege.Level.SOURCE_NAME)
                 .map(source -> source == Privilege.SOURCES ? GrantTarget.ALL : GrantTarget.named(source.text()))
-                .orElseThrow(() -> new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: unknown source " + name));
+                .orElseThrow(() -> SyntaxErrors.because("unknown source " + name));
     }
 
     private static List<GrantElement> elements(List<Written> privileges, GrantTarget target,
             boolean isInCurrentDatabase) {
         return privileges.stream().flatMap(each -> {
             if (!each.columns().isEmpty() && (target.names().size() != 2 || target.isPrefix())) {
-                throw new UserException(ErrorCode.SYNTAX_ERROR,
-                        "Syntax error: the columns of " + each.privilege().text() + " need one table after ON");
+                throw SyntaxErrors.because("the columns of " + each.privilege().text() + " need one table after ON");
             }
             Stream<GrantTarget> targets = each.columns().isEmpty() ? Stream.of(target)
                     : each.columns()

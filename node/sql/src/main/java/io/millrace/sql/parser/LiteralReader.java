@@ -16,8 +16,6 @@ import io.millrace.sql.syntax.Literal.IntegerLiteral;
 import io.millrace.sql.syntax.Literal.NullLiteral;
 import io.millrace.sql.syntax.Literal.StringLiteral;
 import io.millrace.values.column.ByteText;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -78,8 +76,7 @@ final class LiteralReader {
 
     private static FloatLiteral floating(double value, String text) {
         if (Double.isInfinite(value)) {
-            throw new UserException(ErrorCode.SYNTAX_ERROR,
-                    "Syntax error: the number " + text + " does not fit into 64 bits");
+            throw SyntaxErrors.because("the number " + text + " does not fit into 64 bits");
         }
         return new FloatLiteral(value);
     }

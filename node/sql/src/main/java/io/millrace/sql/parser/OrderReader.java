@@ -11,8 +11,6 @@ import io.millrace.sql.grammar.SqlParserGrammar.WindowContext;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Window;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -47,7 +45,7 @@ final class OrderReader {
             return null;
         }
         if (context.orderElement().stream().allMatch(by -> by.fill() == null)) {
-            throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: INTERPOLATE needs WITH FILL");
+            throw SyntaxErrors.because("INTERPOLATE needs WITH FILL");
         }
         return context.interpolate().interpolation().stream().map(this::interpolation).toList();
     }

@@ -13,13 +13,11 @@ import io.millrace.sql.grammar.SqlParserGrammar.PartitionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.UnfreezeContext;
 import io.millrace.sql.syntax.DdlStatement.PartitionChoice;
 import io.millrace.sql.syntax.PartitionCommand;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a {@link PartitionCommand}. */
-record PartitionCommandReader(TreeReader tree, AlterReader alter) {
+record PartitionCommandReader(TreeReader tree) {
     PartitionCommand read(PartitionCommandContext command) {
         return switch (command) {
             case DetachPartsContext detach -> new PartitionCommand.Detach(parts(detach.partChoice()));
@@ -46,8 +44,7 @@ record PartitionCommandReader(TreeReader tree, AlterReader alter) {
             throw SyntaxErrors.notSupported("ALTER TABLE MOVE TO SHARD");
         }
         if (!kind.equals("DISK") && !kind.equals("VOLUME")) {
-            throw new UserException(ErrorCode.SYNTAX_ERROR,
-                    "Syntax error: parts move TO DISK 'name' or TO VOLUME 'name', not TO " + kind);
+            throw SyntaxErrors.because("parts move TO DISK 'name' or TO VOLUME 'name', not TO " + kind);
         }
         return new PartitionCommand.MoveToStorage(parts(move.partChoice()), kind.equals("VOLUME"),
                 DdlReader.text(move.STRING()));
@@ -59,6 +56,6 @@ record PartitionCommandReader(TreeReader tree, AlterReader alter) {
     }
 
     private PartitionChoice partition(@Nullable PartitionContext context) {
-        return context == null ? PartitionChoice.All.ALL : alter.partition(context);
+        return context == null ? PartitionChoice.All.ALL : tree.partition(context);
     }
 }

@@ -49,8 +49,6 @@ import io.millrace.sql.syntax.Expression.TupleExpression;
 import io.millrace.sql.syntax.Literal.NullLiteral;
 import io.millrace.sql.syntax.Literal.StringLiteral;
 import io.millrace.sql.syntax.SecretText;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -153,8 +151,8 @@ final class PrimaryReader {
         List<Expression> arguments = new ArrayList<>(
                 name.equals("remote") || name.equals("remoteSecure") ? SecretText.shownOfRemote(written) : written);
         if (lists.size() == 2 && lists.getFirst().DISTINCT() != null) {
-            throw new UserException(ErrorCode.SYNTAX_ERROR,
-                    "Syntax error: DISTINCT must be in the second parentheses of " + name + ", before its arguments");
+            throw SyntaxErrors.because(
+                    "DISTINCT must be in the second parentheses of " + name + ", before its arguments");
         }
         if (lists.getLast().DISTINCT() != null) {
             name += "Distinct";
@@ -281,7 +279,6 @@ final class PrimaryReader {
         if (tree.queries().item(context) instanceof Aliased aliased) {
             return aliased;
         }
-        throw new UserException(ErrorCode.SYNTAX_ERROR,
-                "Syntax error: REPLACE needs the name of the column it replaces: expression AS column");
+        throw SyntaxErrors.because("REPLACE needs the name of the column it replaces: expression AS column");
     }
 }

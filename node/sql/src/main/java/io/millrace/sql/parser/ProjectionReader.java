@@ -4,7 +4,6 @@ import io.millrace.sql.grammar.SqlParserGrammar.ProjectionBodyContext;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;
-import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +40,8 @@ final class ProjectionReader {
     }
 
     private static UserException refusal(String name) {
-        return new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: projection " + name
-                + " may have only WITH, SELECT, WHERE, and a plain GROUP BY or an ascending ORDER BY");
+        return SyntaxErrors.because(
+                "projection " + name
+                        + " may have only WITH, SELECT, WHERE, and a plain GROUP BY or an ascending ORDER BY");
     }
 }

@@ -122,8 +122,7 @@ final class QueryReader {
                 if (expressions().aliased(named.aliasedExpression()) instanceof Aliased aliased) {
                     yield new WithElement.Named(aliased);
                 }
-                throw new UserException(ErrorCode.SYNTAX_ERROR,
-                        "Syntax error: an expression in WITH needs a name: WITH expression AS name");
+                throw SyntaxErrors.because("an expression in WITH needs a name: WITH expression AS name");
             }
             default -> throw LiteralReader.unknown(context);
         };
@@ -243,8 +242,7 @@ final class QueryReader {
     private Join join(FromItem left, JoinStepContext context) {
         JoinOperatorContext operator = context.joinOperator();
         if (operator.joinStrictness().size() > 1) {
-            throw new UserException(ErrorCode.SYNTAX_ERROR,
-                    "Syntax error: a JOIN is one of ANY, ALL, ASOF, SEMI, ANTI");
+            throw SyntaxErrors.because("a JOIN is one of ANY, ALL, ASOF, SEMI, ANTI");
         }
         JoinKind kind = operator.CROSS() != null ? JoinKind.CROSS
                 : kind(operator.joinSide());

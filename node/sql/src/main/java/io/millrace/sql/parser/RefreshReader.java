@@ -20,7 +20,7 @@ final class RefreshReader {
 
     static RefreshClause read(RefreshContext context, TreeReader tree) {
         if (context.period == null && context.DEPENDS() == null) {
-            throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: REFRESH needs EVERY, AFTER or DEPENDS ON");
+            throw SyntaxErrors.because("REFRESH needs EVERY, AFTER or DEPENDS ON");
         }
         RefreshInterval period = interval(context.period);
         RefreshInterval offset = interval(context.shift);

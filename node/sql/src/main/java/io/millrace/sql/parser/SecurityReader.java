@@ -4,8 +4,6 @@ import io.millrace.sql.grammar.SqlLexer;
 import io.millrace.sql.grammar.SqlParserGrammar.AnyNameContext;
 import io.millrace.sql.syntax.ViewSecurity;
 import io.millrace.sql.syntax.ViewSecurity.Kind;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.antlr.v4.runtime.ParserRuleContext;
@@ -38,8 +36,7 @@ record SecurityReader(TreeReader tree) {
         return Stream.of(Kind.values())
                 .filter(kind -> kind.name().equalsIgnoreCase(written))
                 .findAny()
-                .orElseThrow(() -> new UserException(ErrorCode.SYNTAX_ERROR,
-                        "Syntax error: SQL SECURITY is DEFINER, INVOKER or NONE, not " + written));
+                .orElseThrow(() -> SyntaxErrors.because("SQL SECURITY is DEFINER, INVOKER or NONE, not " + written));
     }
 
     private @Nullable String user(ParserRuleContext definer) {

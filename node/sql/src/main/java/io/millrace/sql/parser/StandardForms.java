@@ -55,7 +55,7 @@ final class StandardForms {
     }
 
     private static UserException unexpected(String word, String expected) {
-        return new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: expected " + expected + ", not " + word);
+        return SyntaxErrors.because("expected " + expected + ", not " + word);
     }
 
     /** {@code text LIKE pattern ESCAPE escape}. */

@@ -48,8 +48,6 @@ import io.millrace.sql.syntax.Statement.KillMode;
 import io.millrace.sql.syntax.Statement.KillTarget;
 import io.millrace.sql.syntax.Statement.ShowFilter;
 import io.millrace.sql.syntax.Statement.ShowSubject;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -85,9 +83,7 @@ final class StatementReader {
         for (OutputClauseContext clause : clauses) {
             switch (clause) {
                 case OutputFormatContext output -> {
-                    if (format != null) {
-                        throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: FORMAT is written twice");
-                    }
+                    SyntaxErrors.refuseSecond(format, "FORMAT");
                     format = TreeReader.identifier(output.identifier());
                 }
                 case OutputSettingsContext output -> settings.addAll(TreeReader.settings(output.settingList()));
@@ -107,7 +103,8 @@ final class StatementReader {
             case DescribeContext describe -> new Statement.Describe(describe.tableItem() == null
                     ? new FromItem.QuerySource(tree.queries().union(describe.selectUnion()), null)
                     : tree.queries().table(describe.tableItem()));
-            case CheckTableContext check -> ddl.checkTable(check);
+            case CheckTableContext check -> new Statement.CheckTable(tree.name(check.qualifiedName()),
+                    check.partChoice() == null ? null : new PartitionCommandReader(tree).parts(check.partChoice()));
             case ExistsContext exists -> new Statement.Exists(
                     exists.VIEW() != null ? EntityKind.VIEW
                             : exists.DATABASE() != null ? EntityKind.DATABASE
@@ -120,16 +117,8 @@ final class StatementReader {
             case KillContext kill -> new Statement.Kill(kill.QUERY() != null ? KillTarget.QUERY : KillTarget.MUTATION,
                     DdlReader.cluster(kill.onCluster()), tree.expressions().aliased(kill.aliasedExpression()),
                     kill.SYNC() != null ? KillMode.SYNC : kill.TEST() != null ? KillMode.TEST : KillMode.ASYNC);
-            case AboutBackupsContext about ->
-                new BackupClauseReader(tree, new AlterReader(tree, new DefinitionReader(tree)))
-                        .read(about.backupStatement());
+            case AboutBackupsContext about -> new BackupClauseReader(tree).read(about.backupStatement());
             case SystemContext system -> SystemReader.read(system);
-            default -> show(context);
-        };
-    }
-
-    private Statement show(StatementContext context) {
-        return switch (context) {
             case ShowTablesContext show -> new Statement.ShowTables(TreeReader.identifierOrNull(show.identifier()),
                     show.FULL() != null, show.TEMPORARY() != null, filter(show.showFilter()));
             case ShowDatabasesContext show -> new Statement.ShowDatabases(filter(show.showFilter()));

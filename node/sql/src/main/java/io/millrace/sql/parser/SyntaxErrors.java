@@ -34,6 +34,10 @@ final class SyntaxErrors {
         return new UserException(ErrorCode.SYNTAX_ERROR, "Empty query");
     }
 
+    static UserException because(String reason) {
+        return new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: " + reason);
+    }
+
     static UserException severalStatements(byte[] text, int semicolon) {
         return new UserException(ErrorCode.SYNTAX_ERROR,
                 "Syntax error (Multi-statements are not allowed)"
@@ -42,7 +46,7 @@ final class SyntaxErrors {
 
     static void refuseSecond(@Nullable Object first, String clause) {
         if (first != null) {
-            throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: " + clause + " is written twice");
+            throw because(clause + " is written twice");
         }
     }
 

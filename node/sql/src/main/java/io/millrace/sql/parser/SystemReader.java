@@ -9,7 +9,6 @@ import io.millrace.sql.syntax.SeekClause;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.Statement.SystemCommand;
 import io.millrace.sql.syntax.SystemAction;
-import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,6 +26,10 @@ final class SystemReader {
 
     private static final String QUOTED = "(?s)'.*";
     private static final String NAME = "(?s)[^.,].*";
+    private static final String REBALANCE_USAGE = "SYSTEM STOP SHARD REBALANCE, or"
+            + " SYSTEM START SHARD REBALANCE [TABLE t, ...] [REMOVE SHARD 'name', ...] [KEEP SHARD 'name', ...]";
+    private static final String SEEK_USAGE =
+            "SYSTEM SEEK table [TOPIC 'name'] [PARTITION n] TO EARLIEST | LATEST | OFFSET n | TIMESTAMP 'time'";
     private static final List<String> MODIFIERS = List.of("STRICT", "LIGHTWEIGHT", "PULL", "FROM", "TABLE", "DATABASE",
             "ZKPATH", "ALL", "IF", "EXISTS");
 
@@ -64,8 +67,7 @@ final class SystemReader {
             return rebalance(SystemAction.STOP_SHARD_REBALANCE);
         }
         if (tokens.contains(",") && !startsWith(List.of("FLUSH", "LOGS"))) {
-            throw new UserException(ErrorCode.SYNTAX_ERROR,
-                    "Syntax error: unexpected comma in SYSTEM " + tokens.getFirst());
+            throw SyntaxErrors.because("unexpected comma in SYSTEM " + tokens.getFirst());
         }
         if (skip("SEEK")) {
             return seek();
@@ -99,21 +101,20 @@ final class SystemReader {
             } else if (target == null && !token.equals(".") && !token.equals(",")) {
                 target = name();
             } else {
-                throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: unexpected " + token + " in SYSTEM "
-                        + action.words());
+                throw SyntaxErrors.because("unexpected " + token + " in SYSTEM " + action.words());
             }
         }
         return new SystemCommand(action, target, argument, cluster, modifiers, null);
     }
 
     private SystemCommand rebalance(SystemAction action) {
-        String cluster = skip("ON", "CLUSTER") ? word(rebalanceOperand(NAME)) : null;
+        String cluster = skip("ON", "CLUSTER") ? word(operand(NAME, REBALANCE_USAGE)) : null;
         RebalanceClause clause = action == SystemAction.STOP_SHARD_REBALANCE ? null
                 : new RebalanceClause(listAfter(this::rebalancedTable, "TABLE"),
                         listAfter(this::shard, "REMOVE", "SHARD"),
                         listAfter(this::shard, "KEEP", "SHARD"), List.of());
         if (next < tokens.size()) {
-            throw badRebalance();
+            throw unexpected(REBALANCE_USAGE);
         }
         return new SystemCommand(action, null, null, cluster, List.of(), null, clause);
     }
@@ -128,47 +129,35 @@ final class SystemReader {
     }
 
     private QualifiedName rebalancedTable() {
-        String first = word(rebalanceOperand(NAME));
-        return skip(".") ? QualifiedName.of(first, word(rebalanceOperand(NAME))) : QualifiedName.of(first);
+        String first = word(operand(NAME, REBALANCE_USAGE));
+        return skip(".") ? QualifiedName.of(first, word(operand(NAME, REBALANCE_USAGE))) : QualifiedName.of(first);
     }
 
     private String shard() {
-        return word(rebalanceOperand(QUOTED));
-    }
-
-    private String rebalanceOperand(String pattern) {
-        if (next == tokens.size() || !tokens.get(next).matches(pattern)) {
-            throw badRebalance();
-        }
-        return tokens.get(next++);
-    }
-
-    private UserException badRebalance() {
-        return new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: unexpected "
-                + (next < tokens.size() ? tokens.get(next) : "end") + ". Expected SYSTEM STOP SHARD REBALANCE, or"
-                + " SYSTEM START SHARD REBALANCE [TABLE t, ...] [REMOVE SHARD 'name', ...] [KEEP SHARD 'name', ...]");
+        return word(operand(QUOTED, REBALANCE_USAGE));
     }
 
     private SystemCommand seek() {
         if (next == tokens.size() || tokens.get(next).equals(".")) {
-            throw badSeek();
+            throw unexpected(SEEK_USAGE);
         }
         QualifiedName table = name();
-        Optional<String> topic = skip("TOPIC") ? Optional.of(word(seekOperand(QUOTED))) : Optional.empty();
-        OptionalInt partition = skip("PARTITION") ? OptionalInt.of(Integer.parseInt(seekOperand("[0-9]{1,9}")))
+        Optional<String> topic = skip("TOPIC") ? Optional.of(word(operand(QUOTED, SEEK_USAGE))) : Optional.empty();
+        OptionalInt partition = skip("PARTITION")
+                ? OptionalInt.of(Integer.parseInt(operand("[0-9]{1,9}", SEEK_USAGE)))
                 : OptionalInt.empty();
         if (!skip("TO")) {
-            throw badSeek();
+            throw unexpected(SEEK_USAGE);
         }
         SeekClause.To to = SeekClause.To
-                .valueOf(seekOperand("(?i)EARLIEST|LATEST|OFFSET|TIMESTAMP").toUpperCase(Locale.ROOT));
+                .valueOf(operand("(?i)EARLIEST|LATEST|OFFSET|TIMESTAMP", SEEK_USAGE).toUpperCase(Locale.ROOT));
         String value = switch (to) {
             case EARLIEST, LATEST -> "";
-            case OFFSET -> seekOperand("[0-9]{1,18}");
-            case TIMESTAMP -> word(seekOperand(QUOTED));
+            case OFFSET -> operand("[0-9]{1,18}", SEEK_USAGE);
+            case TIMESTAMP -> word(operand(QUOTED, SEEK_USAGE));
         };
         if (next < tokens.size()) {
-            throw badSeek();
+            throw unexpected(SEEK_USAGE);
         }
         return new SystemCommand(SystemAction.SEEK, table, null, null, List.of(),
                 new SeekClause(topic, partition, to, value));
@@ -182,17 +171,16 @@ final class SystemReader {
         return isNext;
     }
 
-    private String seekOperand(String pattern) {
+    private String operand(String pattern, String usage) {
         if (next == tokens.size() || !tokens.get(next).matches(pattern)) {
-            throw badSeek();
+            throw unexpected(usage);
         }
         return tokens.get(next++);
     }
 
-    private UserException badSeek() {
-        return new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: unexpected "
-                + (next < tokens.size() ? tokens.get(next) : "end")
-                + ". Expected SYSTEM SEEK table [TOPIC 'name'] [PARTITION n] TO EARLIEST | LATEST | OFFSET n | TIMESTAMP 'time'");
+    private UserException unexpected(String usage) {
+        String found = next < tokens.size() ? tokens.get(next) : "end";
+        return SyntaxErrors.because("unexpected " + found + ". Expected " + usage);
     }
 
     /** A word after the target, or one that a text came before: DROP REPLICA 'r' FROM TABLE t. */

@@ -7,9 +7,11 @@ import io.millrace.sql.grammar.SqlParserGrammar.IdentifierContext;
 import io.millrace.sql.grammar.SqlParserGrammar.LiteralContext;
 import io.millrace.sql.grammar.SqlParserGrammar.NamePartContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ParameterContext;
+import io.millrace.sql.grammar.SqlParserGrammar.PartitionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.QualifiedNameContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SettingContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SettingListContext;
+import io.millrace.sql.syntax.DdlStatement.PartitionChoice;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Setting;
@@ -76,10 +78,23 @@ final class TreeReader {
     String databaseName(QualifiedNameContext context) {
         QualifiedName name = name(context);
         if (name.database() != null) {
-            throw new UserException(ErrorCode.SYNTAX_ERROR,
-                    "Syntax error: a database name cannot contain a dot: " + context.getText());
+            throw SyntaxErrors.because("a database name cannot contain a dot: " + context.getText());
         }
         return name.name();
+    }
+
+    @Nullable
+    PartitionChoice partitionOrNull(@Nullable PartitionContext context) {
+        return context == null ? null : partition(context);
+    }
+
+    PartitionChoice partition(PartitionContext context) {
+        if (context.ALL() != null) {
+            return PartitionChoice.All.ALL;
+        }
+        return context.ID() != null
+                ? new PartitionChoice.ById(LiteralReader.text(context.STRING().getText()))
+                : new PartitionChoice.ByValue(expressions.read(context.expression()));
     }
 
     boolean isIdentifierParameter(ParameterContext context) {

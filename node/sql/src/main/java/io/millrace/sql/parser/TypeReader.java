@@ -11,8 +11,6 @@ import io.millrace.sql.grammar.SqlParserGrammar.TypeArgumentTypeContext;
 import io.millrace.sql.grammar.SqlParserGrammar.TypeNameContext;
 import io.millrace.sql.syntax.Literal.IntegerLiteral;
 import io.millrace.sql.syntax.TypeName;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -51,8 +49,8 @@ final class TypeReader {
             case SkipArgumentContext skip when isSkip ->
                 skip.STRING() == null ? new TypeName.Argument.Skip(TreeReader.columnName(skip.columnName()), false)
                         : new TypeName.Argument.Skip(LiteralReader.text(skip.STRING().getText()), true);
-            case SkipArgumentContext other -> throw new UserException(ErrorCode.SYNTAX_ERROR,
-                    "Syntax error: expected a type after " + other.IDENTIFIER().getText() + " in " + family);
+            case SkipArgumentContext other -> throw SyntaxErrors.because(
+                    "expected a type after " + other.IDENTIFIER().getText() + " in " + family);
             // SKIP is no keyword, so the grammar takes SKIP x for a name and a type.
             case FieldArgumentContext field when isSkip && field.typeName().getChildCount() == 1 ->
                 new TypeName.Argument.Skip(read(field.typeName()).name(), false);
@@ -69,7 +67,6 @@ final class TypeReader {
                 && integer.value().bitLength() < Long.SIZE) {
             return integer.value().longValueExact();
         }
-        throw new UserException(ErrorCode.SYNTAX_ERROR,
-                "Syntax error: the value of an Enum element is a whole number, not " + text);
+        throw SyntaxErrors.because("the value of an Enum element is a whole number, not " + text);
     }
 }
