@@ -33,7 +33,7 @@ record ColumnLimits(SettingValues guards) {
         }
         // The evaluator keeps each different part of the expressions until the step is done with its block.
         Set<Bound> parts = new HashSet<>();
-        step.expressions().forEach(expression -> Parts.each(expression, parts::add));
+        Parts.each(step.expressions(), parts::add);
         require(parts.size(), QuerySettings.MAX_TEMPORARY_COLUMNS, ErrorCode.TOO_MANY_TEMPORARY_COLUMNS,
                 "temporary columns");
         parts.removeIf(Bound.Constant.class::isInstance);

@@ -2,13 +2,11 @@ package io.millrace.sql.analysis;
 
 import io.millrace.sql.analysis.binding.ExpressionBinder;
 import io.millrace.sql.analysis.scope.Analyzer;
-import io.millrace.sql.analysis.scope.FromClause;
 import io.millrace.sql.analysis.scope.NamedColumn;
 import io.millrace.sql.analysis.scope.QueryLine;
 import io.millrace.sql.analysis.scope.ScopeTable;
 import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
-import io.millrace.sql.plan.ValuesNode;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
@@ -50,7 +48,6 @@ public final class ExpressionAnalyzer {
     }
 
     private final Analyzer analyzer;
-    private final SelectScope scope;
     private final ExpressionBinder binder;
     private final List<Bound.Slot> slots = new ArrayList<>();
 
@@ -68,16 +65,13 @@ public final class ExpressionAnalyzer {
     /** @param tables what subqueries may read */
     public ExpressionAnalyzer(Schema schema, QueryContext context, TableResolver tables) {
         this.analyzer = QueryPlanner.analyzer(context, tables);
-        this.scope = new SelectScope(analyzer, null, null);
         List<NamedColumn> columns = new ArrayList<>();
         for (Field field : schema.fields()) {
             Bound.Slot slot = analyzer.newSlot(field.type(), field.name());
             slots.add(slot);
             columns.add(new NamedColumn(field.name(), field.type(), true, () -> slot));
         }
-        scope.use(FromClause.of(new ScopeTable("table", List.of(), "", columns), (filter, limit) -> ValuesNode.oneRow(),
-                slot -> true, null));
-        this.binder = new ExpressionBinder(scope);
+        this.binder = ExpressionBinder.over(analyzer, new ScopeTable("table", List.of(), "", columns));
     }
 
     /** The slot of each field, in order. */
@@ -87,6 +81,7 @@ public final class ExpressionAnalyzer {
 
     /** @throws UserException what is wrong with it; aggregates and arrayJoin are refused */
     public Bound bind(Expression expression) {
+        SelectScope scope = binder.scope();
         Bound bound = scope.withoutAggregates("in an expression without a query", () -> binder.bind(expression));
         if (!scope.unfoldings().isEmpty()) {
             // ClickHouse's codes for a value of an INSERT, and for a key.

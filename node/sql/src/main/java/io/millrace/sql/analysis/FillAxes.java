@@ -5,10 +5,8 @@ import io.millrace.sql.analysis.binding.ConstantInterval;
 import io.millrace.sql.analysis.binding.ExpressionBinder;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.QueryLine;
-import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
-import io.millrace.sql.expression.Layout;
 import io.millrace.sql.expression.Literals;
 import io.millrace.sql.fill.FillAxis;
 import io.millrace.sql.fill.FillScale;
@@ -98,11 +96,10 @@ final class FillAxes {
         }
         requireDirection(Long.signum(interval.count()), clause);
         Bound.Slot before = analyzer.newSlot(type, key.slot().name());
-        Layout layout = new Layout(List.of(before));
         Bound after = binder.calls()
                 .call("add" + interval.unit().title() + "s",
-                        List.of(before, Literals.of(new Literal.IntegerLiteral(BigInteger.valueOf(interval.count())))));
-        return scale.calendarStride(value -> new Evaluator(new Batch(layout, List.of(value), 1)).evaluate(after));
+                        List.of(before, Literals.of(Literal.IntegerLiteral.of(interval.count()))));
+        return scale.calendarStride(value -> new Evaluator(before, value).evaluate(after));
     }
 
     private FillStride stride(BigDecimal step, String clause) {
@@ -157,7 +154,7 @@ final class FillAxes {
     }
 
     private UserException refusal(String problem) {
-        return new UserException(ErrorCode.INVALID_WITH_FILL_EXPRESSION,
-                "WITH FILL over a key of type " + type.text() + ": " + problem + ". In scope " + binder.scope().line());
+        return binder.scope().error(
+                ErrorCode.INVALID_WITH_FILL_EXPRESSION, "WITH FILL over a key of type " + type.text() + ": " + problem);
     }
 }

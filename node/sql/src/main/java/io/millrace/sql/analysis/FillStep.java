@@ -81,13 +81,13 @@ final class FillStep {
     }
 
     private UserException notSelected(String name) {
-        return new UserException(ErrorCode.UNKNOWN_IDENTIFIER,
-                "INTERPOLATE uses " + name + ", which is not a column of the result. In scope " + scope.line());
+        return scope.error(
+                ErrorCode.UNKNOWN_IDENTIFIER, "INTERPOLATE uses " + name + ", which is not a column of the result");
     }
 
     private void require(boolean holds, String message) {
         if (!holds) {
-            throw new UserException(ErrorCode.INVALID_WITH_FILL_EXPRESSION, message + ". In scope " + scope.line());
+            throw scope.error(ErrorCode.INVALID_WITH_FILL_EXPRESSION, message);
         }
     }
 }

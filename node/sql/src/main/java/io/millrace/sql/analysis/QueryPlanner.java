@@ -28,7 +28,7 @@ public final class QueryPlanner implements Analyzer.Planner {
 
     @Override
     public ExpressionFactory expressions(Analyzer analyzer) {
-        return new ExpressionBinder(new SelectScope(analyzer, null, null)).calls();
+        return ExpressionBinder.apart(analyzer).calls();
     }
 
     @Override
@@ -58,7 +58,7 @@ public final class QueryPlanner implements Analyzer.Planner {
         }
         PlanNode node = analyzer.isInSubquery() || analyzer.isMaterializedView() ? limited(planned.node(), settings)
                 : planned.node();
-        return new PlannedQuery(new SettingsNode(node, settings), planned.outputs(), planned.names());
+        return planned.with(new SettingsNode(node, settings));
     }
 
     private static PlannedQuery withinLimits(Analyzer analyzer, Query.Select select, @Nullable SelectScope outer) {

@@ -12,7 +12,6 @@ import io.millrace.sql.expression.Layout;
 import io.millrace.sql.expression.Parts;
 import io.millrace.sql.expression.Substitution;
 import io.millrace.sql.function.Trait;
-import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.FillNode;
 import io.millrace.sql.plan.FilterNode;
@@ -66,7 +65,7 @@ final class SelectAnalyzer {
     PlannedQuery plan() {
         WithTable.defineAll(select.with(), scope);
         new AliasCollector(scope).collect(select);
-        FromAnalyzer tables = new FromAnalyzer(scope, binder);
+        FromAnalyzer tables = new FromAnalyzer(binder);
         scope.use(tables.analyze(select.from()));
 
         Bound where = condition(select.where(), "WHERE");
@@ -135,8 +134,10 @@ final class SelectAnalyzer {
                 && analyzer.context().settings().get(QuerySettings.ENABLE_POSITIONAL_ARGUMENTS)) {
             int place = i.value().intValue() < 0 ? items.size() + i.value().intValue() + 1 : i.value().intValue();
             if (place < 1 || place > items.size()) {
-                throw new UserException(ErrorCode.BAD_ARGUMENTS, "Positional argument number " + i.value()
-                        + " is out of bounds. Expected in range [1, " + items.size() + "]. In scope " + scope.line());
+                throw scope.error(
+                        ErrorCode.BAD_ARGUMENTS,
+                        "Positional argument number " + i.value() + " is out of bounds. Expected in range [1, "
+                                + items.size() + "]");
             }
             return items.get(place - 1).value();
         }
@@ -274,25 +275,16 @@ final class SelectAnalyzer {
                 drawn.computeIfAbsent(c, d -> analyzer.newSlot(d.type(), c.function().name()));
             }
         });
-        List<Bound.Slot> slots = new ArrayList<>(input.layout().slots());
-        List<Bound> expressions = new ArrayList<>(slots);
-        expressions.addAll(drawn.keySet());
-        slots.addAll(drawn.values());
         overRows = new Substitution(drawn::get);
-        return new ProjectNode(input, expressions, new Layout(slots));
+        return ProjectNode.adding(input, drawn.keySet(), drawn.values());
     }
 
     private AggregateNode aggregate(PlanNode input) {
         List<Bound> keys = grouping.keys();
         List<Bound.Slot> slots = new ArrayList<>(grouping.keySlots());
-        List<AggregateCall> calls = scope.aggregates()
-                .stream()
-                .map(c -> new AggregateCall(c.function(), c.arguments().stream().map(overRows::apply).toList(),
-                        c.slot()))
-                .toList();
-        calls.forEach(c -> slots.add(c.slot()));
-        return new AggregateNode(input, keys.stream().map(overRows::apply).toList(), calls, new Layout(slots),
-                keys.isEmpty());
+        scope.aggregates().forEach(call -> slots.add(call.slot()));
+        return new AggregateNode(input, keys, scope.aggregates(), new Layout(slots), keys.isEmpty())
+                .map(overRows::apply);
     }
 
     /** The expression over the aggregation's output: keys and aggregates by their slots, nothing else. */

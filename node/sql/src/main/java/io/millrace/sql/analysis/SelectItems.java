@@ -8,7 +8,6 @@ import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -38,9 +37,7 @@ final class SelectItems {
             }
         }
         if (items.isEmpty()) {
-            throw new UserException(ErrorCode.EMPTY_LIST_OF_COLUMNS_QUERIED,
-                    "Empty list of columns in projection. In scope "
-                            + scope.line());
+            throw scope.error(ErrorCode.EMPTY_LIST_OF_COLUMNS_QUERIED, "Empty list of columns in projection");
         }
         return items;
     }

@@ -69,7 +69,7 @@ record SetOperations(Analyzer analyzer, Query.Union union) {
             pending.add(terms.get(i));
             if (isDistinct(mode)) {
                 PlannedQuery all = concatenate(pending);
-                pending = new ArrayList<>(List.of(new PlannedQuery(distinct(all.node()), all.outputs(), all.names())));
+                pending = new ArrayList<>(List.of(all.with(distinct(all.node()))));
             }
         }
         return concatenate(pending);
@@ -141,7 +141,7 @@ record SetOperations(Analyzer analyzer, Query.Union union) {
     private static Bound output(PlannedQuery query, int column) {
         Bound.Slot slot = query.outputs().get(column);
         return query.node() instanceof ProjectNode project
-                && project.expressions().get(project.layout().slots().indexOf(slot)) instanceof Bound.Constant constant
+                && project.valueOf(slot) instanceof Bound.Constant constant
                 && constant.type().equals(slot.type()) ? constant : slot;
     }
 

@@ -86,7 +86,7 @@ final class WithTable {
             if (isSettled) {
                 PlanNode node = new RecursionNode(table.name(), first.node(), members.converted(step, layout),
                         steps(members, first));
-                return new PlannedQuery(node, first.outputs(), first.names());
+                return first.with(node);
             }
             step = step(members, first, List.of());
         }

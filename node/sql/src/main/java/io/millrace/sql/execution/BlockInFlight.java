@@ -5,12 +5,7 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
-import io.millrace.values.column.Column;
 import io.millrace.values.type.Block;
-import io.millrace.values.type.Field;
-import io.millrace.values.type.Schema;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -42,20 +37,13 @@ final class BlockInFlight implements TableSource {
 
     @Override
     public BlockStream scan(ScanRequest request, QueryContext context) {
-        List<Field> fields = new ArrayList<>();
-        List<Column> columns = new ArrayList<>();
         for (String name : request.columns()) {
             read.add(name);
-            int at = block.schema().indexOf(name);
-            if (at < 0) {
+            if (block.schema().indexOf(name) < 0) {
                 throw new IllegalStateException(
                         "block in flight of " + definition.fullName() + " lacks column " + name);
             }
-            fields.add(block.schema().field(at));
-            columns.add(block.column(at));
         }
-        context.addRead(block.rowCount(), block.sizeBytes());
-        Schema schema = new Schema(fields);
-        return BlockStream.of(schema, List.of(new Block(schema, columns, block.rowCount())));
+        return BlockStream.scanning(block, request, context);
     }
 }

@@ -5,6 +5,7 @@ import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.expression.Parts;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
@@ -104,15 +105,8 @@ public final class CompiledExpressions {
     /** Names of the schema's columns that the expressions read. */
     public Set<String> requiredColumns() {
         Set<String> names = new LinkedHashSet<>();
-        program.bound().forEach(b -> collect(b, names));
+        Parts.slotsOf(program.bound()).forEach(slot -> names.add(slot.name()));
         return names;
-    }
-
-    private static void collect(Bound bound, Set<String> names) {
-        if (bound instanceof Bound.Slot s) {
-            names.add(s.name());
-        }
-        bound.children().forEach(c -> collect(c, names));
     }
 
     /** One full column per expression. The block's columns are found by name; those not required may be missing. */

@@ -41,7 +41,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A materialized view's query over blocks of its source table. Wherever the query names the source table, also in a subquery or
@@ -184,7 +183,7 @@ public final class CompiledView {
                 drain(project.input(), context);
                 for (int i = 0; i < planned.outputs().size(); i++) {
                     Bound.Slot output = planned.outputs().get(i);
-                    Bound expression = project.expressions().get(project.layout().positionOf(output.id()));
+                    Bound expression = project.valueOf(output);
                     if (!(expression instanceof Bound.Slot)) {
                         column = planned.names().get(i);
                         drain(new ProjectNode(project.input(), List.of(expression), new Layout(List.of(output))),
@@ -290,17 +289,11 @@ public final class CompiledView {
         }
         List<String> names = new ArrayList<>();
         for (Bound.Slot output : planned.outputs()) {
-            Bound expression = project.expressions().get(project.layout().positionOf(output.id()));
-            String name = expression instanceof Bound.Slot s ? nameOf(scan, s) : null;
-            if (name == null) {
+            if (!(project.valueOf(output) instanceof Bound.Slot slot && scan.layout().has(slot.id()))) {
                 return List.of();
             }
-            names.add(name);
+            names.add(scan.columnOf(slot));
         }
         return names;
-    }
-
-    private static @Nullable String nameOf(ScanNode scan, Bound.Slot slot) {
-        return scan.layout().has(slot.id()) ? scan.request().columns().get(scan.layout().positionOf(slot.id())) : null;
     }
 }

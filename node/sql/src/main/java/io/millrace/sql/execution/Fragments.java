@@ -3,7 +3,6 @@ package io.millrace.sql.execution;
 import io.millrace.sql.analysis.QueryPlanner;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.expression.Batch;
-import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.fragment.FragmentReader;
 import io.millrace.sql.fragment.ShardBatch;
@@ -28,7 +27,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Both ends of reading a table that has a {@link TableSpread}. Stateless. */
@@ -94,31 +93,17 @@ public final class Fragments {
     /** The rows of all shards, for {@link TableSource#scan}. */
     public static BlockStream scan(TableSource table, ScanRequest request, QueryContext context) {
         Schema schema = new Schema(request.columns().stream().map(name -> field(table.definition(), name)).toList());
-        Layout layout = new Layout(IntStream.range(0, schema.size())
-                .mapToObj(i -> new Bound.Slot(i, schema.field(i).type(), schema.field(i).name()))
-                .toList());
+        Layout layout = Layout.of(schema);
         // The filter is over the slots of another plan.
         ScanRequest plain = new ScanRequest(request.columns(), request.predicate(), request.limitHint(),
                 request.isFinal(), Optional.empty());
         Operator rows = Operator.open(new ExchangeNode(table, new ScanNode(table, plain, layout)), new Run(context));
-        return new BlockStream() {
-            @Override
-            public Schema schema() {
-                return schema;
-            }
-
-            @Override
-            public @Nullable Block next() {
-                Batch batch = rows.next();
-                return batch == null ? null
-                        : new Block(schema, batch.columns().stream().map(Columns::full).toList(), batch.rowCount());
-            }
-
-            @Override
-            public void close() {
-                rows.close();
-            }
+        Supplier<@Nullable Block> blocks = () -> {
+            Batch batch = rows.next();
+            return batch == null ? null
+                    : new Block(schema, batch.columns().stream().map(Columns::full).toList(), batch.rowCount());
         };
+        return BlockStream.of(schema, blocks, rows::close);
     }
 
     private static Field field(TableDefinition table, String name) {

@@ -92,8 +92,7 @@ final class KnownValues {
     }
 
     private Optional<Column> compute(Bound expression) {
-        if (!expression.isVolatile()
-                && !Parts.any(expression, part -> part instanceof Bound.Slot slot && !slots.containsKey(slot.id()))) {
+        if (!expression.isVolatile() && Parts.readsOnly(expression, slot -> slots.containsKey(slot.id()))) {
             return Optional.of(Columns.full(evaluator.evaluate(expression)));
         }
         if (expression instanceof Bound.Call call && !call.arguments().isEmpty()) {

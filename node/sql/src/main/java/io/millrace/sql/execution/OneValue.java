@@ -1,10 +1,8 @@
 package io.millrace.sql.execution;
 
 import io.millrace.sql.bulk.ClockChanges;
-import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
-import io.millrace.sql.expression.Layout;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.IntColumn;
@@ -14,7 +12,6 @@ import io.millrace.values.type.Columns;
 import io.millrace.values.type.RowComparator;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -44,8 +41,7 @@ final class OneValue {
     }
 
     private static Optional<ConstColumn> same(Bound.Call call, Bound.Slot time, Column ends, Block block) {
-        Column values = Columns.full(
-                new Evaluator(new Batch(new Layout(List.of(time)), List.of(ends), 2)).evaluate(call));
+        Column values = Columns.full(new Evaluator(time, ends).evaluate(call));
         return RowComparator.of(call.type(), values, values).compare(0, 1) == 0
                 ? Optional.of(new ConstColumn(values.gather(new int[1], 1), block.rowCount()))
                 : Optional.empty();

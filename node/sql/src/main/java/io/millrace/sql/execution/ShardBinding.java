@@ -15,7 +15,6 @@ import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement;
-import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.number.NumberType;
 import java.util.LinkedHashMap;
@@ -41,9 +40,8 @@ final class ShardBinding implements FragmentReader.Binding {
     @Override
     public Bound ownValue(String sql) {
         return sql.equals(ExchangeNode.SHARD_NUMBER)
-                ? new Bound.Constant(NumberType.UINT32,
-                        ColumnShapes.ofLongs(NumberType.UINT32, new long[] {shardNumber}, 1))
-                : new ExpressionBinder(new SelectScope(analyzer, null, null)).bind(SqlParser.parseExpression(sql));
+                ? Bound.Constant.of(NumberType.UINT32, shardNumber)
+                : ExpressionBinder.apart(analyzer).bind(SqlParser.parseExpression(sql));
     }
 
     @Override
@@ -59,7 +57,7 @@ final class ShardBinding implements FragmentReader.Binding {
                 .statement()).query();
         SelectScope scope = new SelectScope(analyzer, select, null);
         ExpressionBinder binder = new ExpressionBinder(scope);
-        scope.use(new FromAnalyzer(scope, binder).analyzeForInitiator(select.from()));
+        scope.use(new FromAnalyzer(binder).analyzeForInitiator(select.from()));
         Map<Bound, Bound> values = new LinkedHashMap<>();
         for (int i = 0; i < scan.columns().size(); i++) {
             String name = scan.columns().get(i);

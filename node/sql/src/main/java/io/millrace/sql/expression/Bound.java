@@ -14,6 +14,8 @@ import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.ShortColumn;
 import io.millrace.values.column.StringColumn;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.RowComparator;
@@ -21,6 +23,7 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.dynamic.MixedType;
 import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.TimeType;
 import java.time.ZoneId;
 import java.util.HashSet;
@@ -29,6 +32,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A typed expression over slots. Immutable; equal when structure, types and constants are. */
@@ -62,6 +66,19 @@ public sealed interface Bound {
     record Constant(DataType type, DataType declaredType, Column value) implements Bound {
         public Constant(DataType declaredType, Column value) {
             this(declaredType.valueType(), declaredType, value);
+        }
+
+        public static Constant of(DataType type, long value) {
+            return new Constant(type, ColumnShapes.ofLongs(type, new long[] {value}, 1));
+        }
+
+        public static Constant of(String text) {
+            return new Constant(StringType.STRING, ColumnShapes.string(text));
+        }
+
+        /** NULL for a Nullable type. */
+        public static Constant defaultOf(DataType type) {
+            return new Constant(type, Columns.defaults(type, 1).single());
         }
 
         public Constant {
@@ -231,39 +248,23 @@ public sealed interface Bound {
 
     /** Whether evaluation may fail for some rows. */
     default boolean mayThrow() {
-        return switch (this) {
-            case Slot s -> false;
-            case Constant c -> false;
-            case Call c -> c.mayThrow();
-            case Parameter p -> false;
-            case HigherOrder h -> h.body().mayThrow() || h.arrays().stream().anyMatch(Bound::mayThrow);
-            case Membership m -> m.values().stream().anyMatch(Bound::mayThrow);
-        };
+        return children().stream().anyMatch(Bound::mayThrow);
     }
 
     /** Whether two evaluations differ. */
     default boolean isVolatile() {
-        return switch (this) {
-            case Slot s -> false;
-            case Constant c -> false;
-            case Call c -> c.isVolatile();
-            case Parameter p -> false;
-            case HigherOrder h -> h.body().isVolatile() || h.arrays().stream().anyMatch(Bound::isVolatile);
-            case Membership m -> m.values().stream().anyMatch(Bound::isVolatile);
-        };
+        return children().stream().anyMatch(Bound::isVolatile);
+    }
+
+    default boolean isCall(String function) {
+        return this instanceof Call call && call.function().name().equals(function);
     }
 
     default List<Bound> children() {
         return switch (this) {
-            case Slot s -> List.of();
-            case Constant c -> List.of();
+            case Slot _, Constant _, Parameter _ -> List.of();
             case Call c -> c.arguments();
-            case Parameter p -> List.of();
-            case HigherOrder h -> {
-                List<Bound> all = new java.util.ArrayList<>(h.arrays());
-                all.add(h.body());
-                yield all;
-            }
+            case HigherOrder h -> Stream.concat(h.arrays().stream(), Stream.of(h.body())).toList();
             case Membership m -> m.values();
         };
     }

@@ -6,10 +6,6 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.type.Columns;
-import java.util.HashSet;
-import java.util.IdentityHashMap;
-import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +30,7 @@ final class ConstantArrays {
         if (rowCount <= 1 || length < MIN_LENGTH) {
             return null;
         }
-        if (!call.isVolatile() && inputsOf(call, new IdentityHashMap<>()).isEmpty()) {
+        if (!call.isVolatile() && Parts.readsOnly(call, _ -> false) && !Parts.readsOuterParameter(call)) {
             return new ConstColumn(Columns.full(atRows.apply(new int[] {0})), rowCount);
         }
         int step = Math.max(1, ELEMENTS_AT_ONCE / length);
@@ -51,27 +47,5 @@ final class ConstantArrays {
             }
         }
         return out.build();
-    }
-
-    /** The columns, and the parameters of outer lambdas, that an expression reads. */
-    private static Set<Bound> inputsOf(Bound expression, IdentityHashMap<Bound, Set<Bound>> known) {
-        if (expression instanceof Bound.Slot || expression instanceof Bound.Parameter) {
-            return Set.of(expression);
-        }
-        Set<Bound> inputs = known.get(expression);
-        if (inputs == null) {
-            inputs = new HashSet<>();
-            List<Bound> outside = expression.children();
-            if (expression instanceof Bound.HigherOrder call) {
-                inputs.addAll(inputsOf(call.body(), known));
-                call.parameters().forEach(inputs::remove);
-                outside = call.arrays();
-            }
-            for (Bound child : outside) {
-                inputs.addAll(inputsOf(child, known));
-            }
-            known.put(expression, inputs);
-        }
-        return inputs;
     }
 }

@@ -59,6 +59,11 @@ public final class Evaluator {
         this(new SlotValues(batch.rowCount(), slot -> batch.column(slot.id())));
     }
 
+    /** For expressions that read only this slot. */
+    public Evaluator(Bound.Slot slot, Column values) {
+        this(new Batch(new Layout(List.of(slot)), List.of(values), values.rowCount()));
+    }
+
     public Evaluator(SlotValues batch) {
         this(batch, Map.of(), null, null);
     }

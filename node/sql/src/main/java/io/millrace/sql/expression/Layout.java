@@ -1,8 +1,12 @@
 package io.millrace.sql.expression;
 
+import io.millrace.values.type.Schema;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Which slot is at which position of a batch. Immutable. */
 public final class Layout {
@@ -14,6 +18,17 @@ public final class Layout {
         for (int i = 0; i < this.slots.size(); i++) {
             positions.put(this.slots.get(i).id(), i);
         }
+    }
+
+    /** For a plan of its own: each slot has its position as its number. */
+    public static Layout of(Schema schema) {
+        return new Layout(IntStream.range(0, schema.size())
+                .mapToObj(i -> new Bound.Slot(i, schema.field(i).type(), schema.field(i).name()))
+                .toList());
+    }
+
+    public Layout plus(Collection<Bound.Slot> more) {
+        return new Layout(Stream.concat(slots.stream(), more.stream()).toList());
     }
 
     public List<Bound.Slot> slots() {

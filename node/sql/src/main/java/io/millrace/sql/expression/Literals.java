@@ -3,7 +3,6 @@ package io.millrace.sql.expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.type.ColumnShapes;
-import io.millrace.values.type.Columns;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberRules;
@@ -16,15 +15,11 @@ public final class Literals {
 
     public static Bound.Constant of(Literal literal) {
         return switch (literal) {
-            case Literal.NullLiteral n ->
-                new Bound.Constant(NothingType.NULL, Columns.defaults(NothingType.NULL, 1).single());
-            case Literal.BooleanLiteral b ->
-                new Bound.Constant(BoolType.BOOL, ColumnShapes.ofLongs(BoolType.BOOL, new long[] {b
-                        .value() ? 1 : 0}, 1));
+            case Literal.NullLiteral n -> Bound.Constant.defaultOf(NothingType.NULL);
+            case Literal.BooleanLiteral b -> Bound.Constant.of(BoolType.BOOL, b.value() ? 1 : 0);
             case Literal.IntegerLiteral i -> {
                 long bits = i.value().longValue();
-                NumberType type = NumberRules.ofLiteral(bits, i.value().signum() >= 0);
-                yield new Bound.Constant(type, ColumnShapes.ofLongs(type, new long[] {bits}, 1));
+                yield Bound.Constant.of(NumberRules.ofLiteral(bits, i.value().signum() >= 0), bits);
             }
             case Literal.FloatLiteral f ->
                 new Bound.Constant(NumberType.FLOAT64, ColumnShapes.ofDoubles(NumberType.FLOAT64,

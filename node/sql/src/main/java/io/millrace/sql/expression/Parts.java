@@ -1,8 +1,10 @@
 package io.millrace.sql.expression;
 
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -20,6 +22,25 @@ public final class Parts {
     private static boolean any(Bound expression, Predicate<Bound> predicate, Set<Bound> visited) {
         return visited.add(expression) && (predicate.test(expression)
                 || expression.children().stream().anyMatch(c -> any(c, predicate, visited)));
+    }
+
+    public static boolean readsOnly(Bound expression, Predicate<Bound.Slot> isAllowed) {
+        return !any(expression, part -> part instanceof Bound.Slot slot && !isAllowed.test(slot));
+    }
+
+    public static boolean readsOnly(Bound expression, Layout layout) {
+        return readsOnly(expression, slot -> layout.has(slot.id()));
+    }
+
+    /** The slots that the expressions read, in the order of their first use. */
+    public static Set<Bound.Slot> slotsOf(Collection<? extends Bound> expressions) {
+        Set<Bound.Slot> slots = new LinkedHashSet<>();
+        each(expressions, part -> {
+            if (part instanceof Bound.Slot slot) {
+                slots.add(slot);
+            }
+        });
+        return slots;
     }
 
     /** Whether the expression reads the parameter of a lambda around it. Lambdas inside it do not count. */
@@ -48,16 +69,25 @@ public final class Parts {
 
     /** Visits the expression and its parts, each once. */
     public static void each(Bound expression, Consumer<Bound> visitor) {
-        any(expression, part -> {
-            visitor.accept(part);
-            return false;
-        });
+        each(List.of(expression), visitor);
+    }
+
+    public static void each(Collection<? extends Bound> expressions, Consumer<Bound> visitor) {
+        Set<Bound> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+        expressions.forEach(expression -> each(expression, visitor, visited));
+    }
+
+    private static void each(Bound expression, Consumer<Bound> visitor, Set<Bound> visited) {
+        if (visited.add(expression)) {
+            visitor.accept(expression);
+            expression.children().forEach(child -> each(child, visitor, visited));
+        }
     }
 
     /** The conditions that AND joins, at any depth. */
     public static List<Bound> conjuncts(Bound condition) {
-        return condition instanceof Bound.Call call && call.function().name().equals("and")
-                ? call.arguments().stream().flatMap(a -> conjuncts(a).stream()).toList()
+        return condition.isCall("and")
+                ? condition.children().stream().flatMap(a -> conjuncts(a).stream()).toList()
                 : List.of(condition);
     }
 }

@@ -34,8 +34,7 @@ public final class RowSieve {
      */
     public static Evaluator where(Evaluator all, Bound condition) {
         RowSieve filter = new RowSieve(all);
-        boolean isAnd = condition instanceof Bound.Call call && call.function().name().equals("and");
-        for (Bound term : isAnd ? condition.children() : List.of(condition)) {
+        for (Bound term : condition.isCall("and") ? condition.children() : List.of(condition)) {
             if (filter.count > 0) {
                 filter.require(term);
             }

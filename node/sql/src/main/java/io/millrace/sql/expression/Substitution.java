@@ -28,20 +28,18 @@ public final class Substitution {
         return known;
     }
 
+    public List<Bound> all(List<? extends Bound> expressions) {
+        return expressions.stream().map(this::apply).toList();
+    }
+
     private Bound rebuilt(Bound expression) {
         return switch (expression) {
-            case Bound.Slot s -> s;
-            case Bound.Constant c -> c;
-            case Bound.Parameter p -> p;
+            case Bound.Slot _, Bound.Constant _, Bound.Parameter _ -> expression;
             case Bound.Call c -> c.arguments().isEmpty() ? c
                     : new Bound.Call(c.function(), all(c.arguments()), c.type(), c.kernel(), c.origin());
             case Bound.HigherOrder h -> new Bound.HigherOrder(h.name(), h.function(), h.parameters(), apply(h.body()),
                     all(h.arrays()), h.type());
             case Bound.Membership m -> new Bound.Membership(all(m.values()), m.set(), m.negated(), m.type());
         };
-    }
-
-    private List<Bound> all(List<Bound> expressions) {
-        return expressions.stream().map(this::apply).toList();
     }
 }

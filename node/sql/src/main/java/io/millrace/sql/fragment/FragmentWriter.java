@@ -160,7 +160,7 @@ public final class FragmentWriter {
                 .stream()
                 .flatMap(filter -> Parts.conjuncts(filter.condition()).stream())
                 .filter(term -> !term.isVolatile() && portability.allows(term)
-                        && !Parts.any(term, part -> part instanceof Bound.Slot slot && !node.layout().has(slot.id())))
+                        && Parts.readsOnly(term, node.layout()))
                 .toList());
         numbers.append(node.request().limitHint().orElse(Long.MAX_VALUE));
     }

@@ -41,7 +41,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Which steps and expressions may be in a fragment. Owned by one thread. */
 public final class Portability {
@@ -91,13 +90,9 @@ public final class Portability {
             case ExchangeNode _ -> "a Distributed table";
         });
         List<Bound> parts = new ArrayList<>();
-        Stream.concat(step.expressions().stream(), step.layout().slots().stream())
-                .forEach(expression -> Parts.each(expression, part -> {
-                    if (!allowsPart(part)) {
-                        parts.add(part);
-                    }
-                }));
-        return ofKind.or(() -> parts.stream().findFirst().map(Portability::inWords));
+        Parts.each(step.expressions(), parts::add);
+        parts.addAll(step.layout().slots());
+        return ofKind.or(() -> parts.stream().filter(part -> !allowsPart(part)).findFirst().map(Portability::inWords));
     }
 
     private static String inWords(Bound part) {

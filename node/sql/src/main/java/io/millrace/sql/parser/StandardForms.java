@@ -34,7 +34,7 @@ final class StandardForms {
 
     private static Expression aggregated(String function, Query query) {
         return new Expression.Subquery(
-                select(List.of(), FunctionCall.of(function, STAR), new FromItem.QuerySource(query, null)));
+                Query.Select.of(List.of(), FunctionCall.of(function, STAR), new FromItem.QuerySource(query, null)));
     }
 
     /** {@code value IS [NOT] TRUE}, FALSE or UNKNOWN. */
@@ -108,13 +108,8 @@ final class StandardForms {
     static FromItem renamed(FromItem source, @Nullable String alias, List<String> columns) {
         String name = Objects.requireNonNullElse(alias, "renamed");
         Query rows = source instanceof FromItem.QuerySource subquery ? subquery.query()
-                : select(List.of(), STAR, source);
-        return new FromItem.QuerySource(select(List.of(new Query.WithElement.CommonTable(name, columns, rows, false)),
-                STAR, FromItem.Table.of(QualifiedName.of(name))), alias);
-    }
-
-    private static Query select(List<Query.WithElement> with, Expression column, FromItem from) {
-        return new Query.Select(with, false, List.of(column), from, null, null, null, null, List.of(), null, null, null,
-                List.of());
+                : Query.Select.allOf(source);
+        List<Query.WithElement> with = List.of(new Query.WithElement.CommonTable(name, columns, rows, false));
+        return new FromItem.QuerySource(Query.Select.of(with, STAR, FromItem.Table.of(QualifiedName.of(name))), alias);
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.sql.plan;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +30,13 @@ public record AggregateNode(PlanNode input, List<Bound> keys, List<AggregateCall
                 Stream.concat(layout.slots().stream().limit(keys.size()), others.stream().map(AggregateCall::slot))
                         .toList()),
                 oneGroup, enoughGroups);
+    }
+
+    /** The same with each key and each argument changed, in this order. */
+    public AggregateNode map(UnaryOperator<Bound> change) {
+        List<Bound> newKeys = keys.stream().map(change).toList();
+        List<AggregateCall> newCalls = calls.stream().map(call -> call.map(change)).toList();
+        return new AggregateNode(input, newKeys, newCalls, layout, oneGroup, enoughGroups);
     }
 
     @Override

@@ -26,9 +26,9 @@ public record Equality(Bound first, Bound second, DataType type, boolean matches
     public static Optional<Equality> of(Bound condition, IntPredicate ofFirst, IntPredicate ofSecond) {
         List<Bound> either = alternatives(condition);
         Bound comparison = either.size() != 2 ? condition
-                : isCall(either.getFirst(), "equals") ? either.getFirst() : either.getLast();
-        boolean isNullSafe = isCall(comparison, "isNotDistinctFrom");
-        if (!isNullSafe && !isCall(comparison, "equals") || either.size() == 2
+                : either.getFirst().isCall("equals") ? either.getFirst() : either.getLast();
+        boolean isNullSafe = comparison.isCall("isNotDistinctFrom");
+        if (!isNullSafe && !comparison.isCall("equals") || either.size() == 2
                 && either.stream().noneMatch(each -> asksForNulls(each, comparison.children()))) {
             return Optional.empty();
         }
@@ -66,23 +66,18 @@ public record Equality(Bound first, Bound second, DataType type, boolean matches
     }
 
     private static List<Bound> alternatives(Bound condition) {
-        return isCall(condition, "or") ? condition.children().stream().flatMap(a -> alternatives(a).stream()).toList()
+        return condition.isCall("or") ? condition.children().stream().flatMap(a -> alternatives(a).stream()).toList()
                 : List.of(condition);
     }
 
     private static boolean asksForNulls(Bound condition, List<Bound> values) {
         List<Bound> parts = Parts.conjuncts(condition);
-        return parts.stream().allMatch(part -> isCall(part, "isNull"))
+        return parts.stream().allMatch(part -> part.isCall("isNull"))
                 && Set.copyOf(values).equals(Set.copyOf(parts.stream().map(p -> p.children().getFirst()).toList()));
-    }
-
-    private static boolean isCall(Bound value, String function) {
-        return value instanceof Bound.Call call && call.function().name().equals(function);
     }
 
     /** Whether it reads columns, and only those of the side. */
     private static boolean isOf(Bound value, IntPredicate side) {
-        return Parts.any(value, Bound.Slot.class::isInstance)
-                && !Parts.any(value, part -> part instanceof Bound.Slot slot && !side.test(slot.id()));
+        return Parts.any(value, Bound.Slot.class::isInstance) && Parts.readsOnly(value, slot -> side.test(slot.id()));
     }
 }

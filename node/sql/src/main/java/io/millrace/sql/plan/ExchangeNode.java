@@ -57,7 +57,7 @@ public record ExchangeNode(TableSource table, TableSpread spread, PlanNode fragm
             int position = node.layout().positionOf(slot.id());
             if (!followsFirstInput(node)) {
                 return node instanceof ScanNode scan && scan.table().equals(table)
-                        ? Optional.of(scan.request().columns().get(position))
+                        ? Optional.of(scan.columnOf(slot))
                         : Optional.empty();
             }
             if (node instanceof ProjectNode
@@ -78,10 +78,5 @@ public record ExchangeNode(TableSource table, TableSpread spread, PlanNode fragm
     @Override
     public Layout layout() {
         return fragment.layout();
-    }
-
-    @Override
-    public List<PlanNode> inputs() {
-        return List.of();
     }
 }

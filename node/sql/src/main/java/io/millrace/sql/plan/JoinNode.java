@@ -31,6 +31,11 @@ public record JoinNode(PlanNode left, PlanNode right, List<Bound> leftKeys, List
             return this == LEFT || this == LEFT_ANY || this == LEFT_ANTI || this == FULL;
         }
 
+        /** Whether rows of the right side come out that have no match. */
+        public boolean keepsUnmatchedRight() {
+            return this == RIGHT || this == RIGHT_ANY || this == RIGHT_ANTI || this == FULL;
+        }
+
         /** Whether rows of the left side may go before the join that a filter behind it refuses. */
         public boolean takesFilterOfLeft() {
             return !isSwapped() && this != INNER_ANY && this != FULL;

@@ -2,16 +2,10 @@ package io.millrace.sql.plan;
 
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
-import java.util.List;
 
 /** The rows that one run of a correlated subquery answers for: their numbers from 0, then what it reads of the outer query. */
 public record OuterRowsNode(Layout layout) implements PlanNode {
     public Bound.Slot rowNumber() {
         return layout.slots().getFirst();
-    }
-
-    @Override
-    public List<PlanNode> inputs() {
-        return List.of();
     }
 }

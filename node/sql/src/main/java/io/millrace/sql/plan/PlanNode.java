@@ -15,7 +15,9 @@ public sealed interface PlanNode
     Layout layout();
 
     /** The nodes below. */
-    List<PlanNode> inputs();
+    default List<PlanNode> inputs() {
+        return List.of();
+    }
 
     /** This node and all below it. */
     default Stream<PlanNode> steps() {
@@ -66,7 +68,7 @@ public sealed interface PlanNode
     }
 
     /** The slots of other inputs, then those that this step adds to the slots of its own. */
-    private Layout layoutOver(List<PlanNode> others) {
+    default Layout layoutOver(List<PlanNode> others) {
         int inherited = inputs().stream().mapToInt(input -> input.layout().size()).sum();
         return new Layout(Stream.concat(others.stream().flatMap(input -> input.layout().slots().stream()),
                 layout().slots().stream().skip(inherited)).toList());

@@ -15,9 +15,4 @@ public record ValuesNode(Layout layout, List<Batch> batches) implements PlanNode
         Layout none = new Layout(List.of());
         return new ValuesNode(none, List.of(new Batch(none, List.of(), 1)));
     }
-
-    @Override
-    public List<PlanNode> inputs() {
-        return List.of();
-    }
 }

@@ -1,7 +1,6 @@
 package io.millrace.sql.projection;
 
 import io.millrace.sql.expression.Bound;
-import io.millrace.sql.expression.Layout;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
@@ -61,6 +60,6 @@ public final class PregroupedTable extends ProjectedTable {
                 .stream()
                 .map(name -> plan.layout().slots().get(names.indexOf(name)))
                 .toList();
-        return new ProjectNode(plan, List.copyOf(slots), new Layout(slots));
+        return ProjectNode.picking(plan, slots);
     }
 }

@@ -18,6 +18,7 @@ import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What a plan reads in the place of a table. Its rows are in no order. Immutable. */
@@ -85,26 +86,20 @@ public abstract sealed class ProjectedTable implements TableSource permits Resor
         try {
             List<PlanNode> both = new ArrayList<>(List.of(overProjection(split.projected(), request)));
             split.rest().ifPresent(rest -> both.add(overRest(rest, request)));
-            return new Rows(schemaOf(request),
-                    Operator.open(new UnionNode(both, both.getFirst().layout()), new Run(context)), split);
+            Schema schema = schemaOf(request);
+            Operator rows = Operator.open(new UnionNode(both, both.getFirst().layout()), new Run(context));
+            Supplier<@Nullable Block> blocks = () -> {
+                Batch batch = rows.next();
+                return batch == null ? null : new Block(schema, batch.columns(), batch.rowCount());
+            };
+            return BlockStream.of(schema, blocks, () -> {
+                try (split) {
+                    rows.close();
+                }
+            });
         } catch (RuntimeException | Error e) {
             split.close();
             throw e;
-        }
-    }
-
-    private record Rows(Schema schema, Operator operator, TableProjection.Split split) implements BlockStream {
-        @Override
-        public @Nullable Block next() {
-            Batch batch = operator.next();
-            return batch == null ? null : new Block(schema, batch.columns(), batch.rowCount());
-        }
-
-        @Override
-        public void close() {
-            try (split) {
-                operator.close();
-            }
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.sql.projection;
 
-import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ScanNode;
@@ -10,11 +9,8 @@ import io.millrace.sql.table.ScanPredicate;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableProjection;
 import io.millrace.sql.table.TableSource;
-import io.millrace.values.type.Field;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.IntStream;
 
 /** The rows of a table, from a projection that has them in another order. Immutable. */
 public final class ResortedTable extends ProjectedTable {
@@ -43,19 +39,12 @@ public final class ResortedTable extends ProjectedTable {
 
     @Override
     PlanNode overProjection(TableSource projected, ScanRequest request) {
-        return new ScanNode(projected, ofProjection(request), layoutOf(request));
+        return new ScanNode(projected, ofProjection(request), Layout.of(schemaOf(request)));
     }
 
     @Override
     PlanNode overRest(TableSource rest, ScanRequest request) {
-        return new ScanNode(rest, request, layoutOf(request));
-    }
-
-    private Layout layoutOf(ScanRequest request) {
-        List<Field> fields = schemaOf(request).fields();
-        return new Layout(IntStream.range(0, fields.size())
-                .mapToObj(i -> new Bound.Slot(i, fields.get(i).type(), fields.get(i).name()))
-                .toList());
+        return new ScanNode(rest, request, Layout.of(schemaOf(request)));
     }
 
     /** Only if all parts have the projection. */

@@ -38,7 +38,7 @@ final class ComputeAfterLimit implements Rule {
         Map<Bound, Bound> sorted = new HashMap<>();
         List<Bound> late = new ArrayList<>();
         for (Bound.Slot slot : project.layout().slots()) {
-            Bound value = Slots.valueOf(slot, project);
+            Bound value = project.valueOf(slot);
             if (keys.contains(slot) || value instanceof Bound.Slot) {
                 early.put(slot, value);
                 sorted.put(value, slot);
@@ -56,7 +56,7 @@ final class ComputeAfterLimit implements Rule {
             }
             return part instanceof Bound.Constant ? part : sorted.get(part);
         });
-        List<Bound> outputs = project.expressions().stream().map(overSorted::apply).toList();
+        List<Bound> outputs = overSorted.all(project.expressions());
         return new ProjectNode(limit.withInput(sort.withInput(Slots.computing(project.input(), early))), outputs,
                 project.layout());
     }

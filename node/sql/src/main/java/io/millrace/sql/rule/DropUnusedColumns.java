@@ -2,6 +2,7 @@ package io.millrace.sql.rule;
 
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.expression.Parts;
 import io.millrace.sql.expression.Substitution;
 import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
@@ -45,7 +46,7 @@ final class DropUnusedColumns implements Rule {
     public PlanNode apply(PlanNode node, Rewrite rewrite) {
         return switch (node) {
             case ProjectNode _,AggregateNode _ -> node.withInputs(List.of(
-                    narrowed(node.inputs().getFirst(), Slots.readBy(node.expressions()), rewrite.expressions())));
+                    narrowed(node.inputs().getFirst(), Parts.slotsOf(node.expressions()), rewrite.expressions())));
             case GroupingNode sets -> sets.withInput(apply(sets.input(), rewrite));
             default -> node;
         };
@@ -59,11 +60,11 @@ final class DropUnusedColumns implements Rule {
             case AggregateNode groups -> groups(groups, used);
             case UnionNode union -> union(union, used, expressions);
             case JoinNode _,PasteNode _ -> {
-                used.addAll(Slots.readBy(node.expressions()));
+                used.addAll(Parts.slotsOf(node.expressions()));
                 yield node.withInputs(node.inputs().stream().map(side -> only(side, used, expressions)).toList());
             }
             case FilterNode _,BarrierNode _,ArrayJoinNode _,LimitNode _,SettingsNode _,SortNode _,TiesNode _,LimitByNode _,WindowNode _ -> {
-                used.addAll(Slots.readBy(node.expressions()));
+                used.addAll(Parts.slotsOf(node.expressions()));
                 used.addAll(keysOf(node));
                 yield node.withInputs(List.of(narrowed(node.inputs().getFirst(), used, expressions)));
             }
@@ -92,7 +93,7 @@ final class DropUnusedColumns implements Rule {
     private static PlanNode only(PlanNode node, Set<Bound.Slot> used, ExpressionFactory expressions) {
         List<Bound.Slot> slots = usedOf(node, used);
         return slots.size() == node.layout().size() ? node
-                : slots.isEmpty() ? counted(node, rowSlot(expressions)) : Slots.picking(node, slots);
+                : slots.isEmpty() ? counted(node, rowSlot(expressions)) : ProjectNode.picking(node, slots);
     }
 
     /** Rows of which only the number matters keep one column, a constant. */
@@ -111,16 +112,14 @@ final class DropUnusedColumns implements Rule {
         if (slots.size() == scan.layout().size()) {
             return scan;
         }
-        List<String> names = slots.stream()
-                .map(slot -> scan.request().columns().get(scan.layout().positionOf(slot.id())))
-                .toList();
+        List<String> names = slots.stream().map(scan::columnOf).toList();
         return new ScanNode(scan.table(), scan.request().withColumns(names), new Layout(slots));
     }
 
     private static PlanNode projection(ProjectNode project, Set<Bound.Slot> used, ExpressionFactory expressions) {
         Map<Bound.Slot, Bound> kept = new LinkedHashMap<>();
         for (Bound.Slot slot : project.layout().slots()) {
-            Bound value = Slots.valueOf(slot, project);
+            Bound value = project.valueOf(slot);
             if (used.contains(slot) || value.isVolatile()) {
                 kept.put(slot, value);
             }
@@ -151,8 +150,7 @@ final class DropUnusedColumns implements Rule {
         List<PlanNode> inputs = new ArrayList<>();
         for (PlanNode input : union.inputs()) {
             Substitution own = Slots.replacing(union.layout(), input.layout().slots());
-            inputs.add(new ProjectNode(input,
-                    slots.isEmpty() ? List.of(Slots.ONE) : slots.stream().map(own::apply).toList(), layout));
+            inputs.add(new ProjectNode(input, slots.isEmpty() ? List.of(Slots.ONE) : own.all(slots), layout));
         }
         return new UnionNode(inputs, layout);
     }

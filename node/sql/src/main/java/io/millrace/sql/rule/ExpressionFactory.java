@@ -1,6 +1,8 @@
 package io.millrace.sql.rule;
 
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.plan.FilterNode;
+import io.millrace.sql.plan.PlanNode;
 import io.millrace.values.type.DataType;
 import java.util.List;
 
@@ -17,5 +19,10 @@ public interface ExpressionFactory {
     /** The AND of one or more conditions. */
     default Bound and(List<Bound> conditions) {
         return conditions.size() == 1 ? conditions.getFirst() : call("and", conditions);
+    }
+
+    /** The input itself if there are no conditions. */
+    default PlanNode filtered(PlanNode input, List<Bound> conditions) {
+        return conditions.isEmpty() ? input : new FilterNode(input, and(conditions));
     }
 }

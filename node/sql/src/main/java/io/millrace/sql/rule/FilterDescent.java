@@ -97,21 +97,17 @@ final class FilterDescent {
     }
 
     private List<Bound> takeOf(PlanNode input) {
-        return take(false, condition -> Slots.readsOnly(condition, input.layout()) ? condition : null);
+        return take(false, condition -> Parts.readsOnly(condition, input.layout()) ? condition : null);
     }
 
     /** Those that drop all rows with the same keys, or none. */
     private List<Bound> takeOver(List<Bound.Slot> keys) {
         Set<Bound.Slot> exact = keys.stream().filter(key -> Keys.isExact(key.type())).collect(Collectors.toSet());
-        return take(false, condition -> Slots.readsOnly(condition, exact::contains) ? condition : null);
-    }
-
-    private PlanNode filtered(PlanNode input, List<Bound> conditions) {
-        return conditions.isEmpty() ? input : new FilterNode(input, expressions.and(conditions));
+        return take(false, condition -> Parts.readsOnly(condition, exact::contains) ? condition : null);
     }
 
     private PlanNode below(UnaryNode step, List<Bound> conditions) {
-        return step.withInput(filtered(step.input(), conditions));
+        return step.withInput(expressions.filtered(step.input(), conditions));
     }
 
     private PlanNode merged(FilterNode inner) {
@@ -121,26 +117,25 @@ final class FilterDescent {
         staying = staying.stream().filter(condition -> !applied.contains(condition)).toList();
         List<Bound> more = takeOf(inner);
         return staying.size() == count ? inner
-                : filtered(inner.input(), Stream.concat(own.stream(), more.stream()).toList());
+                : expressions.filtered(inner.input(), Stream.concat(own.stream(), more.stream()).toList());
     }
 
     /** A costly column is not computed a second time for the filter. */
     private PlanNode projection(ProjectNode node) {
         Substitution lower = Slots.replacing(node.layout(), node.expressions());
         return below(node,
-                take(true, condition -> Slots.readsOnly(condition, slot -> Costs.isCheap(Slots.valueOf(slot, node)))
+                take(true, condition -> Parts.readsOnly(condition, slot -> Costs.isCheap(node.valueOf(slot)))
                         ? lower.apply(condition)
                         : null));
     }
 
     private PlanNode intoEach(PlanNode step, List<Bound> conditions) {
-        return step.withInputs(step.inputs()
-                .stream()
-                .map(input -> filtered(input,
-                        conditions.stream()
-                                .map(Slots.replacing(step.layout(), input.layout().slots())::apply)
-                                .toList()))
-                .toList());
+        List<PlanNode> inputs = new ArrayList<>();
+        for (PlanNode input : step.inputs()) {
+            Substitution lower = Slots.replacing(step.layout(), input.layout().slots());
+            inputs.add(expressions.filtered(input, lower.all(conditions)));
+        }
+        return step.withInputs(inputs);
     }
 
     /** Computed keys get a step of their own, so that the filter and the aggregation share them. */
@@ -155,15 +150,17 @@ final class FilterDescent {
         }
         List<Bound> keys = new ArrayList<>(node.keys());
         Map<Bound.Slot, Bound> computed = new LinkedHashMap<>();
-        for (Bound.Slot slot : Slots.readBy(conditions)) {
+        for (Bound.Slot slot : Parts.slotsOf(conditions)) {
             int place = node.layout().positionOf(slot.id());
             if (!Costs.isCheap(keys.get(place))) {
                 computed.put(slot, keys.set(place, slot));
             }
         }
-        PlanNode input = computed.isEmpty() ? node.input() : Slots.adding(node.input(), computed);
-        List<Bound> lowered = conditions.stream().map(Slots.replacing(node.layout(), keys)::apply).toList();
-        return new AggregateNode(filtered(input, lowered), keys, node.calls(), node.layout(), false);
+        PlanNode input = computed.isEmpty()
+                ? node.input()
+                : ProjectNode.adding(node.input(), computed.values(), computed.keySet());
+        List<Bound> lowered = Slots.replacing(node.layout(), keys).all(conditions);
+        return new AggregateNode(expressions.filtered(input, lowered), keys, node.calls(), node.layout(), false);
     }
 
     private PlanNode join(JoinNode node) {
@@ -175,7 +172,8 @@ final class FilterDescent {
         if (node.kind().takesFilterOfRight()) {
             side(node, node.right(), node.rightKeys(), node.leftKeys(), onRight, onLeft);
         }
-        return node.withInputs(List.of(filtered(node.left(), onLeft), filtered(node.right(), onRight)));
+        return node.withInputs(
+                List.of(expressions.filtered(node.left(), onLeft), expressions.filtered(node.right(), onRight)));
     }
 
     /** What the keys of one side must fulfil holds also for the keys of their matches. */
@@ -197,12 +195,12 @@ final class FilterDescent {
         Substitution withoutUsing = new Substitution(joined::get);
         List<Bound> taken = take(false, condition -> {
             Bound lower = withoutUsing.apply(condition);
-            return Slots.readsOnly(lower, side.layout()) ? lower : null;
+            return Parts.readsOnly(lower, side.layout()) ? lower : null;
         });
         onSide.addAll(taken);
         taken.stream()
                 .map(new Substitution(twins::get)::apply)
-                .filter(twin -> Slots.readsOnly(twin, slot -> !side.layout().has(slot.id()))
+                .filter(twin -> Parts.readsOnly(twin, slot -> !side.layout().has(slot.id()))
                         && Effects.isHarmless(twin))
                 .forEach(onOther::add);
     }

@@ -5,12 +5,12 @@ import io.millrace.sql.expression.Layout;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.plan.PlanNode;
+import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingKey;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.QueryContext;
-import java.util.Map;
-import java.util.stream.Stream;
+import java.util.List;
 
 /**
  * Turns a join round if the side that it would hold is the larger one. That changes the order of its rows, so by default it is done only
@@ -39,19 +39,14 @@ final class HoldSmallerSide implements Rule {
         // Only FULL gives the unmatched build rows. A mark on the build rows identifies the unmatched probe rows, which are dropped.
         boolean isOneSided = isRight || join.kind() == JoinNode.Kind.LEFT;
         Bound.Slot mark = rewrite.expressions().newSlot(Slots.ONE.type(), "present");
-        PlanNode small = isOneSided ? Slots.adding(streamed, Map.of(mark, Slots.ONE)) : streamed;
-        Stream<Bound.Slot> joinedKeys = join.layout()
-                .slots()
-                .stream()
-                .skip((long) held.layout().size() + streamed.layout().size());
-        Layout layout = new Layout(
-                Stream.of(held.layout().slots().stream(), small.layout().slots().stream(), joinedKeys)
-                        .flatMap(slots -> slots)
-                        .toList());
+        PlanNode small = isOneSided ? ProjectNode.adding(streamed, List.of(Slots.ONE), List.of(mark)) : streamed;
+        List<Bound.Slot> slots = join.layout().slots();
+        List<Bound.Slot> joinedKeys = slots.subList(held.layout().size() + streamed.layout().size(), slots.size());
+        Layout layout = held.layout().plus(small.layout().slots()).plus(joinedKeys);
         PlanNode turned = new JoinNode(held, small, isRight ? join.leftKeys() : join.rightKeys(),
                 isRight ? join.rightKeys() : join.leftKeys(), join.pairCondition(), null,
                 isOneSided ? JoinNode.Kind.FULL : join.kind(), layout);
-        return Slots.picking(isOneSided ? new FilterNode(turned, mark) : turned, join.layout().slots());
+        return ProjectNode.picking(isOneSided ? new FilterNode(turned, mark) : turned, slots);
     }
 
     private static boolean canTurn(JoinNode join, SettingValues settings) {

@@ -26,7 +26,7 @@ record IndexHints(Rewrite rewrite) {
     /** The very same plan if its scans know it all. */
     PlanNode into(PlanNode plan, List<Bound> offered) {
         List<Bound> conditions = offered.stream()
-                .filter(condition -> !condition.isVolatile() && Slots.readsOnly(condition, plan.layout()))
+                .filter(condition -> !condition.isVolatile() && Parts.readsOnly(condition, plan.layout()))
                 .toList();
         if (conditions.isEmpty() || Effects.countsRows(plan)) {
             return plan;

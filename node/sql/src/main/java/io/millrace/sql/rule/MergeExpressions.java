@@ -21,8 +21,7 @@ final class MergeExpressions implements Rule {
                 && (Slots.onlyRenames(outer) || Slots.onlyRenames(inner))
                 && !Effects.isVolatile(outer) && !Effects.isVolatile(inner)) {
             Substitution lower = Slots.replacing(inner.layout(), inner.expressions());
-            merged = new ProjectNode(inner.input(), outer.expressions().stream().map(lower::apply).toList(),
-                    outer.layout());
+            merged = new ProjectNode(inner.input(), lower.all(outer.expressions()), outer.layout());
         }
         return merged;
     }

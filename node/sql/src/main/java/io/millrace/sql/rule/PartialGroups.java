@@ -7,6 +7,7 @@ import io.millrace.sql.aggregate.combinator.OwnStates;
 import io.millrace.sql.aggregate.registry.AggregateRegistry;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.expression.Parts;
 import io.millrace.sql.fragment.Portability;
 import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
@@ -55,7 +56,7 @@ final class PartialGroups {
         boolean groupsByValues = groupsByCountedValues();
         List<AggregateCall> calls = whole.calls()
                 .stream()
-                .map(call -> groupsByValues && countsValues(call) ? counting(call) : merging(call))
+                .map(call -> groupsByValues && countsValues(call) ? call.map(this::overShardKeys) : merging(call))
                 .toList();
         if (shardKeys.isEmpty() && (shardCalls.isEmpty() || !whole.oneGroup())) {
             return Optional.empty();
@@ -78,7 +79,7 @@ final class PartialGroups {
     /** For a key that only the initiator can compute, as with {@code dictGet}, the shards group by the columns that it reads. */
     private boolean canGroupBy(Bound key) {
         return portability.allows(key) || (mayGroupFiner() && !key.isVolatile()
-                && Slots.readsOnly(key, slot -> Keys.isExact(slot.type()) && portability.allows(slot)));
+                && Parts.readsOnly(key, slot -> Keys.isExact(slot.type()) && portability.allows(slot)));
     }
 
     /** A limit on the groups would count the shards' finer ones, and refuse the query or leave out rows. */
@@ -110,11 +111,6 @@ final class PartialGroups {
     private static boolean countsValues(AggregateCall call) {
         return call.function().division() == Division.DISTINCT_VALUES
                 || call.function().division() == Division.DISTINCT_VALUES_IF;
-    }
-
-    private AggregateCall counting(AggregateCall call) {
-        return new AggregateCall(call.function(), call.arguments().stream().map(this::overShardKeys).toList(),
-                call.slot());
     }
 
     /** Results travel where they can be merged. They cost less than states, and a shard may know them without reading. */

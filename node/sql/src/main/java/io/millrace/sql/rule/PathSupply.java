@@ -41,21 +41,13 @@ record PathSupply(ExpressionFactory expressions) {
             case UnionNode union -> fromUnion(union, position, path);
             case JoinNode join -> {
                 int side = join.left().layout().has(json.id()) ? 0 : 1;
-                yield hasOnlyRealRows(join.kind(), side == 0) ? through(join, side, json, path) : null;
+                // An outer join fills in defaults, and the default of a path need not be that path of the default object.
+                boolean hasDefaults = side == 0 ? join.kind().keepsUnmatchedRight() : join.kind().keepsUnmatched();
+                yield hasDefaults ? null : through(join, side, json, path);
             }
             case FilterNode _,BarrierNode _,SettingsNode _,SortNode _,LimitNode _,LimitByNode _,TiesNode _,ArrayJoinNode _,WindowNode _ ->
                 through(plan, 0, json, path);
             default -> null;
-        };
-    }
-
-    /** An outer join fills in defaults, and the default of a path need not be that path of the default object. */
-    private static boolean hasOnlyRealRows(JoinNode.Kind kind, boolean isLeft) {
-        return switch (kind) {
-            case INNER, INNER_ANY, CROSS, LEFT_SEMI, RIGHT_SEMI -> true;
-            case LEFT, LEFT_ANY, LEFT_ANTI -> isLeft;
-            case RIGHT, RIGHT_ANY, RIGHT_ANTI -> !isLeft;
-            case FULL -> false;
         };
     }
 
@@ -85,7 +77,7 @@ record PathSupply(ExpressionFactory expressions) {
         }
         Bound.Slot slot = expressions.newSlot(found.get().type(), name);
         return new Supplied(new ScanNode(scan.table(), scan.request().withColumns(with(names, name)),
-                new Layout(with(scan.layout().slots(), slot))), slot);
+                scan.layout().plus(List.of(slot))), slot);
     }
 
     private @Nullable Supplied fromProject(ProjectNode project, int position, String path) {
@@ -101,7 +93,7 @@ record PathSupply(ExpressionFactory expressions) {
         }
         Bound.Slot slot = like(below.slot());
         return new Supplied(new ProjectNode(below.plan(), with(project.expressions(), below.slot()),
-                new Layout(with(project.layout().slots(), slot))), slot);
+                project.layout().plus(List.of(slot))), slot);
     }
 
     private @Nullable Supplied fromUnion(UnionNode union, int position, String path) {
@@ -117,7 +109,7 @@ record PathSupply(ExpressionFactory expressions) {
                     new Layout(with(slots, like(below.slot())))));
         }
         Bound.Slot slot = like(inputs.getFirst().layout().slots().getLast());
-        return new Supplied(new UnionNode(inputs, new Layout(with(union.layout().slots(), slot))), slot);
+        return new Supplied(new UnionNode(inputs, union.layout().plus(List.of(slot))), slot);
     }
 
     private Bound.Slot like(Bound.Slot slot) {

@@ -50,9 +50,7 @@ final class ProjectionMatch {
         this.expressions = rewrite.expressions();
         this.zone = rewrite.context().serverZone();
         // A slot of another table matches nothing, as no column has an empty name.
-        this.fingerprints = new Fingerprints(slot -> scan.layout().has(slot.id())
-                ? scan.request().columns().get(scan.layout().positionOf(slot.id()))
-                : "");
+        this.fingerprints = new Fingerprints(slot -> scan.layout().has(slot.id()) ? scan.columnOf(slot) : "");
     }
 
     /** The scan, over a projection that has all its columns. */
@@ -65,7 +63,7 @@ final class ProjectionMatch {
                 || scan.request().columns().stream().anyMatch(name -> projection.schema().indexOf(name) < 0)) {
             return Optional.empty();
         }
-        Optional<ScanPredicate> ofKeys = predicate(conditions.stream().map(overColumns::apply).toList());
+        Optional<ScanPredicate> ofKeys = predicate(overColumns.all(conditions));
         return Optional
                 .of(new ScanNode(new ResortedTable(projection, scan, ofKeys), scan.request(),
                         scan.layout()));
@@ -132,7 +130,7 @@ final class ProjectionMatch {
 
     private boolean isOfProjection(Bound expression) {
         return !expression.isVolatile()
-                && Slots.readsOnly(expression, used::containsValue);
+                && Parts.readsOnly(expression, used::containsValue);
     }
 
     private @Nullable Bound column(Bound part) {
@@ -174,9 +172,7 @@ final class ProjectionMatch {
                 new ScanRequest(List.copyOf(used.keySet()), predicate(conditions),
                         OptionalLong.empty(), false, Optional.empty()),
                 new Layout(List.copyOf(used.values())));
-        if (!conditions.isEmpty()) {
-            stored = new FilterNode(stored, expressions.and(conditions));
-        }
+        stored = expressions.filtered(stored, conditions);
         ProjectedTable table = new PregroupedTable(projection, new ProjectNode(stored, values, layout),
                 new AggregateNode(groups.input(), groups.keys(), making, layout, groups.oneGroup()));
         return new AggregateNode(

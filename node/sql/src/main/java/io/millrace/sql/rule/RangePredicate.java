@@ -1,10 +1,8 @@
 package io.millrace.sql.rule;
 
 import io.millrace.sql.bulk.ClockChanges;
-import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
-import io.millrace.sql.expression.Layout;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.table.ScanPredicate;
 import io.millrace.values.cast.Casts;
@@ -356,15 +354,14 @@ public final class RangePredicate implements ScanPredicate {
      * least day, so the lower end shows it.
      */
     private static boolean isAscending(Bound.Slot slot, Bound value, Column ends) {
-        Column values = Columns.full(evaluator(slot, ends).evaluate(value));
+        Column values = Columns.full(new Evaluator(slot, ends).evaluate(value));
         return RowComparator.of(value.type(), values, values).compare(0, 1) <= 0;
     }
 
     private static BitSet atEnds(AtEnds e, Column least, Column greatest) {
         int count = least.rowCount();
-        byte[] low = LogicFunctions.truths(evaluator(e.slot(), least).evaluate(e.ofLeast()), e.ofLeast().type(), count);
-        byte[] high = LogicFunctions.truths(evaluator(e.slot(), greatest).evaluate(e.ofGreatest()),
-                e.ofGreatest().type(), count);
+        byte[] low = truths(e.ofLeast(), new Evaluator(e.slot(), least));
+        byte[] high = truths(e.ofGreatest(), new Evaluator(e.slot(), greatest));
         BitSet matching = new BitSet(count);
         for (int i = 0; i < count; i++) {
             matching.set(i, e.both() ? low[i] == 1 && high[i] == 1 : low[i] == 1 || high[i] == 1);
@@ -372,13 +369,13 @@ public final class RangePredicate implements ScanPredicate {
         return matching;
     }
 
-    private static Evaluator evaluator(Bound.Slot slot, Column range) {
-        return new Evaluator(new Batch(new Layout(List.of(slot)), List.of(range), range.rowCount()));
+    private static byte[] truths(Bound condition, Evaluator rows) {
+        return LogicFunctions.truths(rows.evaluate(condition), condition.type(), rows.rowCount());
     }
 
     private static boolean members(Members m, Column range) {
         Column ends = ColumnShapes
-                .withoutDictionary(Columns.full(evaluator(m.slot(), range).evaluate(m.value())));
+                .withoutDictionary(Columns.full(new Evaluator(m.slot(), range).evaluate(m.value())));
         RowComparator order = RowComparator.of(m.type(), m.members(), ends);
         for (int i = 0; i < m.members().rowCount(); i++) {
             if (order.compare(i, 0) >= 0 && order.compare(i, 1) <= 0) {

@@ -38,7 +38,7 @@ final class ReadInOrder implements Rule {
                 && !Effects.isVolatile(below)) {
             if (below instanceof ProjectNode project) {
                 keys = keys.stream()
-                        .map(key -> key instanceof Bound.Slot slot ? Slots.valueOf(slot, project) : key)
+                        .map(key -> key instanceof Bound.Slot slot ? project.valueOf(slot) : key)
                         .toList();
             }
             lowest = below;
@@ -60,9 +60,8 @@ final class ReadInOrder implements Rule {
     private static boolean isPrefix(List<Bound> keys, ScanNode scan, Optional<ScanPredicate> applied) {
         int matched = 0;
         for (Expression element : scan.table().definition().sortingKey()) {
-            if (matched < keys.size() && keys.get(matched) instanceof Bound.Slot slot && element
-                    .equals(Expression.Identifier
-                            .of(scan.request().columns().get(scan.layout().positionOf(slot.id()))))) {
+            if (matched < keys.size() && keys.get(matched) instanceof Bound.Slot slot
+                    && element.equals(Expression.Identifier.of(scan.columnOf(slot)))) {
                 matched++;
             } else if (!hasOneValue(element, applied)) {
                 break;

@@ -2,7 +2,6 @@ package io.millrace.sql.rule;
 
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Substitution;
-import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
 import io.millrace.sql.plan.FilterNode;
@@ -51,31 +50,23 @@ final class ReadJsonPaths implements Rule {
             return node;
         }
         Uses uses = new Uses(node.inputs(), new PathSupply(rewrite.expressions()));
-        uses.replaceIn(node.expressions());
+        node.expressions().forEach(uses.substitution::apply);
         if (!uses.isAnyReplaced) {
             return node;
         }
-        PlanNode result = withExpressions(node.withInputs(uses.inputs), uses);
+        PlanNode result = withExpressions(node.withInputs(uses.inputs), uses.substitution);
         return result.layout().slots().equals(node.layout().slots()) ? result
-                : Slots.picking(result, node.layout().slots());
+                : ProjectNode.picking(result, node.layout().slots());
     }
 
-    private static PlanNode withExpressions(PlanNode node, Uses uses) {
+    private static PlanNode withExpressions(PlanNode node, Substitution paths) {
         return switch (node) {
-            case ProjectNode n -> new ProjectNode(n.input(), uses.replaceIn(n.expressions()), n.layout());
-            case FilterNode n -> new FilterNode(n.input(), uses.substitution.apply(n.condition()));
-            case AggregateNode n -> new AggregateNode(n.input(), uses.replaceIn(n.keys()),
-                    n.calls()
-                            .stream()
-                            .map(call -> new AggregateCall(call.function(), uses.replaceIn(call.arguments()),
-                                    call.slot()))
-                            .toList(),
-                    n.layout(), n.oneGroup(), n.enoughGroups());
-            case ArrayJoinNode n -> new ArrayJoinNode(n.input(), uses.replaceIn(n.arrays()), n.layout(), n.keepEmpty());
-            case JoinNode n -> new JoinNode(n.left(), n.right(), uses.replaceIn(n.leftKeys()),
-                    uses.replaceIn(n.rightKeys()),
-                    n.pairCondition() == null ? null : uses.substitution.apply(n.pairCondition()), n.asof(), n.kind(),
-                    n.layout());
+            case ProjectNode n -> new ProjectNode(n.input(), paths.all(n.expressions()), n.layout());
+            case FilterNode n -> new FilterNode(n.input(), paths.apply(n.condition()));
+            case AggregateNode n -> n.map(paths::apply);
+            case ArrayJoinNode n -> new ArrayJoinNode(n.input(), paths.all(n.arrays()), n.layout(), n.keepEmpty());
+            case JoinNode n -> new JoinNode(n.left(), n.right(), paths.all(n.leftKeys()), paths.all(n.rightKeys()),
+                    n.pairCondition() == null ? null : paths.apply(n.pairCondition()), n.asof(), n.kind(), n.layout());
             default -> node;
         };
     }
@@ -90,10 +81,6 @@ final class ReadJsonPaths implements Rule {
         Uses(List<PlanNode> inputs, PathSupply supply) {
             this.inputs = new ArrayList<>(inputs);
             this.supply = supply;
-        }
-
-        List<Bound> replaceIn(List<Bound> expressions) {
-            return expressions.stream().map(substitution::apply).toList();
         }
 
         private @Nullable Bound replacement(Bound expression) {

@@ -34,9 +34,9 @@ final class SentValues {
         this.takesColumns = Effects.isVolatile(step);
     }
 
-    /** Expressions of the step, over what is sent. */
-    List<Bound> over(List<Bound> values) {
-        return values.stream().map(overSent::apply).toList();
+    /** An expression of the step, over what is sent. */
+    Bound over(Bound value) {
+        return overSent.apply(value);
     }
 
     /** An inner part may be in a branch that guards it, and then goes only if it cannot fail. */

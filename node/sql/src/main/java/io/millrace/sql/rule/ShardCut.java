@@ -3,7 +3,6 @@ package io.millrace.sql.rule;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Parts;
 import io.millrace.sql.fragment.Portability;
-import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
 import io.millrace.sql.plan.BarrierNode;
@@ -66,7 +65,7 @@ final class ShardCut {
             case ProjectNode node when portability.allows(node) -> moved(node, below);
             case ProjectNode node -> {
                 SentValues sent = new SentValues(node, portability, rewrite.expressions());
-                List<Bound> outputs = sent.over(node.expressions());
+                List<Bound> outputs = node.expressions().stream().map(sent::over).toList();
                 yield new ProjectNode(sent.from(below), outputs, node.layout());
             }
             case BarrierNode node -> moved(node, below);
@@ -123,14 +122,9 @@ final class ShardCut {
 
     private PlanNode grouped(AggregateNode node, ExchangeNode below, Rewrite rewrite) {
         SentValues sent = new SentValues(node, portability, rewrite.expressions());
-        List<Bound> keys = sent.over(node.keys());
-        List<AggregateCall> calls = node.calls()
-                .stream()
-                .map(call -> new AggregateCall(call.function(), sent.over(call.arguments()), call.slot()))
-                .toList();
+        AggregateNode overSent = node.map(sent::over);
         ExchangeNode values = sent.from(below);
-        AggregateNode overValues = new AggregateNode(values, keys, calls, node.layout(), node.oneGroup(),
-                node.enoughGroups());
+        AggregateNode overValues = (AggregateNode) overSent.withInput(values);
         return (portability.allows(node) ? new PartialGroups(node, portability, rewrite).over(below)
                 : new PartialGroups(overValues, portability, rewrite).over(values)).orElse(overValues);
     }
@@ -167,12 +161,8 @@ final class ShardCut {
                 .steps()
                 .filter(step -> step.layout().has(slot.id()))
                 .anyMatch(step -> switch (step) {
-                    case ScanNode scan -> scan.request()
-                            .columns()
-                            .get(scan.layout().positionOf(slot.id()))
-                            .equals(ExchangeNode.ON_SHARD + ExchangeNode.SHARD_NUMBER);
-                    case ProjectNode project -> Slots.valueOf(slot, project) instanceof Bound.Call call
-                            && call.function().name().equals(ExchangeNode.SHARD_NUMBER);
+                    case ScanNode scan -> scan.columnOf(slot).equals(ExchangeNode.ON_SHARD + ExchangeNode.SHARD_NUMBER);
+                    case ProjectNode project -> project.valueOf(slot).isCall(ExchangeNode.SHARD_NUMBER);
                     default -> false;
                 });
     }

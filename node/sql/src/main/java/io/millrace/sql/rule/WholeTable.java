@@ -25,10 +25,7 @@ record WholeTable(ScanNode scan, List<AggregateCall> calls) {
         PlanNode input = groups.input();
         while (input instanceof ProjectNode project && !Effects.isVolatile(project)) {
             Substitution lower = Slots.replacing(project.layout(), project.expressions());
-            calls = calls.stream()
-                    .map(call -> new AggregateCall(call.function(),
-                            call.arguments().stream().map(lower::apply).toList(), call.slot()))
-                    .toList();
+            calls = calls.stream().map(call -> call.map(lower::apply)).toList();
             input = project.input();
         }
         return input instanceof ScanNode scan && !scan.request().isFinal() ? new WholeTable(scan, calls) : null;

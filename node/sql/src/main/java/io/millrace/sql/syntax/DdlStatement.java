@@ -224,10 +224,7 @@ public sealed interface DdlStatement extends Statement
 
         /** The expression, or the elements of its tuple. */
         public List<Expression> expressions() {
-            if (expression instanceof Expression.FunctionCall call && call.name().equals("tuple")) {
-                return call.arguments();
-            }
-            return expression instanceof Expression.TupleExpression tuple ? tuple.elements() : List.of(expression);
+            return expression.untupled();
         }
 
         /** In lower case, without arguments. */

@@ -157,6 +157,20 @@ public sealed interface Expression permits Literal, Expression.Identifier, Expre
         return this instanceof Aliased aliased ? aliased.expression() : this;
     }
 
+    /** The elements of a tuple that is written out, or else only this expression. */
+    default List<Expression> untupled() {
+        return switch (this) {
+            case TupleExpression tuple -> tuple.elements();
+            case FunctionCall call when call.name().equals("tuple") -> call.arguments();
+            default -> List.of(this);
+        };
+    }
+
+    /** Whether it is {@code a = b}, as a named argument is written. */
+    default boolean isPair() {
+        return this instanceof FunctionCall call && call.name().equals("equals") && call.arguments().size() == 2;
+    }
+
     /** The alias, or null. */
     default @Nullable String alias() {
         return this instanceof Aliased aliased ? aliased.alias() : null;

@@ -44,6 +44,17 @@ public sealed interface Query {
             return new Select(with, distinct, columns, from, prewhere, where, groupBy, having, orderBy, limitBy, limit,
                     offset, changed, windows, qualify, interpolate, withTies);
         }
+
+        /** {@code WITH … SELECT column FROM from}. */
+        public static Select of(List<WithElement> with, Expression column, FromItem from) {
+            return new Select(
+                    with, false, List.of(column), from, null, null, null, null, List.of(), null, null, null, List.of());
+        }
+
+        /** {@code SELECT * FROM from}. */
+        public static Select allOf(FromItem from) {
+            return of(List.of(), new Expression.Asterisk(List.of(), List.of()), from);
+        }
     }
 
     /**

@@ -29,6 +29,11 @@ public final class SyntaxTrees {
         };
     }
 
+    /** Whether an identifier in the tree begins with this name. */
+    public static boolean mentions(Object tree, String name) {
+        return any(tree, node -> node instanceof Expression.Identifier i && i.parts().getFirst().equals(name));
+    }
+
     /** The root, if it is a node, and all nodes below it. */
     public static Stream<Record> nodes(@Nullable Object tree) {
         List<Record> all = new ArrayList<>();

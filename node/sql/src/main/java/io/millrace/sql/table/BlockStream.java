@@ -1,9 +1,11 @@
 package io.millrace.sql.table;
 
+import io.millrace.values.column.Column;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Blocks of one schema, pulled. Used by one thread; whoever opened it closes it. */
@@ -20,6 +22,20 @@ public interface BlockStream extends AutoCloseable {
     /** Blocks that are there already. Empty ones are skipped. */
     static BlockStream of(Schema schema, List<Block> blocks) {
         Iterator<Block> rest = blocks.iterator();
+        Supplier<@Nullable Block> source = () -> {
+            while (rest.hasNext()) {
+                Block block = rest.next();
+                if (block.rowCount() > 0) {
+                    return block;
+                }
+            }
+            return null;
+        };
+        return of(schema, source, () -> {});
+    }
+
+    /** @param source gives what {@link #next} does */
+    static BlockStream of(Schema schema, Supplier<@Nullable Block> source, Runnable onClose) {
         return new BlockStream() {
             @Override
             public Schema schema() {
@@ -28,19 +44,22 @@ public interface BlockStream extends AutoCloseable {
 
             @Override
             public @Nullable Block next() {
-                while (rest.hasNext()) {
-                    Block block = rest.next();
-                    if (block.rowCount() > 0) {
-                        return block;
-                    }
-                }
-                return null;
+                return source.get();
             }
 
             @Override
             public void close() {
-                // nothing is held
+                onClose.run();
             }
         };
+    }
+
+    /** A scan of a table whose rows are one block. */
+    static BlockStream scanning(Block rows, ScanRequest request, QueryContext context) {
+        Schema all = rows.schema();
+        Schema schema = new Schema(request.columns().stream().map(name -> all.field(all.indexOf(name))).toList());
+        List<Column> columns = request.columns().stream().map(rows::column).toList();
+        context.addRead(rows.rowCount(), rows.sizeBytes());
+        return of(schema, List.of(new Block(schema, columns, rows.rowCount())));
     }
 }

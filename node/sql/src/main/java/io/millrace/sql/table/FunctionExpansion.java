@@ -167,8 +167,8 @@ final class FunctionExpansion {
         List<String> names = new ArrayList<>();
         for (String parameter : lambda.parameters()) {
             String name = parameter;
-            for (int n = 1; mentions(arguments, name) || names.contains(name)
-                    || (n > 1 && mentions(lambda, name)); n++) {
+            for (int n = 1; SyntaxTrees.mentions(arguments, name) || names.contains(name)
+                    || (n > 1 && SyntaxTrees.mentions(lambda, name)); n++) {
                 name = parameter + "_" + n;
             }
             names.add(name);
@@ -176,10 +176,6 @@ final class FunctionExpansion {
             outside.remove(parameter);
         }
         return new Lambda(names, expression(lambda.body(), new Place(values, outside, place.keepsAliases())));
-    }
-
-    private static boolean mentions(Object tree, String name) {
-        return SyntaxTrees.any(tree, node -> node instanceof Identifier i && i.parts().getFirst().equals(name));
     }
 
     private Expression identifier(Identifier name, Place place) {

@@ -6,6 +6,8 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The endless rows of {@code generateRandom}. With one seed, a column has the same values whatever else is read. */
 public record RandomTable(Schema columns, long seed, int maxStringLength, int maxArrayLength) implements TableSource {
@@ -27,27 +29,15 @@ public record RandomTable(Schema columns, long seed, int maxStringLength, int ma
                 .toList();
         double rowBytes = columns.fields().stream().mapToDouble(field -> maxBytes(field.type())).sum();
         int rowCount = Math.clamp((long) (BLOCK_BYTES / rowBytes), 1, BLOCK_ROWS);
-        return new BlockStream() {
-            @Override
-            public Schema schema() {
-                return schema;
-            }
-
-            @Override
-            public Block next() {
-                context.checkRunning();
-                Block block = new Block(schema,
-                        positions.stream().map(at -> sources.get(at).next(columns.field(at).type(), rowCount)).toList(),
-                        rowCount);
-                context.addRead(rowCount, block.sizeBytes());
-                return block;
-            }
-
-            @Override
-            public void close() {
-                // nothing is held
-            }
+        Supplier<@Nullable Block> blocks = () -> {
+            context.checkRunning();
+            Block block = new Block(schema,
+                    positions.stream().map(at -> sources.get(at).next(columns.field(at).type(), rowCount)).toList(),
+                    rowCount);
+            context.addRead(rowCount, block.sizeBytes());
+            return block;
         };
+        return BlockStream.of(schema, blocks, () -> {});
     }
 
     /** Of one value, roughly. */

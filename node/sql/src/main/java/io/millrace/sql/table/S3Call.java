@@ -36,7 +36,7 @@ public record S3Call(Optional<String> collection, Map<String, String> keys, Opti
 
     /** A view with parameters may have this name too. Its first argument is named. */
     public static boolean isOne(Expression.FunctionCall call) {
-        return call.name().equals(FUNCTION) && call.arguments().stream().limit(1).noneMatch(S3Call::isNamed);
+        return call.name().equals(FUNCTION) && call.arguments().stream().limit(1).noneMatch(Expression::isPair);
     }
 
     /** @throws UserException NOT_IMPLEMENTED (48) for {@code s3Cluster} */
@@ -64,7 +64,7 @@ public record S3Call(Optional<String> collection, Map<String, String> keys, Opti
         Map<String, String> named = new HashMap<>();
         for (int at = collection.isPresent() ? 1 : 0; at < call.arguments().size(); at++) {
             Expression argument = call.arguments().get(at);
-            if (argument instanceof Expression.FunctionCall pair && isNamed(pair)) {
+            if (argument instanceof Expression.FunctionCall pair && pair.isPair()) {
                 put(named, name(pair.arguments().getFirst(), at), text(pair.arguments().getLast(), at, texts));
             } else if (collection.isPresent() || !named.isEmpty()) {
                 throw bad("argument " + (at + 1) + " must be name = value, such as filename = 'a.csv'"
@@ -78,11 +78,6 @@ public record S3Call(Optional<String> collection, Map<String, String> keys, Opti
             byPlace(placed).forEach((name, value) -> put(named, name, value));
         }
         return new S3Call(collection, named, hint);
-    }
-
-    private static boolean isNamed(Expression argument) {
-        return argument instanceof Expression.FunctionCall pair && pair.name().equals("equals")
-                && pair.arguments().size() == 2;
     }
 
     private static String name(Expression written, int at) {

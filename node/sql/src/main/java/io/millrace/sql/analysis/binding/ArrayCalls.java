@@ -50,12 +50,14 @@ final class ArrayCalls {
         arrays = asArrays(call.name(), function, arrays);
         List<DataType> elements = arrays.stream().map(a -> ((ArrayType) a.type()).element()).toList();
         if (arrays.isEmpty()) {
-            throw calls.inScope(new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH, "Function " + call.name()
-                    + " needs at least one array argument"));
+            throw calls.refusal(
+                    ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
+                    "Function " + call.name() + " needs at least one array argument");
         }
         if (!withLambda && function.needsLambda()) {
-            throw calls.inScope(new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH, "Function " + call.name()
-                    + " needs at least 2 arguments, passed " + arrays.size()));
+            throw calls.refusal(
+                    ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
+                    "Function " + call.name() + " needs at least 2 arguments, passed " + arrays.size());
         }
         List<Bound.Parameter> parameters = elements.stream().map(analyzer::newParameter).toList();
         Bound body = parameters.getFirst();
@@ -67,12 +69,10 @@ final class ArrayCalls {
                 given = calls.tupleElements(parameters.getFirst());
             }
             if (lambda.parameters().size() != given.size()) {
-                throw calls.inScope(new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
-                        "Function " + call.name()
-                                + " needs a lambda of as many arguments as arrays: " + lambda.parameters().size()
-                                + " and "
-                                + arrays
-                                        .size()));
+                throw calls.refusal(
+                        ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
+                        "Function " + call.name() + " needs a lambda of as many arguments as arrays: "
+                                + lambda.parameters().size() + " and " + arrays.size());
             }
             body = lambdaBody(lambda, given.stream().map(this::withoutLowCardinality).toList());
         }
@@ -107,8 +107,10 @@ final class ArrayCalls {
     }
 
     private UserException wrongArgument(String name, int index, String expected, Bound found) {
-        return calls.inScope(new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Argument " + (index + 2)
-                + " of function " + name + " must be " + expected + ". Found " + found.type().text() + " instead"));
+        return calls.refusal(
+                ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                "Argument " + (index + 2) + " of function " + name + " must be " + expected + ". Found "
+                        + found.type().text() + " instead");
     }
 
     private Bound withoutLowCardinality(Bound value) {
@@ -127,14 +129,16 @@ final class ArrayCalls {
     Bound fold(FunctionCall call) {
         List<Expression> written = call.arguments();
         if (written.size() < 3 || !(written.getFirst().withoutAlias() instanceof Expression.Lambda lambda)) {
-            throw calls.inScope(new UserException(ErrorCode.TOO_FEW_ARGUMENTS_FOR_FUNCTION,
-                    "Function arrayFold requires as arguments a lambda function, at least one array and an accumulator"));
+            throw calls.refusal(
+                    ErrorCode.TOO_FEW_ARGUMENTS_FOR_FUNCTION,
+                    "Function arrayFold requires as arguments a lambda function, at least one array and an accumulator");
         }
         int arrayCount = written.size() - 2;
         if (lambda.parameters().size() != arrayCount + 1) {
-            throw calls.inScope(new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+            throw calls.refusal(
+                    ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                     "First argument of function arrayFold must be a lambda function with " + (arrayCount + 1)
-                            + " arguments, found " + lambda.parameters().size()));
+                            + " arguments, found " + lambda.parameters().size());
         }
         List<Bound> arguments = new ArrayList<>();
         for (Bound argument : binder.bindAll(written.subList(1, written.size()))) {
@@ -144,17 +148,20 @@ final class ArrayCalls {
         List<Bound.Parameter> parameters = new ArrayList<>(List.of(analyzer.newParameter(type)));
         for (int i = 0; i < arrayCount; i++) {
             if (!(arguments.get(i).type() instanceof ArrayType array)) {
-                throw calls.inScope(new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Argument " + (i + 2)
-                        + " of function arrayFold must be an array, got " + arguments.get(i).type().text()));
+                throw calls.refusal(
+                        ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                        "Argument " + (i + 2) + " of function arrayFold must be an array, got "
+                                + arguments.get(i).type().text());
             }
             parameters.add(analyzer.newParameter(array.element()));
         }
         Bound body = lambdaBody(lambda, parameters);
         analyzer.freeParameters(parameters.size());
         if (!TimeType.areAlike(body.type(), type)) {
-            throw calls.inScope(new UserException(ErrorCode.TYPE_MISMATCH,
+            throw calls.refusal(
+                    ErrorCode.TYPE_MISMATCH,
                     "Return type of lambda function must be the same as the accumulator type, inferred return type of "
-                            + "lambda: " + body.type().text() + ", inferred type of accumulator: " + type.text()));
+                            + "lambda: " + body.type().text() + ", inferred type of accumulator: " + type.text());
         }
         ArrayFold fold = ArrayFold.of(body, parameters);
         arguments.addAll(fold.captured());
@@ -167,16 +174,19 @@ final class ArrayCalls {
     Bound reduce(FunctionCall call) {
         List<Bound> arguments = binder.bindAll(call.arguments());
         if (arguments.size() < 2) {
-            throw calls.inScope(new UserException(ErrorCode.TOO_FEW_ARGUMENTS_FOR_FUNCTION, "Number of arguments for "
-                    + "function arrayReduce doesn't match: passed " + arguments.size() + ", should be at least 2"));
+            throw calls.refusal(
+                    ErrorCode.TOO_FEW_ARGUMENTS_FOR_FUNCTION,
+                    "Number of arguments for function arrayReduce doesn't match: passed " + arguments.size()
+                            + ", should be at least 2");
         }
         String text = StateCalls.aggregateText("arrayReduce", arguments.getFirst());
         List<DataType> elements = new ArrayList<>();
         for (Bound array : arguments.subList(1, arguments.size())) {
             if (!(array.type() instanceof ArrayType a)) {
-                throw calls.inScope(new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                throw calls.refusal(
+                        ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                         "Argument " + elements.size() + " for function arrayReduce must be an array but it has type "
-                                + array.type().text()));
+                                + array.type().text());
             }
             elements.add(TypeTraits.withoutLowCardinality(a.element()));
         }

@@ -4,6 +4,7 @@ import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.expression.Parts;
 import io.millrace.sql.function.Kernel;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
@@ -31,7 +32,13 @@ record ArrayFold(Bound body, Layout layout, int arrayCount, List<Bound> captured
     static ArrayFold of(Bound body, List<Bound.Parameter> parameters) {
         Set<Bound> inner = new HashSet<>(parameters);
         Set<Bound> used = new LinkedHashSet<>();
-        collect(body, inner, used);
+        Parts.each(body, part -> {
+            if (part instanceof Bound.HigherOrder lambda) {
+                inner.addAll(lambda.parameters());
+            } else if (part instanceof Bound.Slot || part instanceof Bound.Parameter) {
+                used.add(part);
+            }
+        });
         List<Bound> captured = used.stream().filter(b -> !inner.contains(b)).toList();
         List<Bound> sources = new ArrayList<>(parameters);
         sources.addAll(captured);
@@ -44,16 +51,6 @@ record ArrayFold(Bound body, Layout layout, int arrayCount, List<Bound> captured
             return at < 0 ? null : slots.get(at);
         });
         return new ArrayFold(overSlots, new Layout(slots), parameters.size() - 1, captured);
-    }
-
-    private static void collect(Bound expression, Set<Bound> inner, Set<Bound> used) {
-        if (expression instanceof Bound.HigherOrder h) {
-            inner.addAll(h.parameters());
-        }
-        if (expression instanceof Bound.Slot || expression instanceof Bound.Parameter) {
-            used.add(expression);
-        }
-        expression.children().forEach(child -> collect(child, inner, used));
     }
 
     @Override

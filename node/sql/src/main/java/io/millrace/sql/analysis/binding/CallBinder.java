@@ -26,7 +26,6 @@ import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
-import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
@@ -50,7 +49,7 @@ public final class CallBinder implements ExpressionFactory {
     private final ExpressionBinder binder;
     private final Memberships memberships;
     private final ArrayCalls arrays;
-    private final CallRewriter rewriter = new CallRewriter();
+    private final CallRewriter rewriter = new CallRewriter(this);
     private int lazyDepth;
 
     CallBinder(SelectScope scope, ExpressionBinder binder) {
@@ -62,61 +61,42 @@ public final class CallBinder implements ExpressionFactory {
     }
 
     Bound bind(FunctionCall call) {
-        switch (call.name()) {
-            case "in", "notIn", "globalIn", "globalNotIn" -> {
-                return memberships.bind(call);
-            }
-            case "exists" -> {
-                if (call.arguments().size() == 1 && call.arguments().getFirst() instanceof Expression.Subquery s) {
-                    return binder.exists(s);
-                }
-            }
-            case "grouping" -> {
-                return binder.windows().grouping(call);
-            }
-            case "arrayJoin" -> {
-                return arrayJoin(call);
-            }
-            case "array" -> {
-                return binder.array(call.arguments(), true);
-            }
-            case "tuple" -> {
-                return binder.tuple(call.arguments());
-            }
-            case "untuple" -> throw new UserException(ErrorCode.UNSUPPORTED_METHOD,
-                    "Function untuple is allowed only in the list of SELECT and among arguments. In scope "
-                            + scope.line());
+        return switch (call.name()) {
+            case "in", "notIn", "globalIn", "globalNotIn" -> memberships.bind(call);
+            case "exists" ->
+                call.arguments().size() == 1 && call.arguments().getFirst() instanceof Expression.Subquery s
+                        ? binder.exists(s)
+                        : lookUp(call);
+            case "grouping" -> binder.windows().grouping(call);
+            case "arrayJoin" -> arrayJoin(call);
+            case "array" -> binder.array(call.arguments(), true);
+            case "tuple" -> binder.tuple(call.arguments());
+            case "untuple" -> throw scope.error(ErrorCode.UNSUPPORTED_METHOD,
+                    "Function untuple is allowed only in the list of SELECT and among arguments");
             case "joinGet", "joinGetOrNull" -> {
                 if (scope.spread() != null && !analyzer.setting(QuerySettings.PREFER_GLOBAL_IN_AND_JOIN)) {
                     throw new UserException(ErrorCode.NOT_IMPLEMENTED, call.name()
                             + " with each shard's own table is not supported. Write "
                             + "LEFT ANY JOIN, or set prefer_global_in_and_join = 1 to use the table of this node's shard");
                 }
-                return new Lookups(binder).joinGet(call);
+                yield new Lookups(binder).joinGet(call);
             }
-            case "formatRow", "formatRowNoNewline" -> {
-                return RowFormatting.bind(call, binder);
-            }
-            case "caseWithExpression" -> {
-                return caseWithExpression(call);
-            }
-            case "arrayFold" -> {
-                return arrays.fold(call);
-            }
-            case "initializeAggregation" -> { return StateCalls.initialize(binder.bindAll(call.arguments()), this); }
-            case "finalizeAggregation" -> { return StateCalls.finish(binder.bindAll(call.arguments()), this); }
-            case "runningAccumulate" -> { return StateCalls.running(binder.bindAll(call.arguments()), this); }
-            case "arrayReduce" -> {
-                return arrays.reduce(call);
-            }
-            default -> {
-                // below
-            }
-        }
+            case "formatRow", "formatRowNoNewline" -> RowFormatting.bind(call, binder);
+            case "caseWithExpression" -> caseWithExpression(call);
+            case "arrayFold" -> arrays.fold(call);
+            case "arrayReduce" -> arrays.reduce(call);
+            case "initializeAggregation" -> StateCalls.initialize(binder.bindAll(call.arguments()), this);
+            case "finalizeAggregation" -> StateCalls.finish(binder.bindAll(call.arguments()), this);
+            case "runningAccumulate" -> StateCalls.running(binder.bindAll(call.arguments()), this);
+            default -> lookUp(call);
+        };
+    }
+
+    private Bound lookUp(FunctionCall call) {
         if (DictionaryCalls.isOne(call.name())) {
             return new DictionaryCalls(call, binder).bind();
         }
-        Expression rewritten = rewriter.rewrite(call, this::intervalOf, this::tupleOf);
+        Expression rewritten = rewriter.rewrite(call);
         if (rewritten != null) {
             return binder.bind(rewritten);
         }
@@ -209,7 +189,7 @@ public final class CallBinder implements ExpressionFactory {
 
     private UserException unknownFunction(String name) {
         if (WindowFunctions.has(name)) {
-            return inScope(new UserException(ErrorCode.BAD_ARGUMENTS, "Window function " + name + " needs OVER"));
+            return refusal(ErrorCode.BAD_ARGUMENTS, "Window function " + name + " needs OVER");
         }
         List<String> names = new ArrayList<>(BuiltInFunctions.registry().names());
         names.addAll(AggregateRegistry.builtIn().names());
@@ -247,7 +227,7 @@ public final class CallBinder implements ExpressionFactory {
 
     private Bound resolve(FunctionDefinition definition, List<Bound> arguments) {
         if (TupleComparison.isOne(definition.name(), arguments)) {
-            return new TupleComparison(this).bind(definition.name(), arguments.get(0), arguments.get(1));
+            return TupleComparison.bind(definition.name(), arguments.get(0), arguments.get(1), this);
         }
         if (definition.has(Trait.PER_QUERY)) {
             analyzer.notePerQuery();
@@ -285,8 +265,7 @@ public final class CallBinder implements ExpressionFactory {
     List<Bound> tupleElements(Bound tuple) {
         List<Bound> elements = new ArrayList<>();
         for (int i = 1; i <= ((TupleType) tuple.type()).elements().size(); i++) {
-            Column place = ColumnShapes.ofLongs(NumberType.UINT32, new long[] {i}, 1);
-            elements.add(call("tupleElement", List.of(tuple, new Bound.Constant(NumberType.UINT32, place))));
+            elements.add(call("tupleElement", List.of(tuple, Bound.Constant.of(NumberType.UINT32, i))));
         }
         return elements;
     }
@@ -297,6 +276,10 @@ public final class CallBinder implements ExpressionFactory {
             return e;
         }
         return new UserException(e.code(), message + ": In scope " + scope.line(), e);
+    }
+
+    UserException refusal(ErrorCode code, String message) {
+        return inScope(new UserException(code, message));
     }
 
     private Bound arrayJoin(FunctionCall call) {
@@ -322,8 +305,7 @@ public final class CallBinder implements ExpressionFactory {
     @Nullable
     public Bound subcolumn(Bound value, String path) {
         return Subcolumn.find(value.type(), path) == null ? null
-                : call("getSubcolumn",
-                        List.of(value, new Bound.Constant(StringType.STRING, ColumnShapes.string(path))));
+                : call("getSubcolumn", List.of(value, Bound.Constant.of(path)));
     }
 
     private Bound aggregate(FunctionCall call, String canonical) {

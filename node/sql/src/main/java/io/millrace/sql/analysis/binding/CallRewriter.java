@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,23 +19,28 @@ final class CallRewriter {
     static final Set<String> COMPARISONS = Set.of("equals", "notEquals", "less", "lessOrEquals", "greater",
             "greaterOrEquals");
 
+    private final CallBinder calls;
+
+    CallRewriter(CallBinder calls) {
+        this.calls = calls;
+    }
+
     /** @return what to bind instead, or null to bind the call itself */
     @Nullable
-    Expression rewrite(FunctionCall call, Function<Expression, @Nullable FunctionCall> intervals,
-            Function<Expression, @Nullable List<Expression>> tuples) {
+    Expression rewrite(FunctionCall call) {
         List<Expression> a = call.arguments();
         return switch (call.name()) {
-            case "plus", "minus" -> a.size() == 2 ? interval(call, intervals, tuples) : null;
-            case "tumble", "tumbleStart", "tumbleEnd" -> tumble(call, intervals);
+            case "plus", "minus" -> a.size() == 2 ? interval(call) : null;
+            case "tumble", "tumbleStart", "tumbleEnd" -> tumble(call);
             case "groupConcat", "group_concat", "GROUP_CONCAT", "string_agg", "STRING_AGG" ->
                 a.size() == 2 ? separatorAsParameter(call) : null;
             case "time_bucket", "date_bin" ->
-                requireInterval(call, a.size() >= 2 ? startOfInterval(a, intervals) : null);
-            case "toStartOfInterval" -> a.size() >= 2 ? startOfInterval(a, intervals) : null;
+                requireInterval(call, a.size() >= 2 ? startOfInterval(a) : null);
+            case "toStartOfInterval" -> a.size() >= 2 ? startOfInterval(a) : null;
             case "dateAdd", "date_add", "DATE_ADD", "dateSub", "date_sub", "DATE_SUB", "timestampAdd", "timestamp_add",
                     "addInterval", "subtractInterval", "addDate", "subDate" ->
-                added(call, intervals);
-            case "tupleElement" -> tupleElement(a, tuples);
+                added(call);
+            case "tupleElement" -> tupleElement(a);
             case "distinctJSONPaths" -> FunctionCall.of("arraySort",
                     FunctionCall.of("groupUniqArrayArray", FunctionCall.of("JSONAllPaths", a)));
             case "distinctJSONPathsAndTypes" ->
@@ -49,7 +53,7 @@ final class CallRewriter {
                         .withoutAlias() instanceof Expression.TupleExpression left && a.get(1)
                                 .withoutAlias() instanceof Expression.TupleExpression right
                         && left.elements().size() == right.elements().size()) {
-                    yield tuples(call.name(), left.elements(), right.elements());
+                    yield TupleComparison.byMembers(call.name(), left.elements(), right.elements(), FunctionCall::of);
                 }
                 if (call.name().startsWith("toInterval") && a.size() == 1) {
                     throw new UserException(ErrorCode.NOT_IMPLEMENTED,
@@ -90,20 +94,18 @@ final class CallRewriter {
         };
     }
 
-    private static @Nullable Expression interval(FunctionCall call,
-            Function<Expression, @Nullable FunctionCall> intervals,
-            Function<Expression, @Nullable List<Expression>> tuples) {
-        List<Expression> several = tuples.apply(call.arguments().get(1));
-        if (several != null && !several.isEmpty() && several.stream().allMatch(e -> intervals.apply(e) != null)) {
+    private @Nullable Expression interval(FunctionCall call) {
+        List<Expression> several = calls.tupleOf(call.arguments().get(1));
+        if (several != null && !several.isEmpty() && several.stream().allMatch(e -> calls.intervalOf(e) != null)) {
             return several.stream()
                     .reduce(call.arguments().getFirst(), (time, by) -> FunctionCall.of(call.name(), time, by));
         }
         String verb = call.name().equals("plus") ? "add" : "subtract";
-        FunctionCall right = intervals.apply(call.arguments().get(1));
+        FunctionCall right = calls.intervalOf(call.arguments().get(1));
         if (right != null) {
             return FunctionCall.of(verb + unit(right) + "s", call.arguments().get(0), right.arguments().getFirst());
         }
-        FunctionCall left = intervals.apply(call.arguments().get(0));
+        FunctionCall left = calls.intervalOf(call.arguments().get(0));
         if (left != null && verb.equals("add")) {
             return FunctionCall.of("add" + unit(left) + "s", call.arguments().get(1), left.arguments().getFirst());
         }
@@ -114,9 +116,8 @@ final class CallRewriter {
         return interval.name().substring("toInterval".length());
     }
 
-    private static @Nullable Expression startOfInterval(List<Expression> a,
-            Function<Expression, @Nullable FunctionCall> intervals) {
-        FunctionCall interval = intervals.apply(a.get(1));
+    private @Nullable Expression startOfInterval(List<Expression> a) {
+        FunctionCall interval = calls.intervalOf(a.get(1));
         if (interval == null) {
             return null;
         }
@@ -128,10 +129,10 @@ final class CallRewriter {
         return FunctionCall.of("toStartOfInterval", out);
     }
 
-    private static Expression tumble(FunctionCall call, Function<Expression, @Nullable FunctionCall> intervals) {
+    private Expression tumble(FunctionCall call) {
         List<Expression> a = call.arguments();
         Signatures.count(call.name(), a, 2, 3);
-        Expression start = requireInterval(call, startOfInterval(a, intervals));
+        Expression start = requireInterval(call, startOfInterval(a));
         Expression end = FunctionCall.of("plus", start, a.get(1));
         return call.name().equals("tumbleStart") ? start
                 : call.name().equals("tumbleEnd") ? end : FunctionCall.of("tuple", start, end);
@@ -152,12 +153,11 @@ final class CallRewriter {
         return new FunctionCall(call.name(), parameters, call.arguments().subList(0, 1));
     }
 
-    private static @Nullable Expression added(FunctionCall call,
-            Function<Expression, @Nullable FunctionCall> intervals) {
+    private @Nullable Expression added(FunctionCall call) {
         List<Expression> a = call.arguments();
         String verb = call.name().toLowerCase(Locale.ROOT).contains("sub") ? "minus" : "plus";
         if (a.size() == 2) {
-            return FunctionCall.of(verb, intervals.apply(a.getFirst()) != null ? List.of(a.get(1), a.get(0)) : a);
+            return FunctionCall.of(verb, calls.intervalOf(a.getFirst()) != null ? List.of(a.get(1), a.get(0)) : a);
         }
         if (a.size() == 3 && a.getFirst().withoutAlias() instanceof Literal.StringLiteral unit) {
             String name = unit.value().substring(0, 1).toUpperCase(Locale.ROOT) + unit.value()
@@ -170,35 +170,14 @@ final class CallRewriter {
     }
 
     /** The member itself where the tuple is written out: none is built then. */
-    private static @Nullable Expression tupleElement(List<Expression> a,
-            Function<Expression, @Nullable List<Expression>> tuples) {
+    private @Nullable Expression tupleElement(List<Expression> a) {
         List<Expression> members = a.size() == 2 && a.get(1) instanceof Literal.IntegerLiteral
-                ? tuples.apply(a.getFirst())
+                ? calls.tupleOf(a.getFirst())
                 : null;
         if (members == null) {
             return null;
         }
         int place = ((Literal.IntegerLiteral) a.get(1)).value().intValue();
         return place < 1 || place > members.size() ? null : members.get(place - 1);
-    }
-
-    private static Expression tuples(String name, List<Expression> left, List<Expression> right) {
-        if (name.equals("equals") || name.equals("notEquals")) {
-            List<Expression> each = new ArrayList<>();
-            for (int i = 0; i < left.size(); i++) {
-                each.add(FunctionCall.of(name, left.get(i), right.get(i)));
-            }
-            return each.size() == 1 ? each.getFirst() : FunctionCall.of(name.equals("equals") ? "and" : "or", each);
-        }
-        // (a, b) < (c, d) is a < c or a = c and b < d; the last member decides whether equality counts.
-        int last = left.size() - 1;
-        String strict = name.startsWith("less") ? "less" : "greater";
-        Expression result = FunctionCall.of(name, left.get(last), right.get(last));
-        for (int i = last - 1; i >= 0; i--) {
-            result = FunctionCall.of("or", FunctionCall.of(strict, left.get(i), right.get(i)),
-                    FunctionCall.of("and", FunctionCall
-                            .of("equals", left.get(i), right.get(i)), result));
-        }
-        return result;
     }
 }

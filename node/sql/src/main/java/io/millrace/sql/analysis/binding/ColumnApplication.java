@@ -34,9 +34,9 @@ record ColumnApplication(String parameter, Expression value) {
         List<String> names = new ArrayList<>(inner.parameters());
         Expression body = inner.body();
         for (int i = 0; i < names.size(); i++) {
-            if (mentions(value, names.get(i))) {
+            if (SyntaxTrees.mentions(value, names.get(i))) {
                 String free = names.get(i);
-                while (mentions(value, free) || mentions(body, free) || names.contains(free)
+                while (SyntaxTrees.mentions(value, free) || SyntaxTrees.mentions(body, free) || names.contains(free)
                         || free.equals(parameter)) {
                     free += "_";
                 }
@@ -45,10 +45,5 @@ record ColumnApplication(String parameter, Expression value) {
             }
         }
         return new Expression.Lambda(names, in(body));
-    }
-
-    private static boolean mentions(Expression expression, String name) {
-        return SyntaxTrees.any(expression,
-                node -> node instanceof Expression.Identifier i && i.parts().getFirst().equals(name));
     }
 }

@@ -80,8 +80,7 @@ final class Decorrelation {
         this.isOuterValue = isOuterValue;
         this.refusal = refusal;
         survey(plan);
-        this.outerRows = new OuterRowsNode(
-                new Layout(concat(List.of(newRowNumber()), List.copyOf(arguments.values()))));
+        this.outerRows = new OuterRowsNode(new Layout(List.of(newRowNumber())).plus(arguments.values()));
     }
 
     OuterRowsNode outerRows() {
@@ -151,7 +150,7 @@ final class Decorrelation {
 
     private boolean isOnlyOuter(Bound expression) {
         return readsOuter(expression) && !expression.isVolatile() && !Parts.readsOuterParameter(expression)
-                && !Parts.any(expression, part -> part instanceof Bound.Slot && !isOuterValue.test(part));
+                && Parts.readsOnly(expression, isOuterValue::test);
     }
 
     private PlanNode forAll(PlanNode plan) {
@@ -165,7 +164,7 @@ final class Decorrelation {
                     concat(over(node.expressions()), slots(outerRows)), withOuterRows(node));
             case ArrayJoinNode node -> {
                 PlanNode input = forAll(node.input());
-                yield new ArrayJoinNode(input, over(node.arrays()), extended(node, input), node.keepEmpty());
+                yield new ArrayJoinNode(input, over(node.arrays()), node.layoutOver(List.of(input)), node.keepEmpty());
             }
             case AggregateNode node -> aggregated(node);
             case WindowNode node -> windowed(node);
@@ -197,7 +196,7 @@ final class Decorrelation {
         }
         return plan instanceof FilterNode filter
                 ? filtered(filter.input(), concat(Parts.conjuncts(filter.condition()), later))
-                : where(forAll(plan), over(later));
+                : calls.filtered(forAll(plan), over(later));
     }
 
     /** The pairs of an outer row and a row of an independent plan that fulfil the conditions. */
@@ -210,21 +209,20 @@ final class Decorrelation {
         List<Bound> innerKeys = new ArrayList<>();
         // An equality stays among the conditions, because as keys two NaNs are equal.
         onPairs.stream().filter(Decorrelation::isEquality).forEach(each -> addKeys(each, outerKeys, innerKeys));
-        PlanNode inner = where(independent, onInner);
+        PlanNode inner = calls.filtered(independent, onInner);
         if (!conditions.isEmpty()) {
             // Only expressions follow a filter, so no other column has to be held.
-            List<Bound.Slot> needed = slots(inner).stream().filter(read::contains).toList();
-            inner = new ProjectNode(inner, List.copyOf(needed), new Layout(needed));
+            inner = ProjectNode.picking(inner, slots(inner).stream().filter(read::contains).toList());
         }
-        PlanNode pairs = new JoinNode(where(outerRows, over(onOuter)), inner, over(outerKeys), innerKeys, null, null,
+        PlanNode outer = calls.filtered(outerRows, over(onOuter));
+        PlanNode pairs = new JoinNode(outer, inner, over(outerKeys), innerKeys, null, null,
                 innerKeys.isEmpty() ? JoinNode.Kind.CROSS : JoinNode.Kind.INNER,
-                new Layout(concat(slots(outerRows), slots(inner))));
-        return where(pairs, over(onPairs));
+                outerRows.layout().plus(slots(inner)));
+        return calls.filtered(pairs, over(onPairs));
     }
 
     private static boolean isEquality(Bound condition) {
-        return condition instanceof Bound.Call call
-                && Set.of("equals", "isNotDistinctFrom").contains(call.function().name());
+        return condition.isCall("equals") || condition.isCall("isNotDistinctFrom");
     }
 
     private void addKeys(Bound equality, List<Bound> outerKeys, List<Bound> innerKeys) {
@@ -240,8 +238,7 @@ final class Decorrelation {
     /** In a join NULL matches nothing, but inside a tuple it matches NULL. */
     private Bound key(Bound side, DataType type, Bound equality) {
         Bound value = analyzer.cast(side, type);
-        return equality instanceof Bound.Call call && call.function().name().equals("equals") ? value
-                : calls.call("tuple", List.of(value));
+        return equality.isCall("equals") ? value : calls.call("tuple", List.of(value));
     }
 
     /** Null if equal values need not be the same in any type, as a Date and its text. */
@@ -263,16 +260,13 @@ final class Decorrelation {
     /** Without GROUP BY, an outer row that met no rows has a group too, of defaults. */
     private PlanNode aggregated(AggregateNode node) {
         Bound.Slot number = newRowNumber();
-        List<AggregateCall> aggregates = node.calls()
-                .stream()
-                .map(call -> new AggregateCall(call.function(), over(call.arguments()), call.slot()))
-                .toList();
+        List<AggregateCall> aggregates = node.calls().stream().map(call -> call.map(overOuterRows::apply)).toList();
         PlanNode groups = new AggregateNode(forAll(node.input()),
                 concat(List.of(outerRows.rowNumber()), over(node.keys())), aggregates,
                 new Layout(concat(List.of(number), slots(node))), false);
         return new JoinNode(outerRows, groups, List.of(outerRows.rowNumber()), List.of(number), null, null,
                 node.oneGroup() ? JoinNode.Kind.LEFT : JoinNode.Kind.INNER,
-                new Layout(concat(slots(outerRows), slots(groups))));
+                outerRows.layout().plus(slots(groups)));
     }
 
     private PlanNode windowed(WindowNode node) {
@@ -284,7 +278,7 @@ final class Decorrelation {
                         .stream()
                         .map(call -> new WindowNode.Call(call.function(), over(call.arguments())))
                         .toList(),
-                extended(node, input));
+                node.layoutOver(List.of(input)));
     }
 
     /** Only where each left row finds its matches by itself. */
@@ -294,23 +288,16 @@ final class Decorrelation {
                 || node.kind() == JoinNode.Kind.INNER_ANY) {
             throw refusal.apply("that reads the outer query in this JOIN; move that condition to WHERE");
         }
-        PlanNode left = forAll(node.left());
-        return new JoinNode(left, node.right(), node.leftKeys(), node.rightKeys(), node.pairCondition(), node.asof(),
-                node.kind(), extended(node, left));
+        return node.withInputs(List.of(forAll(node.left()), node.right()));
     }
 
     /** For the steps that match columns by position. */
     private PlanNode inOrder(PlanNode plan) {
-        Layout layout = withOuterRows(plan);
-        return new ProjectNode(forAll(plan), List.copyOf(layout.slots()), layout);
-    }
-
-    private PlanNode where(PlanNode input, List<Bound> conditions) {
-        return conditions.isEmpty() ? input : new FilterNode(input, calls.and(conditions));
+        return ProjectNode.picking(forAll(plan), withOuterRows(plan).slots());
     }
 
     private List<Bound> over(List<Bound> expressions) {
-        return expressions.stream().map(overOuterRows::apply).toList();
+        return overOuterRows.all(expressions);
     }
 
     private Bound.Slot newRowNumber() {
@@ -318,13 +305,7 @@ final class Decorrelation {
     }
 
     private Layout withOuterRows(PlanNode node) {
-        return new Layout(concat(slots(node), slots(outerRows)));
-    }
-
-    /** The layout of a node that adds slots to those of its first input, over another input. */
-    private static Layout extended(PlanNode node, PlanNode input) {
-        return new Layout(concat(slots(input),
-                slots(node).subList(node.inputs().getFirst().layout().size(), node.layout().size())));
+        return node.layout().plus(slots(outerRows));
     }
 
     private static List<Bound.Slot> slots(PlanNode node) {

@@ -12,11 +12,9 @@ import io.millrace.sql.table.TableDefinition;
 import io.millrace.values.column.Shape;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.nothing.NothingType;
-import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.List;
@@ -179,7 +177,7 @@ public final class DictionaryCalls {
     }
 
     private static Bound typeName(DataType type) {
-        return new Bound.Constant(StringType.STRING, ColumnShapes.string(type.text()));
+        return Bound.Constant.of(type.text());
     }
 
     private Bound argument(int position) {

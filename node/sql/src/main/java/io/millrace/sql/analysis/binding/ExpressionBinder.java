@@ -2,13 +2,16 @@ package io.millrace.sql.analysis.binding;
 
 import io.millrace.sql.analysis.scope.AnalysisLimits;
 import io.millrace.sql.analysis.scope.Analyzer;
+import io.millrace.sql.analysis.scope.FromClause;
 import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.analysis.scope.QueryLine;
+import io.millrace.sql.analysis.scope.ScopeTable;
 import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Literals;
 import io.millrace.sql.function.CastSettings;
 import io.millrace.sql.plan.LimitNode;
+import io.millrace.sql.plan.ValuesNode;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
@@ -58,6 +61,18 @@ public final class ExpressionBinder {
         this.windows = new WindowCalls(scope, this);
     }
 
+    /** One that sees no names of the query. */
+    public static ExpressionBinder apart(Analyzer analyzer) {
+        return new ExpressionBinder(new SelectScope(analyzer, null, null));
+    }
+
+    /** One that sees only the columns of a table, for expressions of its definition. No rows are planned through it. */
+    public static ExpressionBinder over(Analyzer analyzer, ScopeTable table) {
+        ExpressionBinder binder = apart(analyzer);
+        binder.scope.use(FromClause.of(table, (_, _) -> ValuesNode.oneRow(), _ -> true, null));
+        return binder;
+    }
+
     public WindowCalls windows() {
         return windows;
     }
@@ -94,8 +109,9 @@ public final class ExpressionBinder {
             case Expression.Cast c -> cast(c);
             case Expression.ArrayExpression a -> array(matchers.expand(a.elements()));
             case Expression.TupleExpression t -> tuple(matchers.expand(t.elements()));
-            case Expression.Lambda l -> throw new UserException(ErrorCode.UNEXPECTED_EXPRESSION, "Unexpected lambda "
-                    + QueryLine.of(l) + ": only a function over arrays takes one. In scope " + scope.line());
+            case Expression.Lambda l -> throw scope.error(
+                    ErrorCode.UNEXPECTED_EXPRESSION,
+                    "Unexpected lambda " + QueryLine.of(l) + ": only a function over arrays takes one");
             case Expression.Subquery s -> scalar(s);
             case Expression.Asterisk a -> throw misplaced(a);
             case Expression.ColumnsMatching m -> throw misplaced(m);
@@ -109,8 +125,9 @@ public final class ExpressionBinder {
     }
 
     private UserException misplaced(Expression matcher) {
-        return new UserException(ErrorCode.UNSUPPORTED_METHOD, "Matcher " + QueryLine.of(matcher)
-                + " is allowed only in the list of SELECT and among arguments. In scope " + scope.line());
+        return scope.error(
+                ErrorCode.UNSUPPORTED_METHOD,
+                "Matcher " + QueryLine.of(matcher) + " is allowed only in the list of SELECT and among arguments");
     }
 
     public static UserException notSupported(String what) {
@@ -129,8 +146,7 @@ public final class ExpressionBinder {
     private Bound cast(Expression.Cast c) {
         Bound value = bind(c.value());
         DataType type = DataTypes.parseDeclared(SqlText.type(c.type()));
-        Bound text = new Bound.Constant(StringType.STRING, ColumnShapes.string(type.text()));
-        return calls.call("CAST", List.of(value, text));
+        return calls.call("CAST", List.of(value, Bound.Constant.of(type.text())));
     }
 
     /** With the setting, the elements are named after their aliases and columns, if that gives each a simple name of its own. */
@@ -180,7 +196,7 @@ public final class ExpressionBinder {
                 .orElseThrow(() -> new UserException(
                         ErrorCode.UNKNOWN_QUERY_PARAMETER, "Substitution `" + p.name() + "` is not set"));
         if (text.equals("\\N") && type.isNullable()) {
-            return new Bound.Constant(type, Columns.defaults(type, 1).single());
+            return Bound.Constant.defaultOf(type);
         }
         try {
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
@@ -225,7 +241,7 @@ public final class ExpressionBinder {
                         "Scalar subquery returned empty result of type "
                                 + type.text() + " which cannot be Nullable");
             }
-            return new Bound.Constant(type, Columns.defaults(type, 1).single());
+            return Bound.Constant.defaultOf(type);
         }
         return analyzer.cast(new Bound.Constant(planned.outputs().getFirst().type(), columns[0]), type);
     }
@@ -234,8 +250,7 @@ public final class ExpressionBinder {
     private static Bound row(PlannedQuery planned, Column[] columns) {
         List<DataType> types = planned.outputs().stream().map(Bound::type).toList();
         if (columns[0].rowCount() == 0) {
-            DataType type = TypeTraits.asNullable(new TupleType(types));
-            return new Bound.Constant(type, Columns.defaults(type, 1).single());
+            return Bound.Constant.defaultOf(TypeTraits.asNullable(new TupleType(types)));
         }
         Set<String> names = new LinkedHashSet<>();
         for (String name : planned.names()) {
@@ -255,12 +270,8 @@ public final class ExpressionBinder {
             return subquery.exists();
         }
         PlannedQuery planned = subquery.planned();
-        boolean any = analyzer
-                .run(new PlannedQuery(new LimitNode(planned.node(), 1, 0), planned
-                        .outputs(), planned.names()), Long.MAX_VALUE)[0]
-                .rowCount() > 0;
-        return new Bound.Constant(NumberType.UINT8,
-                ColumnShapes.ofLongs(NumberType.UINT8, new long[] {any ? 1 : 0}, 1));
+        PlannedQuery first = planned.with(new LimitNode(planned.node(), 1, 0));
+        return Bound.Constant.of(NumberType.UINT8, analyzer.run(first, Long.MAX_VALUE)[0].rowCount() > 0 ? 1 : 0);
     }
 
     /** An integer that is known before the query runs, as LIMIT wants it. */

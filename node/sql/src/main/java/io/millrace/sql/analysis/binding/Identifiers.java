@@ -150,10 +150,10 @@ final class Identifiers {
         }
         for (ScopeTable table : scope.from().tables()) {
             if (table.qualifierLength(identifier.parts()) > 0) {
-                return new UserException(ErrorCode.UNKNOWN_IDENTIFIER,
-                        "Identifier '" + name + "' cannot be resolved from " + table
-                                .kind() + " with name " + table.qualifiers().getFirst().getLast() + ". In scope "
-                                + scope.line());
+                return scope.error(
+                        ErrorCode.UNKNOWN_IDENTIFIER,
+                        "Identifier '" + name + "' cannot be resolved from " + table.kind() + " with name "
+                                + table.qualifiers().getFirst().getLast());
             }
         }
         Set<String> candidates = new LinkedHashSet<>();

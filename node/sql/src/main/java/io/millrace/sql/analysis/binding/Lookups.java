@@ -23,7 +23,6 @@ import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.ColumnShapes;
-import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.TypeTraits;
@@ -181,11 +180,7 @@ public final class Lookups {
     /** The value itself, if its type cannot be NULL. */
     Bound orNull(Bound condition, Bound value) {
         return TypeTraits.plain(value.type()).canBeNullable()
-                ? binder.calls()
-                        .call("if",
-                                List.of(condition, value,
-                                        new Bound.Constant(NothingType.NULL,
-                                                Columns.defaults(NothingType.NULL, 1).single())))
+                ? binder.calls().call("if", List.of(condition, value, Bound.Constant.defaultOf(NothingType.NULL)))
                 : value;
     }
 

@@ -132,8 +132,7 @@ public final class Matchers {
         String prefix = String.join(".", qualifier) + ".";
         Bound value = binder.identifiers().find(qualifier);
         if (value == null) {
-            throw new UserException(ErrorCode.UNKNOWN_IDENTIFIER,
-                    "Qualified matcher " + prefix + "* does not find table. In scope " + scope.line());
+            throw scope.error(ErrorCode.UNKNOWN_IDENTIFIER, "Qualified matcher " + prefix + "* does not find table");
         }
         TupleType tuple = Subcolumn.tupleIn(Subcolumn.mapAsArray(value.type()));
         if (tuple == null) {
@@ -164,8 +163,7 @@ public final class Matchers {
     }
 
     private UserException noTuple(String matcher, String found) {
-        return new UserException(ErrorCode.UNSUPPORTED_METHOD,
-                matcher + " needs one tuple, got " + found + ". In scope " + scope.line());
+        return scope.error(ErrorCode.UNSUPPORTED_METHOD, matcher + " needs one tuple, got " + found);
     }
 
     private void add(List<Match> matches, @Nullable ScopeTable table, NamedColumn column, Predicate<String> wanted) {
@@ -218,8 +216,9 @@ public final class Matchers {
                 .takeWhile(table -> !table.equals(own))
                 .anyMatch(table -> table.column(match.column()).isPresent());
         if (isHidden && !scope.analyzer().context().principal().isNode()) {
-            throw new UserException(ErrorCode.ALIAS_REQUIRED, "Two joined tables have a column " + match.column()
-                    + ": give the second one an alias. In scope " + scope.line());
+            throw scope.error(
+                    ErrorCode.ALIAS_REQUIRED,
+                    "Two joined tables have a column " + match.column() + ": give the second one an alias");
         }
         return match.expression();
     }

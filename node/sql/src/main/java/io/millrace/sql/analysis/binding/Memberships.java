@@ -90,7 +90,7 @@ final class Memberships {
             return indexed != null ? indexed : inSubquery(values, query, negated, isGlobal);
         }
         if (values.size() == 1 && NothingType.isNothing(values.getFirst().type())) {
-            return new Bound.Constant(NothingType.NULL, Columns.defaults(NothingType.NULL, 1).single());
+            return Bound.Constant.defaultOf(NothingType.NULL);
         }
         List<Expression> members = switch (right) {
             case Expression.ArrayExpression a when !(values.getFirst().type() instanceof ArrayType)
@@ -113,7 +113,9 @@ final class Memberships {
             }
         }
         ValueSet set = listSet(values, members);
-        return set == null ? anyOf(call, members, negated) : membership(values, set, negated);
+        return set == null
+                ? anyOf(call, members, negated)
+                : new Bound.Membership(values, set, negated, resultType(values));
     }
 
     /** A tuple on the right is the list of members, unless it is nested no deeper than the left: then it is the only member. */
@@ -176,10 +178,7 @@ final class Memberships {
             // x IN table
             QualifiedName name = i.parts().size() == 2 ? QualifiedName.of(i.parts().get(0), i.parts().get(1))
                     : QualifiedName.of(i.parts().getFirst());
-            return new Query.Select(List.of(), false, List.of(new Expression.Asterisk(List.of(), List.of())),
-                    FromItem.Table.of(
-                            name),
-                    null, null, null, null, List.of(), null, null, null, List.of());
+            return Query.Select.allOf(FromItem.Table.of(name));
         }
         return null;
     }
@@ -206,10 +205,6 @@ final class Memberships {
                 .stream()
                 .anyMatch(t -> t.column(joined)
                         .isPresent() || t.qualifierLength(identifier.parts()) > 0);
-    }
-
-    private Bound membership(List<Bound> values, ValueSet set, boolean negated) {
-        return new Bound.Membership(values, set, negated, resultType(values));
     }
 
     private static DataType resultType(List<Bound> values) {
@@ -363,8 +358,7 @@ final class Memberships {
 
     private List<Bound> tuple(Expression member, int size) {
         Expression plain = member.withoutAlias();
-        List<Expression> elements = plain instanceof Expression.TupleExpression t ? t.elements()
-                : plain instanceof FunctionCall f && f.name().equals("tuple") ? f.arguments() : List.of(plain);
+        List<Expression> elements = plain.untupled();
         List<Bound> bound = elements.size() == 1 ? members(binder.bind(plain)) : binder.bindAll(elements);
         if (bound.size() == 1 && NothingType.isNothing(bound.getFirst().type())) {
             return Collections.nCopies(size, bound.getFirst());

@@ -9,7 +9,6 @@ import io.millrace.sql.syntax.Expression.FunctionCall;
 import io.millrace.sql.syntax.Expression.Lambda;
 import io.millrace.sql.table.UserFunctions;
 import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,15 +38,15 @@ final class NamedLambdas {
         Lambda lambda = find(name);
         if (lambda == null) {
             if (scope.aliases().isWithinLambda(call.name())) {
-                throw new UserException(ErrorCode.UNSUPPORTED_METHOD,
-                        "Recursive lambda " + call.name() + ". In scope " + scope.line());
+                throw scope.error(ErrorCode.UNSUPPORTED_METHOD, "Recursive lambda " + call.name());
             }
             return userFunction(call);
         }
         if (lambda.parameters().size() != call.arguments().size()) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Lambda " + QueryLine.of(lambda) + " AS " + call.name()
-                    + " expect " + lambda.parameters().size() + " arguments. Actual: " + call.arguments().size()
-                    + ". In scope " + scope.line());
+            throw scope.error(
+                    ErrorCode.BAD_ARGUMENTS,
+                    "Lambda " + QueryLine.of(lambda) + " AS " + call.name() + " expect " + lambda.parameters().size()
+                            + " arguments. Actual: " + call.arguments().size());
         }
         List<Bound> arguments = binder.bindAll(call.arguments());
         Map<String, Bound> parameters = new HashMap<>();

@@ -6,7 +6,6 @@ import io.millrace.sql.expression.Bound;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.TableSpread;
-import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.number.NumberType;
 import java.util.List;
 import java.util.Set;
@@ -54,6 +53,6 @@ public final class NodeValues {
     }
 
     private static Bound number(int value) {
-        return new Bound.Constant(NumberType.UINT32, ColumnShapes.ofLongs(NumberType.UINT32, new long[] {value}, 1));
+        return Bound.Constant.of(NumberType.UINT32, value);
     }
 }

@@ -3,13 +3,10 @@ package io.millrace.sql.analysis.binding;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.access.RowFilter;
 import io.millrace.sql.analysis.scope.Analyzer;
-import io.millrace.sql.analysis.scope.FromClause;
 import io.millrace.sql.analysis.scope.NamedColumn;
 import io.millrace.sql.analysis.scope.ScopeTable;
-import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
-import io.millrace.sql.plan.ValuesNode;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
@@ -44,7 +41,7 @@ public final class PolicyCondition {
      */
     public static Bound bind(Analyzer analyzer, QualifiedName table, RowFilter filter, List<NamedColumn> columns) {
         QueryContext user = analyzer.context();
-        CallBinder calls = new ExpressionBinder(new SelectScope(analyzer, null, null)).calls();
+        CallBinder calls = ExpressionBinder.apart(analyzer).calls();
         return joined(user, table, filter,
                 (condition, clean) -> analyzer.within(clean, SettingValues.DEFAULTS,
                         () -> bound(analyzer, table, condition, columns)),
@@ -109,14 +106,12 @@ public final class PolicyCondition {
     }
 
     private static Bound bound(Analyzer analyzer, QualifiedName table, Expression written, List<NamedColumn> columns) {
-        SelectScope scope = new SelectScope(analyzer, null, null);
         List<List<String>> qualifiers = List.of(List.of(table.name()),
                 List.of(Objects.requireNonNull(table.database()), table.name()));
-        scope.use(FromClause.of(new ScopeTable("table", qualifiers, table.toString(), columns),
-                (_, _) -> ValuesNode.oneRow(), _ -> true, null));
-        Bound condition = scope.withoutAggregates("in a row policy",
-                () -> new ExpressionBinder(scope).bind(written));
-        if (!scope.unfoldings().isEmpty()) {
+        ExpressionBinder binder =
+                ExpressionBinder.over(analyzer, new ScopeTable("table", qualifiers, table.toString(), columns));
+        Bound condition = binder.scope().withoutAggregates("in a row policy", () -> binder.bind(written));
+        if (!binder.scope().unfoldings().isEmpty()) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "arrayJoin is not supported in a row policy");
         }
         if (!Evaluator.isCondition(condition.type())) {

@@ -204,6 +204,6 @@ public final class WindowCalls {
     }
 
     private UserException refusal(ErrorCode code, String message) {
-        return binder.calls().inScope(new UserException(code, message));
+        return binder.calls().refusal(code, message);
     }
 }

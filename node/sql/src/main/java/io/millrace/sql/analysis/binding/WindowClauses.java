@@ -95,6 +95,6 @@ final class WindowClauses {
     }
 
     private UserException refusal(String message) {
-        return binder.calls().inScope(new UserException(ErrorCode.BAD_ARGUMENTS, message));
+        return binder.calls().refusal(ErrorCode.BAD_ARGUMENTS, message);
     }
 }

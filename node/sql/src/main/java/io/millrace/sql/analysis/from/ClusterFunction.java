@@ -22,7 +22,6 @@ import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSpread;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
@@ -36,7 +35,7 @@ import java.util.UUID;
 /** The arguments of {@code cluster}, {@code clusterAllReplicas}, {@code remote} and {@code remoteSecure}. */
 final class ClusterFunction {
     static final NamedColumn FIRST_SHARD = new NamedColumn(TableSpread.SHARD_NUMBER, NumberType.UINT32, false,
-            () -> new Bound.Constant(NumberType.UINT32, ColumnShapes.ofLongs(NumberType.UINT32, new long[] {1}, 1)));
+            () -> Bound.Constant.of(NumberType.UINT32, 1));
 
     private final FromItem.Function function;
     private final ExpressionBinder binder;
@@ -155,8 +154,7 @@ final class ClusterFunction {
         }
         List<NamedColumn> columns = new ArrayList<>(table.columns());
         columns.add(FIRST_SHARD);
-        return FromClause.of(new ScopeTable("table_function", table.qualifiers(), function.call().name(), columns),
-                local.build(), local.owns(), local.only());
+        return local.shownAs(new ScopeTable("table_function", table.qualifiers(), function.call().name(), columns));
     }
 
     /** The shards know nothing of the columns that the reader may not read. Here they are denied, as in the source itself. */
@@ -172,7 +170,7 @@ final class ClusterFunction {
                 }));
             }
         }
-        return FromClause.of(table.withColumns(columns), shards.build(), shards.owns(), shards.only());
+        return shards.shownAs(table.withColumns(columns));
     }
 
     /** The columns that the reader may read of the source on this node, and the number of the shard. Each node computes those that {@code *} lacks. */

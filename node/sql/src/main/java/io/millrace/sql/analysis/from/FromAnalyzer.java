@@ -9,7 +9,6 @@ import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.analysis.scope.ScopeTable;
 import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
-import io.millrace.sql.expression.Layout;
 import io.millrace.sql.expression.Parts;
 import io.millrace.sql.plan.ArrayJoinNode;
 import io.millrace.sql.plan.PlanNode;
@@ -53,8 +52,8 @@ public final class FromAnalyzer {
     /** The aliases of the ARRAY JOIN clauses that are being analyzed. */
     private final List<String> comingElements = new ArrayList<>();
 
-    public FromAnalyzer(SelectScope scope, ExpressionBinder binder) {
-        this.scope = scope;
+    public FromAnalyzer(ExpressionBinder binder) {
+        this.scope = binder.scope();
         this.analyzer = scope.analyzer();
         this.binder = binder;
     }
@@ -165,8 +164,7 @@ public final class FromAnalyzer {
         List<String> own = source.target().isPresent() && !analyzer.isMaterializedView() && scope.hasMatcher()
                 ? source.viewColumns()
                 : List.of();
-        return own.isEmpty() ? rows
-                : FromClause.of(rows.tables().getFirst().withStar(own), rows.build(), rows.owns(), rows.only());
+        return own.isEmpty() ? rows : rows.shownAs(rows.tables().getFirst().withStar(own));
     }
 
     private FromClause read(FromItem.Table t, TableSource source, List<List<String>> qualifiers) {
@@ -178,8 +176,7 @@ public final class FromAnalyzer {
             requireShardsCanFilter(destinations);
             if (analyzer.context().isOfPolicy() && !destinations.isEmpty()) {
                 // The shards would leave out what the definer may not see. Here that is an error.
-                SelectScope apart = new SelectScope(analyzer, null, null);
-                FromAnalyzer here = new FromAnalyzer(apart, new ExpressionBinder(apart));
+                FromAnalyzer here = new FromAnalyzer(ExpressionBinder.apart(analyzer));
                 here.openTables.addAll(openTables);
                 here.once(stored.definition().fullName(),
                         () -> here.analyze(FromItem.Table.of(destinations.getLast())));
@@ -382,9 +379,7 @@ public final class FromAnalyzer {
         }
         return new FromClause(left.tables(), left.star(), left.using(), overlay, (filter, limit) -> {
             PlanNode input = left.build().apply(null, Long.MAX_VALUE);
-            List<Bound.Slot> all = new ArrayList<>(input.layout().slots());
-            all.addAll(slots);
-            return new ArrayJoinNode(input, arrays, new Layout(all), a.keepEmpty());
+            return new ArrayJoinNode(input, arrays, input.layout().plus(slots), a.keepEmpty());
         }, id -> left.owns().test(id) || slots.stream().anyMatch(s -> s.id() == id), null);
     }
 

@@ -99,14 +99,7 @@ final class InlineValues {
 
         @Override
         public BlockStream scan(ScanRequest request, QueryContext context) {
-            List<Field> fields = request.columns()
-                    .stream()
-                    .map(n -> block.schema().field(block.schema().indexOf(n)))
-                    .toList();
-            List<Column> columns = request.columns().stream().map(block::column).toList();
-            Schema schema = new Schema(fields);
-            context.addRead(block.rowCount(), block.sizeBytes());
-            return BlockStream.of(schema, List.of(new Block(schema, columns, block.rowCount())));
+            return BlockStream.scanning(block, request, context);
         }
     }
 }

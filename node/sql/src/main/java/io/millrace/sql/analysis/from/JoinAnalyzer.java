@@ -11,7 +11,6 @@ import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.analysis.scope.SpreadSelect;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
-import io.millrace.sql.expression.Layout;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.plan.PasteNode;
 import io.millrace.sql.plan.PlanNode;
@@ -30,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntPredicate;
-import java.util.stream.Stream;
 
 /** Joins: what names mean behind one, and what its condition is. */
 final class JoinAnalyzer {
@@ -85,8 +83,7 @@ final class JoinAnalyzer {
             if (shards.of(rightNode).isPresent()) {
                 throw ExpressionBinder.notSupported("PASTE JOIN of a Distributed table with each shard's own table");
             }
-            return new PasteNode(leftNode, rightNode, new Layout(
-                    Stream.of(leftNode, rightNode).flatMap(node -> node.layout().slots().stream()).toList()));
+            return new PasteNode(leftNode, rightNode, leftNode.layout().plus(rightNode.layout().slots()));
         });
     }
 
@@ -228,7 +225,7 @@ final class JoinAnalyzer {
                 return column.get().value().get();
             }
         }
-        throw new UserException(ErrorCode.UNKNOWN_IDENTIFIER, "JOIN using identifier '" + name
-                + "' cannot be resolved in both tables. In scope " + scope.line());
+        throw scope.error(
+                ErrorCode.UNKNOWN_IDENTIFIER, "JOIN using identifier '" + name + "' cannot be resolved in both tables");
     }
 }

@@ -11,7 +11,6 @@ import io.millrace.sql.syntax.Expression;
 import io.millrace.values.cast.Supertype;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.dynamic.SchemalessType;
@@ -31,10 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class JoinCondition {
     /** A key that equals itself. */
-    static final Bound TRUE = new Bound.Constant(NumberType.UINT8,
-            ColumnShapes.ofLongs(NumberType.UINT8, new long[] {1}, 1));
-    private static final Bound FALSE = new Bound.Constant(NumberType.UINT8,
-            ColumnShapes.ofLongs(NumberType.UINT8, new long[] {0}, 1));
+    static final Bound TRUE = Bound.Constant.of(NumberType.UINT8, 1);
+    private static final Bound FALSE = Bound.Constant.of(NumberType.UINT8, 0);
 
     private static final Set<String> INEQUALITIES = Set.of("less", "lessOrEquals", "greater", "greaterOrEquals");
 
@@ -249,6 +246,6 @@ final class JoinCondition {
 
     /** Whether it needs no other columns than the side's. */
     static boolean isOf(Bound bound, IntPredicate owns) {
-        return !Parts.any(bound, b -> b instanceof Bound.Slot s && !owns.test(s.id()));
+        return Parts.readsOnly(bound, slot -> owns.test(slot.id()));
     }
 }

@@ -8,7 +8,6 @@ import io.millrace.sql.expression.Layout;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.plan.PlanNode;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +26,11 @@ record JoinPlan(ExpressionBinder binder, JoinNode.Kind kind, FromClause left, Fr
         if (filter != null) {
             condition.addFilter(filter, kind.takesFilterOfLeft(), kind.takesFilterOfRight());
         }
-        if (!dropsLeft()) {
+        // What ON refuses of one row alone may go before the join only if a row without a match is not in the result.
+        if (kind.keepsUnmatched()) {
             condition.keysOfLeftConditions(on.onLeft());
         }
-        if (!dropsRight()) {
+        if (kind.keepsUnmatchedRight()) {
             condition.keysOfRightConditions(on.onRight());
         }
         boolean inner = kind == JoinNode.Kind.INNER || kind == JoinNode.Kind.CROSS;
@@ -47,20 +47,12 @@ record JoinPlan(ExpressionBinder binder, JoinNode.Kind kind, FromClause left, Fr
         rightNode = filtered(paired == null ? rightNode : paired.rows(), condition.onRight());
         PlanNode leftNode = filtered(left.build().apply(JoinCondition.all(condition.onLeft(), binder), Long.MAX_VALUE),
                 condition.onLeft());
-        List<Bound.Slot> slots = new ArrayList<>(leftNode.layout().slots());
-        slots.addAll(rightNode.layout().slots());
-        slots.addAll(keySlots);
+        Layout layout = leftNode.layout().plus(rightNode.layout().slots()).plus(keySlots);
         JoinNode.Kind used = !inner ? kind : condition.leftKeys().isEmpty() ? JoinNode.Kind.CROSS : JoinNode.Kind.INNER;
-        if (!testsPairs) {
-            return filtered(
-                    new JoinNode(leftNode, rightNode, condition.leftKeys(), condition.rightKeys(), null, null, used,
-                            new Layout(slots)),
-                    condition.onBoth());
-        }
-        return new JoinNode(leftNode, rightNode, condition.leftKeys(), condition.rightKeys(),
-                JoinCondition.all(condition.onBoth(), binder),
-                on.asof(),
-                used, new Layout(slots));
+        Bound onPairs = testsPairs ? JoinCondition.all(condition.onBoth(), binder) : null;
+        PlanNode join = new JoinNode(
+                leftNode, rightNode, condition.leftKeys(), condition.rightKeys(), onPairs, on.asof(), used, layout);
+        return testsPairs ? join : filtered(join, condition.onBoth());
     }
 
     private static PlanNode filtered(PlanNode input, List<Bound> conditions) {
@@ -69,20 +61,5 @@ record JoinPlan(ExpressionBinder binder, JoinNode.Kind kind, FromClause left, Fr
             node = new FilterNode(node, condition);
         }
         return node;
-    }
-
-    /** Whether a left row without a match is not in the result, so that what ON refuses of it alone may go before the join. */
-    private boolean dropsLeft() {
-        return switch (kind) {
-            case INNER, INNER_ANY, CROSS, LEFT_SEMI, RIGHT, RIGHT_ANY, RIGHT_SEMI, RIGHT_ANTI -> true;
-            case LEFT, LEFT_ANY, LEFT_ANTI, FULL -> false;
-        };
-    }
-
-    private boolean dropsRight() {
-        return switch (kind) {
-            case INNER, INNER_ANY, CROSS, RIGHT_SEMI, LEFT, LEFT_ANY, LEFT_SEMI, LEFT_ANTI -> true;
-            case RIGHT, RIGHT_ANY, RIGHT_ANTI, FULL -> false;
-        };
     }
 }

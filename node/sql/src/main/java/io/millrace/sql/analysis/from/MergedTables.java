@@ -7,7 +7,6 @@ import io.millrace.sql.analysis.scope.FromClause;
 import io.millrace.sql.analysis.scope.NamedColumn;
 import io.millrace.sql.analysis.scope.QueryLine;
 import io.millrace.sql.analysis.scope.ScopeTable;
-import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Layout;
@@ -33,8 +32,6 @@ import io.millrace.sql.table.TableSpread;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.type.ColumnShapes;
-import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.string.StringType;
@@ -178,7 +175,10 @@ final class MergedTables {
     private Predicate<String> matcher(Expression regexp) {
         Bound pattern = binder.bind(regexp);
         Expression.FunctionCall call = Expression.FunctionCall.of("merge", regexp);
-        return name -> ConstantValues.of(binder.calls().call("match", List.of(text(name), pattern)), call).equals(1L);
+        return name -> {
+            Bound matches = binder.calls().call("match", List.of(Bound.Constant.of(name), pattern));
+            return ConstantValues.of(matches, call).equals(1L);
+        };
     }
 
     private void addMember(QualifiedName name, boolean isFinal, FromItem.@Nullable Sample sample) {
@@ -232,15 +232,13 @@ final class MergedTables {
         if (isOfPolicy && isAliasOfAll(alias)) {
             return use(alias.name(), alias.declaredType());
         }
-        SelectScope inner = new SelectScope(analyzer, null, null);
-        inner.use(clause(new ScopeTable("table", List.of(), table.fullName(),
-                columns.values()
-                        .stream()
-                        .filter(column -> !column.name().equals(alias.name()))
-                        .map(column -> isOfPolicy ? TableGuard.withoutLending(column) : column)
-                        .toList())));
-        return analyzer.cast(new ExpressionBinder(inner).bind(Objects.requireNonNull(alias.expression())),
-                alias.type());
+        List<NamedColumn> others = columns.values().stream()
+                .filter(column -> !column.name().equals(alias.name()))
+                .map(column -> isOfPolicy ? TableGuard.withoutLending(column) : column)
+                .toList();
+        ScopeTable own = new ScopeTable("table", List.of(), table.fullName(), others);
+        return analyzer.cast(
+                ExpressionBinder.over(analyzer, own).bind(Objects.requireNonNull(alias.expression())), alias.type());
     }
 
     private FromClause clause(ScopeTable table) {
@@ -293,13 +291,9 @@ final class MergedTables {
                 .map(column -> analyzer.within(onlyOfPolicy.getOrDefault(slot.name(), analyzer.context()),
                         analyzer.clauseSettings(), column.value()))
                 .orElseGet(() -> switch (slot.name()) {
-                    case "_database" -> text(Objects.requireNonNull(table.database()));
-                    case "_table" -> text(table.name());
-                    default -> new Bound.Constant(slot.type(), Columns.defaults(slot.type(), 1).single());
+                    case "_database" -> Bound.Constant.of(Objects.requireNonNull(table.database()));
+                    case "_table" -> Bound.Constant.of(table.name());
+                    default -> Bound.Constant.defaultOf(slot.type());
                 });
-    }
-
-    private static Bound text(String value) {
-        return new Bound.Constant(StringType.STRING, ColumnShapes.string(value));
     }
 }

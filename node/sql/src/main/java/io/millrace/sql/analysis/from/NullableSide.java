@@ -5,11 +5,9 @@ import io.millrace.sql.analysis.scope.FromClause;
 import io.millrace.sql.analysis.scope.NamedColumn;
 import io.millrace.sql.analysis.scope.ScopeTable;
 import io.millrace.sql.expression.Bound;
-import io.millrace.sql.expression.Layout;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.values.type.TypeTraits;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +32,7 @@ final class NullableSide {
     private FromClause clause() {
         List<ScopeTable> tables = side.tables()
                 .stream()
-                .map(t -> new ScopeTable(t.kind(), t.qualifiers(), t.display(),
-                        t.columns().stream().map(this::column).toList()))
+                .map(t -> t.withColumns(t.columns().stream().map(this::column).toList()))
                 .toList();
         List<FromClause.StarColumn> star = side.star()
                 .stream()
@@ -66,10 +63,6 @@ final class NullableSide {
         Map<Bound, Bound> casts = new LinkedHashMap<>();
         slots.forEach((plain, slot) -> casts.put(slot, analyzer.cast(plain, slot.type())));
         PlanNode input = side.build().apply(filter == null ? null : filter.replace(casts::get), limit);
-        List<Bound.Slot> layout = new ArrayList<>(input.layout().slots());
-        List<Bound> values = new ArrayList<>(layout);
-        layout.addAll(slots.values());
-        values.addAll(casts.values());
-        return new ProjectNode(input, values, new Layout(layout));
+        return ProjectNode.adding(input, casts.values(), slots.values());
     }
 }

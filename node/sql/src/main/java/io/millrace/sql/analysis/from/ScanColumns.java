@@ -3,11 +3,9 @@ package io.millrace.sql.analysis.from;
 import io.millrace.sql.aggregate.registry.AggregateRegistry;
 import io.millrace.sql.analysis.binding.ExpressionBinder;
 import io.millrace.sql.analysis.scope.Analyzer;
-import io.millrace.sql.analysis.scope.FromClause;
 import io.millrace.sql.analysis.scope.NamedColumn;
 import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.analysis.scope.ScopeTable;
-import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.analysis.scope.SpreadSelect;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
@@ -155,10 +153,8 @@ final class ScanColumns {
     }
 
     private ExpressionBinder binderOver(List<NamedColumn> visible) {
-        SelectScope inner = new SelectScope(analyzer, null, null);
         ScopeTable table = new ScopeTable("table", List.of(), source.definition().fullName(), visible);
-        inner.use(FromClause.of(table, (filter, limit) -> build(null, Long.MAX_VALUE), this::owns, null));
-        return new ExpressionBinder(inner);
+        return ExpressionBinder.over(analyzer, table);
     }
 
     boolean owns(int slot) {
@@ -196,7 +192,7 @@ final class ScanColumns {
         Map<Integer, String> names = new HashMap<>();
         used.forEach((name, slot) -> names.put(slot.id(), name));
         Optional<ScanPredicate> predicate = filter == null ? Optional.empty()
-                : RangePredicate.of(filter, names, new ExpressionBinder(new SelectScope(analyzer, null, null)).calls(),
+                : RangePredicate.of(filter, names, ExpressionBinder.apart(analyzer).calls(),
                         analyzer.context().serverZone());
         ScanRequest request = new ScanRequest(List.copyOf(used.keySet()), predicate,
                 limit == Long.MAX_VALUE ? OptionalLong.empty()

@@ -109,8 +109,7 @@ final class TableFunctionCalls {
             return scope.asksForShard() ? function.asFirstShard(local) : local;
         }
         // As the nodes will see it: without the names of this query, and without an effect on it.
-        SelectScope apart = new SelectScope(analyzer, null, null);
-        FromClause here = new FromAnalyzer(apart, new ExpressionBinder(apart)).analyze(function.source());
+        FromClause here = new FromAnalyzer(ExpressionBinder.apart(analyzer)).analyze(function.source());
         boolean takesFinal = function.isOfMerge() || function.call().table().filter(from::takesFinal).isPresent();
         List<Expression> sortingKey = function.call()
                 .table()

@@ -9,7 +9,6 @@ import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.FromClause;
 import io.millrace.sql.analysis.scope.NamedColumn;
 import io.millrace.sql.analysis.scope.ScopeTable;
-import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Parts;
 import io.millrace.sql.plan.BarrierNode;
@@ -64,7 +63,7 @@ record TableGuard(Analyzer analyzer, QualifiedName name) {
         }
         ScopeTable table = rows.tables().getFirst();
         Bound visible = PolicyCondition.bind(analyzer, name, policies, table.columns());
-        ExpressionBinder binder = new ExpressionBinder(new SelectScope(analyzer, null, null));
+        ExpressionBinder binder = ExpressionBinder.apart(analyzer);
         return FromClause.of(table, (filter, _) -> {
             // Indexes evaluate the conditions that they get on the values of hidden rows too.
             List<Bound> hints = Stream.concat(Stream.of(visible),
@@ -85,7 +84,7 @@ record TableGuard(Analyzer analyzer, QualifiedName name) {
                 .stream()
                 .map(column -> guarded(column, isVirtual.test(column)))
                 .toList();
-        return FromClause.of(table.withColumns(columns), rows.build(), rows.owns(), rows.only());
+        return rows.shownAs(table.withColumns(columns));
     }
 
     NamedColumn guarded(NamedColumn column, boolean isVirtual) {

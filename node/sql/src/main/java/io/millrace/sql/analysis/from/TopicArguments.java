@@ -19,14 +19,14 @@ import java.util.Map;
 record TopicArguments(ExpressionBinder binder, TopicCall.Kind kind) {
     TopicCall read(List<Expression> arguments) {
         int positional = kind == TopicCall.Kind.TOPICS ? 1 : 2;
-        if (arguments.size() < positional || arguments.stream().limit(positional).anyMatch(TopicArguments::isPair)) {
+        if (arguments.size() < positional || arguments.stream().limit(positional).anyMatch(Expression::isPair)) {
             throw usage(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH);
         }
         Expression brokers = isWord(arguments.getFirst()) ? arguments.getFirst() : text(arguments.getFirst());
         String topic = positional == 1 ? "" : text(arguments.get(1)).value();
         Map<String, Literal> options = new LinkedHashMap<>();
         for (Expression argument : arguments.subList(positional, arguments.size())) {
-            if (!(argument instanceof Expression.FunctionCall pair && isPair(pair)
+            if (!(argument instanceof Expression.FunctionCall pair && pair.isPair()
                     && pair.arguments().getFirst() instanceof Expression.Identifier key)) {
                 throw usage(ErrorCode.BAD_ARGUMENTS);
             }
@@ -36,11 +36,6 @@ record TopicArguments(ExpressionBinder binder, TopicCall.Kind kind) {
             }
         }
         return new TopicCall(kind, brokers, topic, options);
-    }
-
-    private static boolean isPair(Expression argument) {
-        return argument instanceof Expression.FunctionCall call && call.name().equals("equals")
-                && call.arguments().size() == 2;
     }
 
     private boolean isWord(Expression argument) {

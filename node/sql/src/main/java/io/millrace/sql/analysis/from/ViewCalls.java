@@ -30,8 +30,7 @@ record ViewCalls(ExpressionBinder binder) {
     }
 
     private void define(String view, Expression argument, SelectScope scope) {
-        if (!(argument instanceof Expression.FunctionCall pair && pair.name().equals("equals")
-                && pair.arguments().size() == 2
+        if (!(argument instanceof Expression.FunctionCall pair && pair.isPair()
                 && pair.arguments().getFirst() instanceof Expression.Identifier name
                 && binder.bind(pair.arguments().getLast()) instanceof Bound.Constant value)) {
             throw new UserException(ErrorCode.UNKNOWN_QUERY_PARAMETER,

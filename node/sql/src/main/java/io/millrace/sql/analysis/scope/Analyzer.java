@@ -222,11 +222,11 @@ public final class Analyzer {
      */
     public int enterWith(List<Bound> expressions) {
         int before = nextParameter;
-        expressions.forEach(expression -> Parts.each(expression, part -> {
+        Parts.each(expressions, part -> {
             if (part instanceof Bound.HigherOrder call) {
                 call.parameters().forEach(p -> nextParameter = Math.max(nextParameter, p.id() + 1));
             }
-        }));
+        });
         return before;
     }
 
@@ -294,8 +294,7 @@ public final class Analyzer {
         }
         PlannedQuery planned = within(context.withSettings(clauses).inside(definer.get()), SettingValues.DEFAULTS,
                 () -> plan(query, arguments));
-        return new PlannedQuery(new SettingsNode(planned.node(), SettingValues.DEFAULTS, definer), planned.outputs(),
-                planned.names());
+        return planned.with(new SettingsNode(planned.node(), SettingValues.DEFAULTS, definer));
     }
 
     /** The expression in another type, by CAST. */

@@ -49,6 +49,11 @@ public record FromClause(List<ScopeTable> tables, List<StarColumn> star, Map<Str
         return new FromClause(List.of(table), star, Map.of(), Map.of(), build, owns, only);
     }
 
+    /** The same rows of one table, which the query sees in another way. */
+    public FromClause shownAs(ScopeTable table) {
+        return of(table, build, owns, only);
+    }
+
     /** The same names over another plan. */
     public FromClause builtBy(BiFunction<@Nullable Bound, Long, PlanNode> plan) {
         return new FromClause(tables, star, using, overlay, plan, owns, null);

@@ -15,4 +15,9 @@ public record PlannedQuery(PlanNode node, List<Bound.Slot> outputs, List<String>
         outputs = List.copyOf(outputs);
         names = List.copyOf(names);
     }
+
+    /** The same result, of a plan that has these slots too. */
+    public PlannedQuery with(PlanNode other) {
+        return new PlannedQuery(other, outputs, names);
+    }
 }

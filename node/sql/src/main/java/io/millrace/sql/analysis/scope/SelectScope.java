@@ -2,7 +2,6 @@ package io.millrace.sql.analysis.scope;
 
 import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.expression.Bound;
-import io.millrace.sql.expression.Layout;
 import io.millrace.sql.expression.Parts;
 import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.ArrayJoinNode;
@@ -31,9 +30,7 @@ public final class SelectScope {
     /** arrayJoin(array) somewhere in an expression: one more slot, and the rows multiply. */
     public record Unfolding(Bound array, Bound.Slot slot) {
         public PlanNode of(PlanNode input) {
-            List<Bound.Slot> slots = new ArrayList<>(input.layout().slots());
-            slots.add(slot);
-            return new ArrayJoinNode(input, List.of(array), new Layout(slots), false);
+            return new ArrayJoinNode(input, List.of(array), input.layout().plus(List.of(slot)), false);
         }
     }
 
@@ -79,6 +76,11 @@ public final class SelectScope {
             line = text;
         }
         return text;
+    }
+
+    /** An error whose message ends with the query. */
+    public UserException error(ErrorCode code, String message) {
+        return new UserException(code, message + ". In scope " + line());
     }
 
     /** Whether {@code _shard_num}, {@code shardNum} or {@code shardCount} stands anywhere in the query. */
@@ -234,11 +236,10 @@ public final class SelectScope {
     public void alias(String name, Expression expression) {
         Expression before = aliases.define(name, expression);
         if (before != null && !before.equals(expression)) {
-            throw new UserException(ErrorCode.MULTIPLE_EXPRESSIONS_FOR_ALIAS,
-                    "Multiple expressions " + QueryLine.of(expression)
-                            + " AS " + name + " and " + QueryLine.of(before) + " AS " + name + " for alias " + name
-                            + ". In scope "
-                            + line());
+            throw error(
+                    ErrorCode.MULTIPLE_EXPRESSIONS_FOR_ALIAS,
+                    "Multiple expressions " + QueryLine.of(expression) + " AS " + name + " and "
+                            + QueryLine.of(before) + " AS " + name + " for alias " + name);
         }
     }
 
@@ -316,8 +317,7 @@ public final class SelectScope {
     /** @throws UserException if the array is not known before a lambda is called */
     public Bound.Slot unfold(Bound array, DataType element) {
         if (Parts.readsOuterParameter(array)) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                    "Expression in arrayJoin cannot depend on lambda argument. In scope " + line());
+            throw error(ErrorCode.BAD_ARGUMENTS, "Expression in arrayJoin cannot depend on lambda argument");
         }
         return unfoldings.computeIfAbsent(array, a -> new Unfolding(a, analyzer.newSlot(element, "arrayJoin"))).slot();
     }

@@ -2,7 +2,6 @@ package io.millrace.sql.analysis.scope;
 
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.CallOrigin;
-import io.millrace.sql.expression.Layout;
 import io.millrace.sql.expression.Parts;
 import io.millrace.sql.fragment.Portability;
 import io.millrace.sql.function.FunctionDefinition;
@@ -23,7 +22,6 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.number.NumberType;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -165,11 +163,9 @@ public final class SpreadSelect {
             }
         });
         Bound.Slot shard = analyzer.newSlot(NumberType.UINT32, TableSpread.SHARD_NUMBER);
-        List<Bound> values = new ArrayList<>(right.layout().slots());
-        values.add(inFragment(ExchangeNode.SHARD_NUMBER, shard.type()));
-        Layout layout = new Layout(Stream.concat(right.layout().slots().stream(), Stream.of(shard)).toList());
-        return new Paired(new ExchangeNode(table, new ProjectNode(right, values, layout)),
-                ofRow(ExchangeNode.SHARD_NUMBER, shard.type()), shard);
+        Bound number = inFragment(ExchangeNode.SHARD_NUMBER, shard.type());
+        PlanNode rows = new ExchangeNode(table, ProjectNode.adding(right, List.of(number), List.of(shard)));
+        return new Paired(rows, ofRow(ExchangeNode.SHARD_NUMBER, shard.type()), shard);
     }
 
     /**
