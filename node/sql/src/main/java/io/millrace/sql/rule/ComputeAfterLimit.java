@@ -7,8 +7,6 @@ import io.millrace.sql.plan.OrderColumn;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.SortNode;
-import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -18,14 +16,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** With ORDER BY and a small LIMIT, computes the columns that are not sorted by only for the rows that remain. */
-final class ComputeAfterLimit implements Rule {
+final class ComputeAfterLimit implements Rule.Improvement {
     /** Beyond it, holding the inputs of an expression may cost more than computing it for each row. */
     private static final int MAX_ROWS = 10_000;
-
-    @Override
-    public SettingKey<Boolean> setting() {
-        return QuerySettings.QUERY_PLAN_EXECUTE_FUNCTIONS_AFTER_SORTING;
-    }
 
     @Override
     public PlanNode apply(PlanNode node, Rewrite rewrite) {

@@ -4,7 +4,6 @@ import io.millrace.sql.expression.Batch;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ValuesNode;
 import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingKey;
 import io.millrace.values.column.Column;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.number.NumberType;
@@ -12,12 +11,7 @@ import java.util.Collections;
 import java.util.List;
 
 /** {@code SELECT count() FROM t} is answered from what the table knows. */
-final class CountFromParts implements Rule {
-    @Override
-    public SettingKey<Boolean> setting() {
-        return QuerySettings.OPTIMIZE_TRIVIAL_COUNT_QUERY;
-    }
-
+final class CountFromParts implements Rule.Improvement {
     @Override
     public PlanNode apply(PlanNode node, Rewrite rewrite) {
         WholeTable whole = WholeTable.of(node);

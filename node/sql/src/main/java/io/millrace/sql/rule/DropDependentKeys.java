@@ -6,8 +6,6 @@ import io.millrace.sql.expression.Substitution;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
-import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -17,12 +15,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** {@code GROUP BY x, x + 1, 'a'} groups by {@code x} alone, and computes the other keys once for each group. */
-final class DropDependentKeys implements Rule {
-    @Override
-    public SettingKey<Boolean> setting() {
-        return QuerySettings.OPTIMIZE_GROUP_BY_FUNCTION_KEYS;
-    }
-
+final class DropDependentKeys implements Rule.Improvement {
     @Override
     public PlanNode apply(PlanNode node, Rewrite rewrite) {
         if (!(node instanceof AggregateNode groups) || groups.keys().size() < 2) {

@@ -23,8 +23,6 @@ import io.millrace.sql.plan.SortNode;
 import io.millrace.sql.plan.TiesNode;
 import io.millrace.sql.plan.UnionNode;
 import io.millrace.sql.plan.WindowNode;
-import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -35,12 +33,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Keeps subqueries, views and joins from reading, computing and holding columns that no later step uses. */
-final class DropUnusedColumns implements Rule {
-    @Override
-    public SettingKey<Boolean> setting() {
-        return QuerySettings.QUERY_PLAN_REMOVE_UNUSED_COLUMNS;
-    }
-
+final class DropUnusedColumns implements Rule.Improvement {
     /** Starts at each step that hands on only what it computes, and goes down to the next such steps. */
     @Override
     public PlanNode apply(PlanNode node, Rewrite rewrite) {

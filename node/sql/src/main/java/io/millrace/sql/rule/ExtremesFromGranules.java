@@ -10,8 +10,6 @@ import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.plan.ValuesNode;
-import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingKey;
 import io.millrace.sql.table.Granules;
 import io.millrace.values.column.Column;
 import io.millrace.values.type.ColumnShapes;
@@ -26,12 +24,7 @@ import java.util.stream.IntStream;
  * {@code min}, {@code max} and {@code count} of a whole table aggregate one row for each granule, with what the parts know of it. Only for
  * columns of integers and times: the ranges of other columns are not exact, or say nothing of NULL and NaN.
  */
-final class ExtremesFromGranules implements Rule {
-    @Override
-    public SettingKey<Boolean> setting() {
-        return QuerySettings.OPTIMIZE_USE_IMPLICIT_PROJECTIONS;
-    }
-
+final class ExtremesFromGranules implements Rule.Improvement {
     @Override
     public PlanNode apply(PlanNode node, Rewrite rewrite) {
         WholeTable whole = WholeTable.of(node);

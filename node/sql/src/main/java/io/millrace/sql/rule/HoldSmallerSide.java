@@ -7,7 +7,6 @@ import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingKey;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.QueryContext;
 import java.util.List;
@@ -16,14 +15,9 @@ import java.util.List;
  * Turns a join round if the side that it would hold is the larger one. That changes the order of its rows, so by default it is done only
  * where it saves much. ANY, SEMI, ANTI and ASOF joins choose among the matches of a row, and are left alone.
  */
-final class HoldSmallerSide implements Rule {
+final class HoldSmallerSide implements Rule.Improvement {
     private static final long MIN_HELD_ROWS = 100_000;
     private static final long MIN_RATIO = 4;
-
-    @Override
-    public SettingKey<Boolean> setting() {
-        return QuerySettings.QUERY_PLAN_JOIN_SWAP_TABLE;
-    }
 
     @Override
     public PlanNode apply(PlanNode node, Rewrite rewrite) {
@@ -60,7 +54,7 @@ final class HoldSmallerSide implements Rule {
     }
 
     private boolean pays(PlanNode held, PlanNode streamed, QueryContext context) {
-        boolean isAuto = context.settings().text(setting()).equalsIgnoreCase("auto");
+        boolean isAuto = context.settings().text(QuerySettings.QUERY_PLAN_JOIN_SWAP_TABLE).equalsIgnoreCase("auto");
         // First without asking the indexes: most joins end here.
         if (isAuto && !(new RowCounts(context, false).likely(held) >= MIN_HELD_ROWS)) {
             return false;

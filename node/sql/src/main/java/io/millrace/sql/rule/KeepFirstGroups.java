@@ -4,18 +4,11 @@ import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.LimitNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
-import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingKey;
 import java.util.List;
 import java.util.Optional;
 
 /** Tells an aggregation how many groups will do, if nothing between it and a LIMIT sorts or drops them. */
-final class KeepFirstGroups implements Rule {
-    @Override
-    public SettingKey<Boolean> setting() {
-        return QuerySettings.OPTIMIZE_TRIVIAL_GROUP_BY_LIMIT_QUERY;
-    }
-
+final class KeepFirstGroups implements Rule.Improvement {
     @Override
     public PlanNode apply(PlanNode node, Rewrite rewrite) {
         if (!(node instanceof LimitNode limit) || limit.limit() == 0 || limit.reach() == Long.MAX_VALUE) {

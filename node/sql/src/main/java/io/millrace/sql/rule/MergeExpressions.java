@@ -3,16 +3,9 @@ package io.millrace.sql.rule;
 import io.millrace.sql.expression.Substitution;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
-import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingKey;
 
 /** Makes one step of two projections in a row, if one of them only picks and renames columns. */
-final class MergeExpressions implements Rule {
-    @Override
-    public SettingKey<Boolean> setting() {
-        return QuerySettings.QUERY_PLAN_MERGE_EXPRESSIONS;
-    }
-
+final class MergeExpressions implements Rule.Improvement {
     @Override
     public PlanNode apply(PlanNode node, Rewrite rewrite) {
         PlanNode merged = node;

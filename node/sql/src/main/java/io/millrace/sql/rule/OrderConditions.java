@@ -4,8 +4,6 @@ import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Parts;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.PlanNode;
-import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingKey;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,13 +12,8 @@ import java.util.List;
  * Puts first the conditions of a filter that drop the most rows for the least work, so that wide columns are read and searched late. A
  * condition that may fail stays behind all that were before it.
  */
-final class OrderConditions implements Rule {
+final class OrderConditions implements Rule.Improvement {
     private record Ranked(Bound condition, double rank) {}
-
-    @Override
-    public SettingKey<Boolean> setting() {
-        return QuerySettings.OPTIMIZE_MOVE_TO_PREWHERE;
-    }
 
     @Override
     public PlanNode apply(PlanNode node, Rewrite rewrite) {

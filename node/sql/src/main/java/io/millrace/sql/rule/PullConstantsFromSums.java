@@ -7,8 +7,6 @@ import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
-import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingKey;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.number.NumberRules;
@@ -23,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * {@code sum(x + 1)} becomes {@code sum(x) + count(x) * 1}, so that several such sums share one. Only for integers of up to 64 bits: their
  * plus and minus are exact or wrap around at 64 bits, as their sums do. A sum of no values but NULL stays NULL.
  */
-final class PullConstantsFromSums implements Rule {
+final class PullConstantsFromSums implements Rule.Improvement {
     /** {@code value + constant}, or another order or sign of it. */
     private record Shifted(String operator, Bound value, Bound constant, boolean isConstantFirst) {
         static @Nullable Shifted in(AggregateCall sum) {
@@ -38,11 +36,6 @@ final class PullConstantsFromSums implements Rule {
                             ? new Shifted(call.function().name(), sides.getFirst(), constant, isConstantFirst)
                             : null;
         }
-    }
-
-    @Override
-    public SettingKey<Boolean> setting() {
-        return QuerySettings.OPTIMIZE_ARITHMETIC_OPERATIONS_IN_AGGREGATE_FUNCTIONS;
     }
 
     @Override

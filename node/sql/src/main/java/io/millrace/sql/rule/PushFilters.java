@@ -4,20 +4,13 @@ import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Parts;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.PlanNode;
-import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingKey;
 import java.util.List;
 
 /**
  * Moves the conditions of a filter towards the tables, through the steps where the rows that they drop do not affect the others. Each call
  * moves them by one step. A condition that has to stay still tells the scans below it which granules to skip.
  */
-final class PushFilters implements Rule {
-    @Override
-    public SettingKey<Boolean> setting() {
-        return QuerySettings.QUERY_PLAN_FILTER_PUSH_DOWN;
-    }
-
+final class PushFilters implements Rule.Improvement {
     @Override
     @SuppressWarnings("ReferenceEquality") // whether anything has changed
     public PlanNode apply(PlanNode node, Rewrite rewrite) {

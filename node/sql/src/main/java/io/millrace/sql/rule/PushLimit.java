@@ -5,18 +5,11 @@ import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.SettingsNode;
 import io.millrace.sql.plan.SortNode;
-import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Takes a LIMIT down to the sort of a subquery or a view, which then keeps only the first rows. */
-final class PushLimit implements Rule {
-    @Override
-    public SettingKey<Boolean> setting() {
-        return QuerySettings.QUERY_PLAN_PUSH_DOWN_LIMIT;
-    }
-
+final class PushLimit implements Rule.Improvement {
     @Override
     public PlanNode apply(PlanNode node, Rewrite rewrite) {
         PlanNode lowered = node instanceof LimitNode limit ? lowered(limit, limit.input()) : null;

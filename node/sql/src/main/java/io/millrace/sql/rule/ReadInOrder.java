@@ -8,20 +8,13 @@ import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.plan.SortNode;
-import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingKey;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.ScanPredicate;
 import java.util.List;
 import java.util.Optional;
 
 /** ORDER BY the first columns of a table's sorting key merges its parts instead of sorting them. */
-final class ReadInOrder implements Rule {
-    @Override
-    public SettingKey<Boolean> setting() {
-        return QuerySettings.OPTIMIZE_READ_IN_ORDER;
-    }
-
+final class ReadInOrder implements Rule.Improvement {
     @Override
     public PlanNode apply(PlanNode node, Rewrite rewrite) {
         return node instanceof SortNode sort && !sort.readsInOrder() && orderedScan(sort, rewrite).isPresent()

@@ -9,8 +9,6 @@ import io.millrace.sql.plan.GroupingNode;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
-import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingKey;
 import io.millrace.sql.table.PathColumn;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.type.Columns;
@@ -25,17 +23,7 @@ import org.jspecify.annotations.Nullable;
  * {@code json.a.b} becomes a column of the scan, which then reads only that path. It runs after the rules that compare
  * expressions with those of keys, indexes and projections.
  */
-final class ReadJsonPaths implements Rule {
-    @Override
-    public SettingKey<Boolean> setting() {
-        return QuerySettings.OPTIMIZE_FUNCTIONS_TO_SUBCOLUMNS;
-    }
-
-    @Override
-    public List<Rule> followUps() {
-        return List.of(new DropUnusedColumns(), new MergeExpressions());
-    }
-
+final class ReadJsonPaths implements Rule.Improvement {
     @Override
     public PlanNode apply(PlanNode node, Rewrite rewrite) {
         if (node instanceof GroupingNode sets) {

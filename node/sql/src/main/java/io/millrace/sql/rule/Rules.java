@@ -10,23 +10,31 @@ import java.util.List;
 
 /** The pass: each rule in turn walks the plan once. Then steps move to the shards of spread tables. Stateless. */
 public final class Rules {
+    private static final Rule DROP_UNUSED_COLUMNS =
+            new Rule(new DropUnusedColumns(), QuerySettings.QUERY_PLAN_REMOVE_UNUSED_COLUMNS);
+    private static final Rule MERGE_EXPRESSIONS =
+            new Rule(new MergeExpressions(), QuerySettings.QUERY_PLAN_MERGE_EXPRESSIONS);
+
     /** In the order in which they run. */
     public static final List<Rule> ALL = List.of(
-            new PushFilters(),
-            new HoldSmallerSide(),
-            new DropUnusedColumns(),
-            new CountFromParts(),
-            new ExtremesFromGranules(),
-            new PushLimit(),
-            new UseProjections(),
-            new DropDependentKeys(),
-            new PullConstantsFromSums(),
-            new MergeExpressions(),
-            new ComputeAfterLimit(),
-            new KeepFirstGroups(),
-            new OrderConditions(),
-            new ReadInOrder(),
-            new ReadJsonPaths());
+            new Rule(new PushFilters(), QuerySettings.QUERY_PLAN_FILTER_PUSH_DOWN),
+            new Rule(new HoldSmallerSide(), QuerySettings.QUERY_PLAN_JOIN_SWAP_TABLE),
+            DROP_UNUSED_COLUMNS,
+            new Rule(new CountFromParts(), QuerySettings.OPTIMIZE_TRIVIAL_COUNT_QUERY),
+            new Rule(new ExtremesFromGranules(), QuerySettings.OPTIMIZE_USE_IMPLICIT_PROJECTIONS),
+            new Rule(new PushLimit(), QuerySettings.QUERY_PLAN_PUSH_DOWN_LIMIT),
+            new Rule(new UseProjections(), QuerySettings.OPTIMIZE_USE_PROJECTIONS),
+            new Rule(new DropDependentKeys(), QuerySettings.OPTIMIZE_GROUP_BY_FUNCTION_KEYS),
+            new Rule(new PullConstantsFromSums(), QuerySettings.OPTIMIZE_ARITHMETIC_OPERATIONS_IN_AGGREGATE_FUNCTIONS),
+            MERGE_EXPRESSIONS,
+            new Rule(new ComputeAfterLimit(), QuerySettings.QUERY_PLAN_EXECUTE_FUNCTIONS_AFTER_SORTING),
+            new Rule(new KeepFirstGroups(), QuerySettings.OPTIMIZE_TRIVIAL_GROUP_BY_LIMIT_QUERY),
+            new Rule(new OrderConditions(), QuerySettings.OPTIMIZE_MOVE_TO_PREWHERE),
+            new Rule(new ReadInOrder(), QuerySettings.OPTIMIZE_READ_IN_ORDER),
+            new Rule(
+                    new ReadJsonPaths(),
+                    QuerySettings.OPTIMIZE_FUNCTIONS_TO_SUBCOLUMNS,
+                    List.of(DROP_UNUSED_COLUMNS, MERGE_EXPRESSIONS)));
 
     private Rules() {}
 
@@ -60,8 +68,8 @@ public final class Rules {
         rewrite.context().checkRunning();
         SettingValues settings = rewrite.context().settings();
         boolean isOn = settings.get(QuerySettings.QUERY_PLAN_ENABLE_OPTIMIZATIONS) && settings.get(rule.setting());
-        PlanNode result = isOn ? rule.apply(node, rewrite) : node;
-        return isOn && rule.stopsAt(result, rewrite) ? result : walkInputs(rule, result, rewrite);
+        PlanNode result = isOn ? rule.improvement().apply(node, rewrite) : node;
+        return isOn && rule.improvement().stopsAt(result, rewrite) ? result : walkInputs(rule, result, rewrite);
     }
 
     private static PlanNode walkInputs(Rule rule, PlanNode node, Rewrite rewrite) {

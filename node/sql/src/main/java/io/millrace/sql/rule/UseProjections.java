@@ -11,7 +11,6 @@ import io.millrace.sql.plan.SettingsNode;
 import io.millrace.sql.plan.SortNode;
 import io.millrace.sql.projection.ProjectedTable;
 import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingKey;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanEstimate;
 import io.millrace.sql.table.TableProjection;
@@ -26,15 +25,10 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** Reads a projection instead of its table, where that gives the same answer from fewer rows. */
-final class UseProjections implements Rule {
+final class UseProjections implements Rule.Improvement {
 
     /** @param plan has the scan of the projection at its bottom */
     private record Choice(String name, PlanNode plan, long rowCount) {}
-
-    @Override
-    public SettingKey<Boolean> setting() {
-        return QuerySettings.OPTIMIZE_USE_PROJECTIONS;
-    }
 
     @Override
     public PlanNode apply(PlanNode node, Rewrite rewrite) {
