@@ -75,11 +75,7 @@ final class ClauseAlteration {
         }
         DdlStatement.Key key = sortingKey(table);
         DdlStatement.Key primary = Objects.requireNonNullElse(old.primaryKey(), key);
-        List<Expression> wanted = switch (written) {
-            case Expression.TupleExpression tuple -> tuple.elements();
-            case Expression.FunctionCall call when call.name().equals("tuple") -> call.arguments();
-            default -> List.of(written);
-        };
+        List<Expression> wanted = written.untupled();
         if (Collections.indexOfSubList(wanted, key.expressions()) != 0) {
             throw new UserException(
                     Collections.indexOfSubList(wanted, primary.expressions()) == 0 ? ErrorCode.NOT_IMPLEMENTED
@@ -153,17 +149,14 @@ final class ClauseAlteration {
                     "MODIFY SQL SECURITY is for views and dictionaries, and " + table.name() + " is neither");
         }
         return table.security().equals(Optional.of(security)) ? table
-                : new TableEntry(ViewSecurity.replaced(table.create(), security), table.kind(), table.columns(),
-                        table.nextColumnId(), table.schemaVersion() + 1, table.isDetached());
+                : TableEdits.withStatement(table, ViewSecurity.replaced(table.create(), security));
     }
 
     private static TableEntry changedView(TableEntry table, DdlStatement.CreateMaterializedView m,
             @Nullable RefreshClause refresh, Query query) {
-        return new TableEntry(
+        return TableEdits.withStatement(table,
                 new DdlStatement.CreateMaterializedView(m.orReplace(), m.ifNotExists(), m.name(), m.uuid(), m.cluster(),
-                        m.target(),
-                        m.definition(), m.storage(), m.populate(), refresh, query, m.comment(), m.security()),
-                table.kind(), table.columns(),
-                table.nextColumnId(), table.schemaVersion() + 1, table.isDetached());
+                        m.target(), m.definition(), m.storage(), m.populate(), refresh, query, m.comment(),
+                        m.security()));
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
@@ -23,13 +24,11 @@ record ColumnMentions(TableEntry table, String column) {
     Expression renamed(Expression expression, String to) {
         return switch (expression) {
             case Expression.Identifier name -> identifier(name, to);
-            case Expression.Aliased a -> new Expression.Aliased(renamed(a.expression(), to), a.alias());
             case Expression.FunctionCall f ->
                 new Expression.FunctionCall(f.name(), f.parameters(), all(f.arguments(), to));
             case Expression.Lambda l -> lambda(l, to);
-            case Expression.Cast c -> new Expression.Cast(renamed(c.value(), to), c.type());
-            case Expression.ArrayExpression a -> new Expression.ArrayExpression(all(a.elements(), to));
-            case Expression.TupleExpression t -> new Expression.TupleExpression(all(t.elements(), to));
+            case Expression.Aliased _, Expression.Cast _, Expression.ArrayExpression _, Expression.TupleExpression _ ->
+                SyntaxTrees.replaceBelow(expression, Expression.class, each -> renamed(each, to));
             default -> expression; // constants and subqueries
         };
     }
@@ -55,7 +54,7 @@ record ColumnMentions(TableEntry table, String column) {
 
     /** The table's elements with the column renamed in indexes and constraints. */
     DdlStatement.TableElements elements(String to) {
-        DdlStatement.TableElements old = TableEdits.elementsOf(table);
+        DdlStatement.TableElements old = table.statement().definition();
         return new DdlStatement.TableElements(old.columns(),
                 old.indexes()
                         .stream()
@@ -73,7 +72,7 @@ record ColumnMentions(TableEntry table, String column) {
     /** Whether an index, a constraint or a TTL other than its own uses the column. */
     boolean isInClauses() {
         String other = column + "'";
-        return !ttl(other).equals(table.storage().ttl()) || !elements(other).equals(TableEdits.elementsOf(table))
+        return !ttl(other).equals(table.storage().ttl()) || !elements(other).equals(table.statement().definition())
                 || table.columns().stream().anyMatch(c -> !c.name().equals(column) && isIn(c.written().ttl()));
     }
 

@@ -46,7 +46,6 @@ public final class Completion {
     /** @throws UserException when what it refers to does not exist, or ON CLUSTER is about this one cluster only in part */
     public DdlStatement complete(DdlStatement statement) {
         return switch (statement) {
-            case DdlStatement.CreateDatabase s -> s;
             case DdlStatement.CreateTable s -> withBrackets(table(s), List.of());
             case DdlStatement.CreateView s ->
                 new DdlStatement.CreateView(s.orReplace(), s.ifNotExists(), full(s.name()),
@@ -76,12 +75,10 @@ public final class Completion {
             case DdlStatement.AlterTable s -> alter(s);
             case DdlStatement.DeleteFrom s ->
                 new DdlStatement.DeleteFrom(full(s.name()), null, s.partition(), s.where());
-            case AccessStatement s -> s;
-            case DdlStatement.CreateFunction s -> s;
-            case DdlStatement.DropFunction s -> s;
-            case DdlStatement.CreateNamedCollection s -> s;
-            case DdlStatement.AlterNamedCollection s -> s;
-            case DdlStatement.DropNamedCollection s -> s;
+            case DdlStatement.CreateDatabase _, DdlStatement.CreateFunction _, DdlStatement.DropFunction _,
+                    DdlStatement.CreateNamedCollection _, DdlStatement.AlterNamedCollection _,
+                    DdlStatement.DropNamedCollection _, AccessStatement _ ->
+                statement;
         };
     }
 
@@ -135,30 +132,19 @@ public final class Completion {
             }
             case DdlStatement.CreateSource.OfTable other when s.storage().engine() != null && s.definition().isEmpty()
                     && hasOnlyAnswers(full(other.name())) ->
-                definition = new DdlStatement.TableElements(
-                        types.ofQuery(selectAll(FromItem.Table.of(full(other.name())))),
-                        List.of(), List.of());
+                definition = definition.withColumns(
+                        types.ofQuery(Query.Select.allOf(FromItem.Table.of(full(other.name())))));
             case DdlStatement.CreateSource.OfTable other -> {
                 TableEntry source = model(full(other.name()));
                 if (definition.isEmpty()) {
-                    definition = new DdlStatement.TableElements(
-                            source.columns()
-                                    .stream()
-                                    .map(column -> copyFor(s.storage().engine(), column.written()))
-                                    .toList(),
-                            has(s.storage().engine(), TableKind.Feature.PARTS, true) ? source.elements().indexes()
-                                    : List.of(),
-                            has(s.storage().engine(), TableKind.Feature.STREAM, false) ? List.of()
-                                    : source.elements().constraints(),
-                            has(s.storage().engine(), TableKind.Feature.PARTS, true) ? source.elements().projections()
-                                    : List.of());
+                    definition = copyFor(s.storage().engine(), source);
                 }
                 storage = CopiedStorage.of(s, source);
                 comment = comment != null || source.comment().isEmpty() ? comment : source.comment();
             }
             case DdlStatement.CreateSource.OfQuery query -> {
                 if (definition.isEmpty()) {
-                    definition = new DdlStatement.TableElements(types.ofQuery(query.query()), List.of(), List.of());
+                    definition = definition.withColumns(types.ofQuery(query.query()));
                 }
             }
             case DdlStatement.CreateSource.OfDictionary dictionary -> {
@@ -188,14 +174,19 @@ public final class Completion {
         return catalog.entry(table).map(entry -> entry.kind().isView() && entry.columns().isEmpty()).orElse(true);
     }
 
-    private static Query selectAll(FromItem from) {
-        return new Query.Select(List.of(), false, List.of(new Expression.Asterisk(List.of(), List.of())), from, null,
-                null, null, null, List.of(), null, null, null, List.of());
-    }
-
     private static boolean has(DdlStatement.@Nullable Engine engine, TableKind.Feature feature, boolean ifCopied) {
         return engine == null ? ifCopied
                 : EngineName.find(engine.name()).filter(name -> name.kind().has(feature)).isPresent();
+    }
+
+    private static DdlStatement.TableElements copyFor(DdlStatement.@Nullable Engine engine, TableEntry source) {
+        DdlStatement.TableElements old = source.elements();
+        boolean hasParts = has(engine, TableKind.Feature.PARTS, true);
+        return new DdlStatement.TableElements(
+                source.columns().stream().map(column -> copyFor(engine, column.written())).toList(),
+                hasParts ? old.indexes() : List.of(),
+                has(engine, TableKind.Feature.STREAM, false) ? List.of() : old.constraints(),
+                hasParts ? old.projections() : List.of());
     }
 
     /** A copied column loses its TTL in an engine without parts. */
@@ -229,7 +220,7 @@ public final class Completion {
             throw new UserException(ErrorCode.SYNTAX_ERROR,
                     "Syntax error: a table AS " + function.name() + "() has no ENGINE and no keys of its own");
         }
-        Query rows = selectAll(new FromItem.Function(function, null));
+        Query rows = Query.Select.allOf(new FromItem.Function(function, null));
         return new DdlStatement.CreateView(s.mode() != DdlStatement.CreateMode.CREATE, s.ifNotExists(), full(s.name()),
                 uuid(s.uuid()), null, typed(s.definition()), qualified(rows), s.comment(), null);
     }
@@ -239,7 +230,7 @@ public final class Completion {
         Query query = qualified(s.query());
         DdlStatement.TableElements definition = s.definition();
         if (target == null && definition.isEmpty()) {
-            definition = new DdlStatement.TableElements(types.ofQuery(query), List.of(), List.of());
+            definition = definition.withColumns(types.ofQuery(query));
         }
         return new DdlStatement.CreateMaterializedView(s.orReplace(), s.ifNotExists(), full(s.name()), uuid(s.uuid()),
                 null, target,

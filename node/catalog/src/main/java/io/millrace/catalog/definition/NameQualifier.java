@@ -4,7 +4,6 @@ import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SyntaxTrees;
-import io.millrace.sql.syntax.Window;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -75,7 +74,7 @@ public final class NameQualifier {
         List<Query.WithElement> with = new ArrayList<>();
         for (Query.WithElement element : s.with()) {
             with.add(switch (element) {
-                case Query.WithElement.Named alias -> new Query.WithElement.Named(soFar.aliased(alias.expression()));
+                case Query.WithElement.Named alias -> soFar.below(alias);
                 case Query.WithElement.CommonTable table ->
                     soFar.commonTable(table);
             });
@@ -88,35 +87,23 @@ public final class NameQualifier {
             }
         });
         NameQualifier inner = new NameQualifier(database, tables, soFar.commonTables, Set.copyOf(named));
-        return new Query.Select(with, s.distinct(), inner.all(s.columns()), inner.source(s.from()),
-                inner.maybe(s.prewhere()),
-                inner.maybe(s.where()), inner.groupBy(s.groupBy()), inner.maybe(s.having()),
-                s.orderBy()
-                        .stream()
-                        .map(o -> o.map(inner::expression))
-                        .toList(),
-                s.limitBy(), s.limit(), s.offset(), s.settings(),
-                s.windows()
-                        .stream()
-                        .map(w -> new Window.Definition(w.name(), w.window().map(inner::expression)))
-                        .toList(),
-                inner.maybe(s.qualify()), inner.interpolate(s.interpolate()), s.withTies());
+        return new Query.Select(with, s.distinct(), inner.all(s.columns()),
+                s.from() == null ? null : inner.source(s.from()), inner.maybe(s.prewhere()), inner.maybe(s.where()),
+                s.groupBy() == null ? null : inner.below(s.groupBy()), inner.maybe(s.having()),
+                inner.eachBelow(s.orderBy()), s.limitBy(), s.limit(), s.offset(), s.settings(),
+                inner.eachBelow(s.windows()), inner.maybe(s.qualify()),
+                s.interpolate() == null ? null : inner.eachBelow(s.interpolate()), s.withTies());
     }
 
-    private @Nullable List<Query.Interpolation> interpolate(@Nullable List<Query.Interpolation> columns) {
-        return columns == null ? null
-                : columns.stream().map(c -> new Query.Interpolation(c.column(), expression(c.value()))).toList();
+    private <T> T below(T node) {
+        return SyntaxTrees.replaceBelow(node, Expression.class, this::expression);
     }
 
-    private Query.@Nullable GroupBy groupBy(Query.@Nullable GroupBy g) {
-        return g == null ? null : new Query.GroupBy(g.kind(), all(g.keys()), g.withTotals());
+    private <T> List<T> eachBelow(List<T> nodes) {
+        return nodes.stream().map(this::below).toList();
     }
 
-    private @Nullable FromItem source(@Nullable FromItem from) {
-        return from == null ? null : present(from);
-    }
-
-    private FromItem present(FromItem from) {
+    private FromItem source(FromItem from) {
         return switch (from) {
             case FromItem.Table t -> t.name().database() == null && commonTables.contains(t.name().name())
                     ? t
@@ -126,10 +113,10 @@ public final class NameQualifier {
                         call(TableArguments.qualify(f.call(), database, otherNames)), f.alias(), f.isFinal());
             case FromItem.QuerySource q -> new FromItem.QuerySource(query(q.query()), q.alias());
             case FromItem.Join j ->
-                new FromItem.Join(present(j.left()), present(j.right()), j.kind(), j.strictness(),
+                new FromItem.Join(source(j.left()), source(j.right()), j.kind(), j.strictness(),
                         j.global(), maybe(j.on()), all(j.using()));
             case FromItem.ArrayJoin a ->
-                new FromItem.ArrayJoin(present(a.left()), a.keepEmpty(), all(a.arrays()));
+                new FromItem.ArrayJoin(source(a.left()), a.keepEmpty(), all(a.arrays()));
         };
     }
 
@@ -141,21 +128,12 @@ public final class NameQualifier {
         return expression == null ? null : expression(expression);
     }
 
-    private Expression.Aliased aliased(Expression.Aliased a) {
-        return new Expression.Aliased(expression(a.expression()), a.alias());
-    }
-
     private Expression expression(Expression e) {
         return switch (e) {
             case Expression.Subquery s -> new Expression.Subquery(query(s.query()));
-            case Expression.Aliased a -> aliased(a);
             case Expression.FunctionCall f -> call(TableArguments.qualify(f, database, otherNames));
-            case Expression.Lambda l -> new Expression.Lambda(l.parameters(), expression(l.body()));
             case Expression.WindowCall w -> w.map(this::expression);
-            case Expression.Cast c -> new Expression.Cast(expression(c.value()), c.type());
-            case Expression.ArrayExpression a -> new Expression.ArrayExpression(all(a.elements()));
-            case Expression.TupleExpression t -> new Expression.TupleExpression(all(t.elements()));
-            default -> SyntaxTrees.replaceBelow(e, Expression.class, this::expression);
+            default -> below(e);
         };
     }
 

@@ -39,14 +39,10 @@ public final class NestedColumns {
 
     public DdlStatement flatten(DdlStatement statement) {
         return switch (statement) {
-            case DdlStatement.CreateTable s ->
-                s.with(withSettingOf(s.storage()).elements(s.definition()), withoutSetting(s.storage()));
-            case DdlStatement.CreateView s -> new DdlStatement.CreateView(s.orReplace(), s.ifNotExists(), s.name(),
-                    s.uuid(), s.cluster(), elements(s.definition()), s.query(), s.comment(), s.security());
-            case DdlStatement.CreateMaterializedView s -> new DdlStatement.CreateMaterializedView(s.orReplace(),
-                    s.ifNotExists(),
-                    s.name(), s.uuid(), s.cluster(), s.target(), withSettingOf(s.storage()).elements(s.definition()),
-                    withoutSetting(s.storage()), s.populate(), s.refresh(), s.query(), s.comment(), s.security());
+            case DdlStatement.CreateTableOrView s -> {
+                TableElements flat = withSettingOf(s.storage()).elements(s.definition());
+                yield s.with(s.name(), flat, withoutSetting(s.storage()), s.comment());
+            }
             case DdlStatement.AlterTable s -> alter(s);
             default -> statement;
         };

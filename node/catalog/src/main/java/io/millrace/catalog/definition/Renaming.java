@@ -14,7 +14,6 @@ import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.SyntaxTrees;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -55,10 +54,8 @@ public record Renaming(UnaryOperator<QualifiedName> tables, UnaryOperator<String
         DdlStatement create = below(table.create());
         if (create instanceof DdlStatement.CreateTable s
                 && s.as() instanceof DdlStatement.CreateSource.OfDictionary(DictionaryClauses clauses)) {
-            create = new DdlStatement.CreateTable(s.mode(), s.temporary(), s.ifNotExists(), s.name(), s.uuid(),
-                    s.cluster(), s.definition(), s.storage(),
-                    new DdlStatement.CreateSource.OfDictionary(dictionary(clauses, table.database(), s.name())),
-                    s.comment());
+            DictionaryClauses renamed = dictionary(clauses, table.database(), s.name());
+            create = s.with(new DdlStatement.CreateSource.OfDictionary(renamed));
         }
         return new TableEntry(create, table.kind(), table.columns()
                 .stream()
@@ -206,11 +203,8 @@ public record Renaming(UnaryOperator<QualifiedName> tables, UnaryOperator<String
                 }
             });
         }
-        Map<String, Expression> expressions = new HashMap<>(old.expressions());
-        expressions.replaceAll((_, each) -> expression(each));
-        return new DictionaryClauses(expressions, old.injective(),
-                new DictionaryClauses.Clause(source.name(), options, source.parts()), old.minSeconds(),
-                old.maxSeconds(), old.layout(), old.range(), old.settings(), old.security());
+        DictionaryClauses.Clause renamed = new DictionaryClauses.Clause(source.name(), options, source.parts());
+        return old.withSource(renamed).map(this::expression);
     }
 
     private Expression expression(Expression written) {

@@ -43,14 +43,10 @@ public final class TableArguments {
                 DdlStatement.CreateSource as = s.as() == null && s.definition().isEmpty()
                         ? sourceOfColumns(storage)
                         : s.as();
-                yield new DdlStatement.CreateTable(s.mode(), s.temporary(), s.ifNotExists(), s.name(), s.uuid(),
-                        s.cluster(), s.definition(), storage, as, s.comment());
+                yield s.with(s.definition(), storage).with(as);
             }
             case DdlStatement.CreateMaterializedView s ->
-                new DdlStatement.CreateMaterializedView(s.orReplace(), s.ifNotExists(), s.name(), s.uuid(), s.cluster(),
-                        s.target(),
-                        s.definition(), qualify(s.storage(), database), s.populate(), s.refresh(), s.query(),
-                        s.comment(), s.security());
+                s.with(s.name(), s.definition(), qualify(s.storage(), database), s.comment());
             default -> statement;
         };
     }
@@ -59,14 +55,9 @@ public final class TableArguments {
         if (!isMerge(storage)) {
             return destination(storage).map(DdlStatement.CreateSource.OfTable::new).orElse(null);
         }
-        FromItem tables = new FromItem.Function(
-                new Expression.FunctionCall("merge", List.of(),
-                        Objects.requireNonNull(storage.engine()).argumentList()),
-                null);
-        return new DdlStatement.CreateSource.OfQuery(
-                new Query.Select(List.of(), false, List.of(new Expression.Asterisk(List.of(), List.of())), tables, null,
-                        null, null, null, List.of(), null, null, null, List.of()),
-                false);
+        List<Expression> arguments = Objects.requireNonNull(storage.engine()).argumentList();
+        FromItem tables = new FromItem.Function(Expression.FunctionCall.of("merge", arguments), null);
+        return new DdlStatement.CreateSource.OfQuery(Query.Select.allOf(tables), false);
     }
 
     private static boolean isMerge(DdlStatement.Storage storage) {

@@ -8,51 +8,37 @@ import org.jspecify.annotations.Nullable;
 final class TableEdits {
     private TableEdits() {}
 
-    static DdlStatement.TableElements elementsOf(TableEntry table) {
-        return switch (table.create()) {
-            case DdlStatement.CreateView view -> view.definition();
-            case DdlStatement.CreateMaterializedView view -> view.definition();
-            default -> ((DdlStatement.CreateTable) table.create()).definition();
-        };
-    }
-
     static TableEntry withColumns(TableEntry table, List<CatalogColumn> columns, int nextColumnId) {
-        return edited(table, elementsOf(table).withColumns(columns.stream().map(CatalogColumn::written).toList()),
-                table.storage(), columns, nextColumnId);
+        DdlStatement.CreateTableOrView old = table.statement();
+        DdlStatement.TableElements elements =
+                old.definition().withColumns(columns.stream().map(CatalogColumn::written).toList());
+        return new TableEntry(edited(table, elements, old.storage()), table.kind(), columns, nextColumnId,
+                table.schemaVersion() + 1, table.isDetached());
     }
 
     /** @param elements with the same columns as before */
     static TableEntry withElements(TableEntry table, DdlStatement.TableElements elements) {
-        return edited(table, elements, table.storage(), table.columns(), table.nextColumnId());
+        return withStatement(table, edited(table, elements, table.statement().storage()));
     }
 
     static TableEntry withStorage(TableEntry table, DdlStatement.Storage storage) {
-        return edited(table, elementsOf(table), storage, table.columns(), table.nextColumnId());
+        return withStatement(table, edited(table, table.statement().definition(), storage));
     }
 
     static TableEntry withComment(TableEntry table, @Nullable String comment) {
-        return new TableEntry(statement(table, elementsOf(table), table.storage(), comment), table.kind(),
-                table.columns(), table.nextColumnId(), table.schemaVersion() + 1, table.isDetached());
+        DdlStatement.CreateTableOrView old = table.statement();
+        return withStatement(table, old.with(old.name(), old.definition(), old.storage(), comment));
     }
 
-    private static TableEntry edited(TableEntry table, DdlStatement.TableElements elements,
-            DdlStatement.Storage storage, List<CatalogColumn> columns, int nextColumnId) {
-        return new TableEntry(statement(table, elements, storage, table.comment().isEmpty() ? null : table.comment()),
-                table.kind(), columns, nextColumnId, table.schemaVersion() + 1, table.isDetached());
+    /** @param create with the same columns as before */
+    static TableEntry withStatement(TableEntry table, DdlStatement create) {
+        return new TableEntry(create, table.kind(), table.columns(), table.nextColumnId(), table.schemaVersion() + 1,
+                table.isDetached());
     }
 
-    private static DdlStatement statement(TableEntry table, DdlStatement.TableElements elements,
-            DdlStatement.Storage storage, @Nullable String comment) {
-        return switch (table.create()) {
-            case DdlStatement.CreateTable s -> new DdlStatement.CreateTable(s.mode(), s.temporary(), s.ifNotExists(),
-                    s.name(), s.uuid(), s.cluster(), elements, storage, s.as(), comment);
-            case DdlStatement.CreateView s -> new DdlStatement.CreateView(s.orReplace(), s.ifNotExists(), s.name(),
-                    s.uuid(), s.cluster(), elements, s.query(), comment, s.security());
-            case DdlStatement.CreateMaterializedView s ->
-                new DdlStatement.CreateMaterializedView(s.orReplace(), s.ifNotExists(), s.name(), s.uuid(), s.cluster(),
-                        s.target(),
-                        elements, s.storage(), s.populate(), s.refresh(), s.query(), comment, s.security());
-            default -> throw new IllegalStateException("not a table: " + table.create());
-        };
+    private static DdlStatement edited(
+            TableEntry table, DdlStatement.TableElements elements, DdlStatement.Storage storage) {
+        String comment = table.comment().isEmpty() ? null : table.comment();
+        return table.statement().with(table.name(), elements, storage, comment);
     }
 }

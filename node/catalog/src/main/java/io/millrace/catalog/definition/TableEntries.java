@@ -33,7 +33,7 @@ final class TableEntries {
     static List<TableEntry> of(DdlStatement statement) {
         return switch (statement) {
             case DdlStatement.CreateTable s -> List.of(table(s));
-            case DdlStatement.CreateView s -> List.of(entry(s, TableKind.VIEW, s.definition()));
+            case DdlStatement.CreateView s -> List.of(entry(s, TableKind.VIEW));
             case DdlStatement.CreateMaterializedView s -> materializedView(s);
             default -> throw new IllegalStateException("not a CREATE of a table: " + statement);
         };
@@ -69,7 +69,7 @@ final class TableEntries {
         return entry(new DdlStatement.CreateMaterializedView(false, s.ifNotExists(), s.name(), s.uuid(), s.cluster(),
                 target, s.definition(), DdlStatement.Storage.NONE, false, s.refresh(), s.query(), s.comment(),
                 s.security()),
-                TableKind.MATERIALIZED_VIEW, s.definition());
+                TableKind.MATERIALIZED_VIEW);
     }
 
     /** The hidden table of a materialized view created with an engine. */
@@ -98,14 +98,14 @@ final class TableEntries {
                     "Incorrect CREATE query: required list of column descriptions or AS section or SELECT.");
         }
         TableRules.checkTable(s, engine, kind);
-        return entry(s, kind, s.definition());
+        return entry(s, kind);
     }
 
-    private static TableEntry entry(DdlStatement create, TableKind kind, DdlStatement.TableElements definition) {
+    private static TableEntry entry(DdlStatement.CreateTableOrView create, TableKind kind) {
         List<CatalogColumn> columns = new ArrayList<>();
         Set<String> names = new HashSet<>();
         int id = FIRST_COLUMN_ID;
-        for (DdlStatement.ColumnDefinition column : definition.columns()) {
+        for (DdlStatement.ColumnDefinition column : create.definition().columns()) {
             if (!names.add(column.name())) {
                 throw new UserException(ErrorCode.DUPLICATE_COLUMN, "Cannot add column " + column.name()
                         + ": column with this name already exists");
@@ -137,19 +137,8 @@ final class TableEntries {
     }
 
     static TableEntry renamed(TableEntry t, QualifiedName to) {
-        DdlStatement create = switch (t.create()) {
-            case DdlStatement.CreateTable s ->
-                new DdlStatement.CreateTable(s.mode(), s.temporary(), s.ifNotExists(), to, s.uuid(),
-                        s.cluster(), s.definition(), s.storage(), s.as(), s.comment());
-            case DdlStatement.CreateView s ->
-                new DdlStatement.CreateView(s.orReplace(), s.ifNotExists(), to, s.uuid(), s.cluster(),
-                        s.definition(), s.query(), s.comment(), s.security());
-            case DdlStatement.CreateMaterializedView s ->
-                new DdlStatement.CreateMaterializedView(s.orReplace(), s.ifNotExists(), to, s.uuid(),
-                        s.cluster(), s.target(), s.definition(), s.storage(), s.populate(), s.refresh(), s.query(),
-                        s.comment(), s.security());
-            default -> throw new IllegalStateException("not a table: " + t.create());
-        };
+        DdlStatement.CreateTableOrView old = t.statement();
+        DdlStatement create = old.with(to, old.definition(), old.storage(), old.comment());
         return new TableEntry(create, t.kind(), t.columns(), t.nextColumnId(), t.schemaVersion(), t.isDetached());
     }
 }

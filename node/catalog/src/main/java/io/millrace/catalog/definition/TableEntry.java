@@ -54,13 +54,15 @@ public record TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn
         }
     }
 
+    DdlStatement.CreateTableOrView statement() {
+        if (create instanceof DdlStatement.CreateTableOrView statement) {
+            return statement;
+        }
+        throw new IllegalStateException("not a table: " + create);
+    }
+
     public QualifiedName name() {
-        return switch (create) {
-            case DdlStatement.CreateTable t -> t.name();
-            case DdlStatement.CreateView v -> v.name();
-            case DdlStatement.CreateMaterializedView m -> m.name();
-            default -> throw new IllegalStateException("not a table: " + create);
-        };
+        return statement().name();
     }
 
     public String database() {
@@ -68,12 +70,7 @@ public record TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn
     }
 
     public UUID uuid() {
-        return Objects.requireNonNull(switch (create) {
-            case DdlStatement.CreateTable t -> t.uuid();
-            case DdlStatement.CreateView v -> v.uuid();
-            case DdlStatement.CreateMaterializedView m -> m.uuid();
-            default -> throw new IllegalStateException("not a table: " + create);
-        });
+        return Objects.requireNonNull(statement().uuid());
     }
 
     public DdlStatement.Storage storage() {
@@ -112,12 +109,7 @@ public record TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn
 
     /** The table's COMMENT; empty if it has none. */
     public String comment() {
-        return Objects.requireNonNullElse(switch (create) {
-            case DdlStatement.CreateTable t -> t.comment();
-            case DdlStatement.CreateView v -> v.comment();
-            case DdlStatement.CreateMaterializedView m -> m.comment();
-            default -> null;
-        }, "");
+        return Objects.requireNonNullElse(statement().comment(), "");
     }
 
     /** The hidden table of a materialized view that was made with an engine. */

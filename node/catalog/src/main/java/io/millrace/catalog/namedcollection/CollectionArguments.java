@@ -45,11 +45,8 @@ public final class CollectionArguments {
 
     /** For {@code allow_named_collection_override_by_default = 0}. As in ClickHouse, the SETTINGS clause is not checked. */
     public static void requireOverridable(DdlStatement statement, Map<String, NamedCollection> collections) {
-        DdlStatement.Engine engine = switch (statement) {
-            case DdlStatement.CreateTable s -> s.storage().engine();
-            case DdlStatement.CreateMaterializedView s -> s.storage().engine();
-            default -> null;
-        };
+        DdlStatement.Engine engine =
+                statement instanceof DdlStatement.CreateTableOrView s ? s.storage().engine() : null;
         if (engine != null) {
             name(engine).map(collections::get)
                     .ifPresent(collection -> overrides(engine)
@@ -58,8 +55,8 @@ public final class CollectionArguments {
     }
 
     private static Setting override(Expression argument) {
-        if (argument instanceof Expression.FunctionCall call && call.name().equals("equals")
-                && call.arguments().size() == 2 && call.arguments().getFirst() instanceof Expression.Identifier key) {
+        if (argument instanceof Expression.FunctionCall call && call.isPair()
+                && call.arguments().getFirst() instanceof Expression.Identifier key) {
             if (call.arguments().getLast() instanceof Literal value) {
                 return new Setting(key.joined(), value);
             }
@@ -78,9 +75,8 @@ public final class CollectionArguments {
         }
         List<Expression> arguments = new ArrayList<>(List.of(engine.argumentList().getFirst()));
         for (Setting setting : overrides(engine)) {
-            arguments.add(new Expression.FunctionCall("equals", List.of(),
-                    List.of(new Expression.Identifier(List.of(setting.name())),
-                            Objects.requireNonNull(SecretText.shown(setting).value()))));
+            arguments.add(Expression.FunctionCall.of("equals", Expression.Identifier.of(setting.name()),
+                    Objects.requireNonNull(SecretText.shown(setting).value())));
         }
         return new DdlStatement.Engine(engine.name(), arguments);
     }

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A statement that changes what exists. It may be run on all nodes: {@link #cluster()}. Immutable. */
 public sealed interface DdlStatement extends Statement
-        permits DdlStatement.CreateDatabase, DdlStatement.CreateTable, DdlStatement.CreateView,
-        DdlStatement.CreateMaterializedView, DdlStatement.CreateFunction, DdlStatement.DropFunction,
+        permits DdlStatement.CreateDatabase, DdlStatement.CreateTableOrView,
+        DdlStatement.CreateFunction, DdlStatement.DropFunction,
         DdlStatement.CreateNamedCollection, DdlStatement.AlterNamedCollection, DdlStatement.DropNamedCollection,
         DdlStatement.Drop, DdlStatement.Detach, DdlStatement.Attach, DdlStatement.Truncate, DdlStatement.Rename,
         DdlStatement.Undrop, DdlStatement.Exchange, DdlStatement.Optimize, DdlStatement.AlterTable,
@@ -27,6 +27,36 @@ public sealed interface DdlStatement extends Statement
         }
     }
 
+    /** CREATE of a table, a dictionary or a view. */
+    sealed interface CreateTableOrView extends DdlStatement {
+        QualifiedName name();
+
+        @Nullable
+        UUID uuid();
+
+        TableElements definition();
+
+        default Storage storage() {
+            return Storage.NONE;
+        }
+
+        @Nullable
+        String comment();
+
+        /** @param storage a plain view has none, and ignores it */
+        default CreateTableOrView with(
+                QualifiedName name, TableElements definition, Storage storage, @Nullable String comment) {
+            return switch (this) {
+                case CreateTable s -> new CreateTable(s.mode, s.temporary, s.ifNotExists, name, s.uuid, s.cluster,
+                        definition, storage, s.as, comment);
+                case CreateView s -> new CreateView(s.orReplace, s.ifNotExists, name, s.uuid, s.cluster, definition,
+                        s.query, comment, s.security);
+                case CreateMaterializedView s -> new CreateMaterializedView(s.orReplace, s.ifNotExists, name, s.uuid,
+                        s.cluster, s.target, definition, storage, s.populate, s.refresh, s.query, comment, s.security);
+            };
+        }
+    }
+
     /**
      * CREATE TABLE.
      *
@@ -35,10 +65,15 @@ public sealed interface DdlStatement extends Statement
      */
     record CreateTable(CreateMode mode, boolean temporary, boolean ifNotExists, QualifiedName name,
             @Nullable UUID uuid, @Nullable String cluster, TableElements definition, Storage storage,
-            @Nullable CreateSource as, @Nullable String comment) implements DdlStatement {
+            @Nullable CreateSource as, @Nullable String comment) implements CreateTableOrView {
         public CreateTable with(TableElements newDefinition, Storage newStorage) {
             return new CreateTable(mode, temporary, ifNotExists, name, uuid, cluster, newDefinition, newStorage, as,
                     comment);
+        }
+
+        public CreateTable with(@Nullable CreateSource source) {
+            return new CreateTable(
+                    mode, temporary, ifNotExists, name, uuid, cluster, definition, storage, source, comment);
         }
     }
 
@@ -61,7 +96,7 @@ public sealed interface DdlStatement extends Statement
 
     record CreateView(boolean orReplace, boolean ifNotExists, QualifiedName name, @Nullable UUID uuid,
             @Nullable String cluster, TableElements definition, Query query,
-            @Nullable String comment, @Nullable ViewSecurity security) implements DdlStatement {}
+            @Nullable String comment, @Nullable ViewSecurity security) implements CreateTableOrView {}
 
     /**
      * CREATE MATERIALIZED VIEW, with a target ({@code TO}) or with the storage of its own inner table.
@@ -71,7 +106,7 @@ public sealed interface DdlStatement extends Statement
     record CreateMaterializedView(boolean orReplace, boolean ifNotExists, QualifiedName name, @Nullable UUID uuid,
             @Nullable String cluster, @Nullable QualifiedName target, TableElements definition, Storage storage,
             boolean populate, @Nullable RefreshClause refresh, Query query,
-            @Nullable String comment, @Nullable ViewSecurity security) implements DdlStatement {}
+            @Nullable String comment, @Nullable ViewSecurity security) implements CreateTableOrView {}
 
     record CreateFunction(boolean orReplace, boolean ifNotExists, String name, @Nullable String cluster,
             Expression.Lambda lambda) implements DdlStatement {}

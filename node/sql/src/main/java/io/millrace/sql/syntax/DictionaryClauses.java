@@ -1,12 +1,14 @@
 package io.millrace.sql.syntax;
 
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +35,17 @@ public record DictionaryClauses(Map<String, Expression> expressions, Set<String>
         return !layout.name().endsWith("DIRECT");
     }
 
-    DictionaryClauses withSource(Clause other) {
+    public DictionaryClauses withSource(Clause other) {
         return new DictionaryClauses(expressions, injective, other, minSeconds, maxSeconds, layout, range, settings,
                 security);
+    }
+
+    /** A copy with the EXPRESSION of each attribute changed. */
+    public DictionaryClauses map(UnaryOperator<Expression> change) {
+        Map<String, Expression> changed = new HashMap<>(expressions);
+        changed.replaceAll((_, each) -> change.apply(each));
+        return new DictionaryClauses(
+                changed, injective, source, minSeconds, maxSeconds, layout, range, settings, security);
     }
 
     /** The columns with the first and the last value of a row's range. */

@@ -45,12 +45,8 @@ public record ViewSecurity(Kind kind, @Nullable String definer) {
                     s.populate(), s.refresh(), s.query(), s.comment(), security);
             case DdlStatement.CreateTable s when s
                     .as() instanceof DdlStatement.CreateSource.OfDictionary(DictionaryClauses d) ->
-                new DdlStatement.CreateTable(s.mode(), s.temporary(), s.ifNotExists(), s.name(), s.uuid(), s.cluster(),
-                        s.definition(), s.storage(),
-                        new DdlStatement.CreateSource.OfDictionary(new DictionaryClauses(d.expressions(), d.injective(),
-                                d.source(), d.minSeconds(), d.maxSeconds(), d.layout(), d.range(), d.settings(),
-                                security)),
-                        s.comment());
+                s.with(new DdlStatement.CreateSource.OfDictionary(new DictionaryClauses(d.expressions(), d.injective(),
+                        d.source(), d.minSeconds(), d.maxSeconds(), d.layout(), d.range(), d.settings(), security)));
             default -> throw new IllegalArgumentException("neither a view nor a dictionary: " + create);
         };
     }

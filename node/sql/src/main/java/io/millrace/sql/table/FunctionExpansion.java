@@ -86,12 +86,7 @@ final class FunctionExpansion {
                 new DdlStatement.ColumnDefinition(c.name(), c.type(), c.nullable(), c.defaultKind(),
                         c.defaultExpression() == null ? null : expression(c.defaultExpression(), place), c.comment(),
                         c.codecs(), c.ttl() == null ? null : expression(c.ttl(), place));
-            case DictionaryClauses d -> {
-                Map<String, Expression> computed = new HashMap<>(d.expressions());
-                computed.replaceAll((_, value) -> expression(value, place));
-                yield new DictionaryClauses(computed, d.injective(), d.source(), d.minSeconds(), d.maxSeconds(),
-                        d.layout(), d.range(), d.settings(), d.security());
-            }
+            case DictionaryClauses dictionary -> dictionary.map(each -> expression(each, place));
             default -> below(node, place);
         };
     }
