@@ -19,7 +19,6 @@ import io.millrace.sql.table.ClusterTables;
 import io.millrace.sql.table.FileCall;
 import io.millrace.sql.table.FileTables;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
@@ -71,7 +70,11 @@ public final class CompiledView {
         this.looksAside = !others.isEmpty() || !empty.read().isEmpty();
         this.schema = ResultColumns.ofTable(planned).schema();
         Set<String> names = new LinkedHashSet<>(empty.read());
-        collectScans(planned.node(), empty, names);
+        planned.node().steps().forEach(step -> {
+            if (step instanceof ScanNode scan && scan.table().equals(empty)) {
+                names.addAll(scan.request().columns());
+            }
+        });
         this.required = Set.copyOf(names);
         this.picked = picks(planned);
     }
@@ -271,13 +274,6 @@ public final class CompiledView {
         fields.addAll(source.virtualColumns());
         List<Column> columns = fields.stream().map(f -> f.type().newBuilder(0)).map(ColumnBuilder::build).toList();
         return new Block(new Schema(fields), columns, 0);
-    }
-
-    private static void collectScans(PlanNode node, TableSource block, Set<String> names) {
-        if (node instanceof ScanNode(TableSource table, ScanRequest request, var layout) && table.equals(block)) {
-            names.addAll(request.columns());
-        }
-        node.inputs().forEach(input -> collectScans(input, block, names));
     }
 
     /** The source column of each result column when the plan is a projection of plain columns over the scan. */

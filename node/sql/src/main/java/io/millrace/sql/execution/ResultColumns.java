@@ -14,15 +14,7 @@ import java.util.List;
 import java.util.Set;
 
 /** From a plan's slots to blocks of the result. Immutable. */
-final class ResultColumns {
-    private final List<Bound.Slot> outputs;
-    private final Schema schema;
-
-    private ResultColumns(List<Bound.Slot> outputs, Schema schema) {
-        this.outputs = outputs;
-        this.schema = schema;
-    }
-
+record ResultColumns(List<Bound.Slot> outputs, Schema schema) {
     /** Of an answer: named as the query names them. */
     static ResultColumns ofAnswer(PlannedQuery query) {
         List<Field> fields = new ArrayList<>();
@@ -53,10 +45,6 @@ final class ResultColumns {
 
     private static String name(String name) {
         return name.isEmpty() ? "''" : name;
-    }
-
-    Schema schema() {
-        return schema;
     }
 
     /** Constants become plain columns. */

@@ -14,6 +14,8 @@ import io.millrace.values.type.Schema;
 import io.millrace.values.type.number.NumberType;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Tables that hold nothing: {@code system.one}, {@code system.numbers}, and the functions numbers, zeros and one. */
@@ -161,40 +163,27 @@ public final class BuiltInTables {
             long most = Math.min(count, request.limitHint().orElse(Long.MAX_VALUE));
             context.usage().expectRows(most == Long.MAX_VALUE ? 0 : most);
             long blockRows = Math.clamp(context.settings().get(QuerySettings.MAX_BLOCK_SIZE), 1, BLOCK_ROWS);
-            return new BlockStream() {
-                private long done;
-
-                @Override
-                public Schema schema() {
-                    return schema;
+            AtomicLong done = new AtomicLong();
+            Supplier<@Nullable Block> blocks = () -> {
+                context.checkRunning();
+                int rows = (int) Math.min(blockRows, most - done.get());
+                if (rows <= 0) {
+                    return null;
                 }
-
-                @Override
-                public @Nullable Block next() {
-                    context.checkRunning();
-                    int rows = (int) Math.min(blockRows, most - done);
-                    if (rows <= 0) {
-                        return null;
-                    }
-                    Column column = wide ? numbers(rows) : new ByteColumn(new byte[rows], 0, rows);
-                    done += rows;
-                    context.addRead(rows, column.sizeBytes());
-                    return new Block(schema, List.of(column), rows);
-                }
-
-                private Column numbers(int rows) {
-                    long[] values = new long[rows];
-                    for (int i = 0; i < rows; i++) {
-                        values[i] = from + (done + i) * step;
-                    }
-                    return new LongColumn(values, 0, rows);
-                }
-
-                @Override
-                public void close() {
-                    // nothing is held
-                }
+                long first = done.getAndAdd(rows);
+                Column column = wide ? numbers(first, rows) : new ByteColumn(new byte[rows], 0, rows);
+                context.addRead(rows, column.sizeBytes());
+                return new Block(schema, List.of(column), rows);
             };
+            return BlockStream.of(schema, blocks, () -> {});
+        }
+
+        private Column numbers(long first, int rows) {
+            long[] values = new long[rows];
+            for (int i = 0; i < rows; i++) {
+                values[i] = from + (first + i) * step;
+            }
+            return new LongColumn(values, 0, rows);
         }
     }
 }
