@@ -19,7 +19,6 @@ import io.millrace.sql.table.ClusterTables;
 import io.millrace.sql.table.FileCall;
 import io.millrace.sql.table.FileTables;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
@@ -41,7 +40,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A materialized view's query over blocks of its source table. Wherever the query names the source table, also in a subquery or
@@ -72,7 +70,11 @@ public final class CompiledView {
         this.looksAside = !others.isEmpty() || !empty.read().isEmpty();
         this.schema = ResultColumns.ofTable(planned).schema();
         Set<String> names = new LinkedHashSet<>(empty.read());
-        collectScans(planned.node(), empty, names);
+        planned.node().steps().forEach(step -> {
+            if (step instanceof ScanNode scan && scan.table().equals(empty)) {
+                names.addAll(scan.request().columns());
+            }
+        });
         this.required = Set.copyOf(names);
         this.picked = picks(planned);
     }
@@ -184,7 +186,7 @@ public final class CompiledView {
                 drain(project.input(), context);
                 for (int i = 0; i < planned.outputs().size(); i++) {
                     Bound.Slot output = planned.outputs().get(i);
-                    Bound expression = project.expressions().get(project.layout().positionOf(output.id()));
+                    Bound expression = project.valueOf(output);
                     if (!(expression instanceof Bound.Slot)) {
                         column = planned.names().get(i);
                         drain(new ProjectNode(project.input(), List.of(expression), new Layout(List.of(output))),
@@ -274,13 +276,6 @@ public final class CompiledView {
         return new Block(new Schema(fields), columns, 0);
     }
 
-    private static void collectScans(PlanNode node, TableSource block, Set<String> names) {
-        if (node instanceof ScanNode(TableSource table, ScanRequest request, var layout) && table.equals(block)) {
-            names.addAll(request.columns());
-        }
-        node.inputs().forEach(input -> collectScans(input, block, names));
-    }
-
     /** The source column of each result column when the plan is a projection of plain columns over the scan. */
     private static List<String> picks(PlannedQuery planned) {
         if (!(withoutErrorMode(planned.node()) instanceof ProjectNode project
@@ -290,17 +285,11 @@ public final class CompiledView {
         }
         List<String> names = new ArrayList<>();
         for (Bound.Slot output : planned.outputs()) {
-            Bound expression = project.expressions().get(project.layout().positionOf(output.id()));
-            String name = expression instanceof Bound.Slot s ? nameOf(scan, s) : null;
-            if (name == null) {
+            if (!(project.valueOf(output) instanceof Bound.Slot slot && scan.layout().has(slot.id()))) {
                 return List.of();
             }
-            names.add(name);
+            names.add(scan.columnOf(slot));
         }
         return names;
-    }
-
-    private static @Nullable String nameOf(ScanNode scan, Bound.Slot slot) {
-        return scan.layout().has(slot.id()) ? scan.request().columns().get(scan.layout().positionOf(slot.id())) : null;
     }
 }

@@ -7,8 +7,6 @@ import io.millrace.sql.plan.OrderColumn;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.SortNode;
-import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -18,14 +16,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** With ORDER BY and a small LIMIT, computes the columns that are not sorted by only for the rows that remain. */
-final class ComputeAfterLimit implements Rule {
+final class ComputeAfterLimit implements Rule.Improvement {
     /** Beyond it, holding the inputs of an expression may cost more than computing it for each row. */
     private static final int MAX_ROWS = 10_000;
-
-    @Override
-    public SettingKey<Boolean> setting() {
-        return QuerySettings.QUERY_PLAN_EXECUTE_FUNCTIONS_AFTER_SORTING;
-    }
 
     @Override
     public PlanNode apply(PlanNode node, Rewrite rewrite) {
@@ -38,7 +31,7 @@ final class ComputeAfterLimit implements Rule {
         Map<Bound, Bound> sorted = new HashMap<>();
         List<Bound> late = new ArrayList<>();
         for (Bound.Slot slot : project.layout().slots()) {
-            Bound value = Slots.valueOf(slot, project);
+            Bound value = project.valueOf(slot);
             if (keys.contains(slot) || value instanceof Bound.Slot) {
                 early.put(slot, value);
                 sorted.put(value, slot);
@@ -56,7 +49,7 @@ final class ComputeAfterLimit implements Rule {
             }
             return part instanceof Bound.Constant ? part : sorted.get(part);
         });
-        List<Bound> outputs = project.expressions().stream().map(overSorted::apply).toList();
+        List<Bound> outputs = overSorted.all(project.expressions());
         return new ProjectNode(limit.withInput(sort.withInput(Slots.computing(project.input(), early))), outputs,
                 project.layout());
     }

@@ -8,20 +8,13 @@ import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.plan.SortNode;
-import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingKey;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.ScanPredicate;
 import java.util.List;
 import java.util.Optional;
 
 /** ORDER BY the first columns of a table's sorting key merges its parts instead of sorting them. */
-final class ReadInOrder implements Rule {
-    @Override
-    public SettingKey<Boolean> setting() {
-        return QuerySettings.OPTIMIZE_READ_IN_ORDER;
-    }
-
+final class ReadInOrder implements Rule.Improvement {
     @Override
     public PlanNode apply(PlanNode node, Rewrite rewrite) {
         return node instanceof SortNode sort && !sort.readsInOrder() && orderedScan(sort, rewrite).isPresent()
@@ -38,7 +31,7 @@ final class ReadInOrder implements Rule {
                 && !Effects.isVolatile(below)) {
             if (below instanceof ProjectNode project) {
                 keys = keys.stream()
-                        .map(key -> key instanceof Bound.Slot slot ? Slots.valueOf(slot, project) : key)
+                        .map(key -> key instanceof Bound.Slot slot ? project.valueOf(slot) : key)
                         .toList();
             }
             lowest = below;
@@ -60,9 +53,8 @@ final class ReadInOrder implements Rule {
     private static boolean isPrefix(List<Bound> keys, ScanNode scan, Optional<ScanPredicate> applied) {
         int matched = 0;
         for (Expression element : scan.table().definition().sortingKey()) {
-            if (matched < keys.size() && keys.get(matched) instanceof Bound.Slot slot && element
-                    .equals(Expression.Identifier
-                            .of(scan.request().columns().get(scan.layout().positionOf(slot.id()))))) {
+            if (matched < keys.size() && keys.get(matched) instanceof Bound.Slot slot
+                    && element.equals(Expression.Identifier.of(scan.columnOf(slot)))) {
                 matched++;
             } else if (!hasOneValue(element, applied)) {
                 break;

@@ -86,12 +86,7 @@ final class FunctionExpansion {
                 new DdlStatement.ColumnDefinition(c.name(), c.type(), c.nullable(), c.defaultKind(),
                         c.defaultExpression() == null ? null : expression(c.defaultExpression(), place), c.comment(),
                         c.codecs(), c.ttl() == null ? null : expression(c.ttl(), place));
-            case DictionaryClauses d -> {
-                Map<String, Expression> computed = new HashMap<>(d.expressions());
-                computed.replaceAll((_, value) -> expression(value, place));
-                yield new DictionaryClauses(computed, d.injective(), d.source(), d.minSeconds(), d.maxSeconds(),
-                        d.layout(), d.range(), d.settings(), d.security());
-            }
+            case DictionaryClauses dictionary -> dictionary.map(each -> expression(each, place));
             default -> below(node, place);
         };
     }
@@ -167,8 +162,8 @@ final class FunctionExpansion {
         List<String> names = new ArrayList<>();
         for (String parameter : lambda.parameters()) {
             String name = parameter;
-            for (int n = 1; mentions(arguments, name) || names.contains(name)
-                    || (n > 1 && mentions(lambda, name)); n++) {
+            for (int n = 1; SyntaxTrees.mentions(arguments, name) || names.contains(name)
+                    || (n > 1 && SyntaxTrees.mentions(lambda, name)); n++) {
                 name = parameter + "_" + n;
             }
             names.add(name);
@@ -176,10 +171,6 @@ final class FunctionExpansion {
             outside.remove(parameter);
         }
         return new Lambda(names, expression(lambda.body(), new Place(values, outside, place.keepsAliases())));
-    }
-
-    private static boolean mentions(Object tree, String name) {
-        return SyntaxTrees.any(tree, node -> node instanceof Identifier i && i.parts().getFirst().equals(name));
     }
 
     private Expression identifier(Identifier name, Place place) {
