@@ -90,7 +90,8 @@ public final class NameQualifier {
         return new Query.Select(with, s.distinct(), inner.all(s.columns()),
                 s.from() == null ? null : inner.source(s.from()), inner.maybe(s.prewhere()), inner.maybe(s.where()),
                 s.groupBy() == null ? null : inner.below(s.groupBy()), inner.maybe(s.having()),
-                inner.eachBelow(s.orderBy()), s.limitBy(), s.limit(), s.offset(), s.settings(),
+                inner.eachBelow(s.orderBy()), s.limitBy() == null ? null : inner.below(s.limitBy()),
+                inner.maybe(s.limit()), inner.maybe(s.offset()), s.settings(),
                 inner.eachBelow(s.windows()), inner.maybe(s.qualify()),
                 s.interpolate() == null ? null : inner.eachBelow(s.interpolate()), s.withTies());
     }
@@ -145,7 +146,7 @@ public final class NameQualifier {
             Expression table = Expression.Identifier.of(database, name.parts().getFirst());
             return new Expression.FunctionCall(f.name(), f.parameters(), List.of(arguments.get(0), table));
         }
-        return new Expression.FunctionCall(f.name(), f.parameters(), arguments);
+        return new Expression.FunctionCall(f.name(), all(f.parameters()), arguments);
     }
 
     private boolean isTable(Expression.Identifier identifier) {

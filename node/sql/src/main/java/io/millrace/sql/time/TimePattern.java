@@ -96,9 +96,10 @@ public final class TimePattern {
 
     private void addMySql(String pattern) {
         for (int i = 0; i < pattern.length(); i++) {
-            char ch = pattern.charAt(i);
+            int ch = pattern.codePointAt(i);
             if (ch != '%') {
-                literal(String.valueOf(ch));
+                literal(Character.toString(ch));
+                i += Character.charCount(ch) - 1;
                 continue;
             }
             if (++i == pattern.length()) {

@@ -173,9 +173,10 @@ public final class DateTimeTextFunctions implements FunctionFamily {
         int hour = second / 3600;
         int minute = second / 60 % 60;
         for (int i = 0; i < pattern.length(); i++) {
-            char ch = pattern.charAt(i);
+            int ch = pattern.codePointAt(i);
             if (ch != '%' || i + 1 == pattern.length()) {
-                out.put(String.valueOf(ch));
+                out.put(Character.toString(ch));
+                i += Character.charCount(ch) - 1;
                 continue;
             }
             switch (pattern.charAt(++i)) {
