@@ -14,8 +14,6 @@ import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.QueryUsage;
 import io.millrace.values.allowance.Allowance;
-import java.time.Instant;
-import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -143,7 +141,7 @@ final class ActivityTables {
                 ClientFacts client = q.client();
                 QueryProgress p = e.progress();
                 InitialQuery initial = q.initial();
-                sink.row(node.nodeName(), e.stage().number(), day(e.time(), scan), e.time(), e.time(), q.startedAt(),
+                sink.row(node.nodeName(), e.stage().number(), scan.dayOf(e.time()), e.time(), e.time(), q.startedAt(),
                         q.startedAt(), p.elapsedNs() / 1_000_000,
                         p.readRows(), p.readBytes(), p.writtenRows(), p.writtenBytes(), p.resultRows(), p.resultBytes(),
                         e.progress().peakMemoryBytes(), q.database(), q.text().text(),
@@ -228,7 +226,7 @@ final class ActivityTables {
             for (AsyncInsertLog.Flushed flushed : activity.asyncInserts().flushed(scan.viewer())) {
                 AsyncInsertLog.Queued queued = flushed.queued();
                 AsyncInsertLog.Sent sent = queued.sent();
-                sink.row(node.nodeName(), day(queued.time(), scan), queued.time(), queued.time(), sent.query(),
+                sink.row(node.nodeName(), scan.dayOf(queued.time()), queued.time(), queued.time(), sent.query(),
                         String.valueOf(sent.table().database()), sent.table().name(), sent.format(), sent.queryId(),
                         sent.sizeBytes(), sent.rowCount(),
                         flushed.error(), flushed.error().isEmpty() ? 0 : 2, flushed.time(), flushed.time(),
@@ -266,7 +264,7 @@ final class ActivityTables {
                 """ + meters, (sink, scan) -> {
             for (MeterHistory.Second second : history.seconds()) {
                 List<Object> row = new ArrayList<>(
-                        List.of(node.nodeName(), day(second.time(), scan), second.time(), second.time()));
+                        List.of(node.nodeName(), scan.dayOf(second.time()), second.time(), second.time()));
                 for (int i = 0; i < second.values().rowCount(); i++) {
                     row.add(second.values().valueAt(i));
                 }
@@ -284,16 +282,12 @@ final class ActivityTables {
                 value Float64
                 """, (sink, scan) -> {
             for (MeterHistory.AsyncSample sample : history.asyncSamples()) {
-                long day = day(sample.time(), scan);
+                long day = scan.dayOf(sample.time());
                 sample.values()
                         .forEach((name, value) -> sink.row(node.nodeName(), day, sample.time(),
                                 name.substring(ClickHouseNames.ASYNC_METRICS.length()), value));
             }
         });
-    }
-
-    private static long day(Instant time, RowTable.Scan scan) {
-        return LocalDate.ofInstant(time, scan.context().serverZone()).toEpochDay();
     }
 
     private static List<List<Object>> pairs(Map<String, ?> map) {

@@ -4,7 +4,6 @@ import io.millrace.database.audit.AuditEvent;
 import io.millrace.database.audit.AuditTrail;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.syntax.Privilege;
-import java.time.LocalDate;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -55,7 +54,7 @@ public final class AuditTables {
             case CHANGE_FAILURE -> "ChangeFailure";
         };
         return Stream.concat(Stream.<Object> of(nodeName,
-                LocalDate.ofInstant(event.time(), scan.context().serverZone()).toEpochDay(), event.time(), event.time(),
+                scan.dayOf(event.time()), event.time(), event.time(),
                 event.user(), event.door(), event.address(), event.client(), type), Stream.of(more)).toArray();
     }
 }

@@ -3,10 +3,12 @@ package io.millrace.database.system;
 import io.millrace.formats.input.InputFormats;
 import io.millrace.formats.output.OutputFormats;
 import io.millrace.sql.aggregate.combinator.Combinator;
+import io.millrace.sql.execution.FunctionCatalog;
 import io.millrace.sql.parser.SqlWords;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableFunctionNames;
 import io.millrace.sql.table.TableSource;
+import io.millrace.sql.table.UserFunctions;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataType;
@@ -22,7 +24,7 @@ final class DialectTables {
     private DialectTables() {}
 
     static List<TableSource> all(NodeFacts node) {
-        return List.of(typeFamilies(), FunctionTable.of(node), formats(), completions(),
+        return List.of(typeFamilies(), functions(node), formats(), completions(),
                 new RowTable("table_functions", Disclosure.OPEN,
                         "name String\ndescription String\nallow_readonly UInt8",
                         (sink, _) -> TableFunctionNames.ALL.forEach(name -> sink.row(name, "", true))),
@@ -73,6 +75,39 @@ final class DialectTables {
             for (TypeFamily family : DataTypes.families()) {
                 String meant = meantBy(family.names().getFirst());
                 family.names().forEach(name -> sink.row(name, family.isAnyCase(), name.equals(meant) ? "" : meant));
+            }
+        });
+    }
+
+    /** The columns with ClickHouse's documentation are empty. */
+    private static RowTable functions(NodeFacts node) {
+        return new RowTable("functions", Disclosure.OPEN, """
+                name String
+                is_aggregate UInt8
+                case_insensitive UInt8
+                alias_to String
+                create_query String
+                origin Enum8('System' = 0, 'SQLUserDefined' = 1, 'ExecutableUserDefined' = 2, 'WasmUserDefined' = 3)
+                description String
+                syntax String
+                arguments String
+                parameters String
+                returned_value String
+                examples String
+                introduced_in String
+                categories String
+                deterministic Nullable(UInt8)
+                higher_order Nullable(UInt8)
+                """, (sink, scan) -> {
+            for (FunctionCatalog.Listed f : FunctionCatalog.all()) {
+                sink.row(f.name(), f.isAggregate(), f.isAnyCase(), f.isAlias() ? f.mainName() : "", "", "System", "",
+                        "", "", "", "", "", "", f.isAlias() ? "" : f.category(),
+                        f.isAggregate() ? null : f.isDeterministic(), f.isAggregate() ? null : f.takesLambda());
+            }
+            UserFunctions created = node.catalog().functions();
+            for (String name : created.byName().keySet()) {
+                sink.row(name, false, false, "", created.createStatement(name), "SQLUserDefined", "", "", "", "", "",
+                        "", "", "", null, null);
             }
         });
     }

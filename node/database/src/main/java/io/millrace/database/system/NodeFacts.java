@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 
 /** What system tables ask the running node. Any thread. */
 public interface NodeFacts {
@@ -52,6 +53,11 @@ public interface NodeFacts {
 
     /** The replica of a MergeTree table that is open. */
     Optional<TableReplica> replica(UUID tableId);
+
+    /** For each table that has a {@link #replica}. */
+    default void forEachReplica(BiConsumer<TableEntry, TableReplica> action) {
+        catalog().tables().forEach(table -> replica(table.uuid()).ifPresent(open -> action.accept(table, open)));
+    }
 
     /** Parts being fetched, oldest first. */
     List<Fetch> fetches();

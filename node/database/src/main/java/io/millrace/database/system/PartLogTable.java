@@ -14,7 +14,6 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDate;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -125,7 +124,7 @@ final class PartLogTable {
                 .flatMap(FinishedMerge::failure)
                 .or(() -> line.move().flatMap(DiskMove.End::failure));
         sink.row(node.nodeName(), type, isMerge ? "RegularMerge" : "NotAMerge", isMerge ? "Horizontal" : "Undecided",
-                LocalDate.ofInstant(at, scan.context().serverZone()).toEpochDay(), at, at,
+                scan.dayOf(at), at, at,
                 line.merge()
                         .map(FinishedMerge::duration)
                         .or(() -> line.move().map(DiskMove.End::duration))

@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -87,16 +86,15 @@ final class PartTables {
                 bytes UInt64 ALIAS bytes_on_disk
                 marks_size UInt64 ALIAS marks_bytes
                 part_name String ALIAS name
-                """, (sink, scan) -> node.catalog().tables().forEach(t -> {
-            Optional<TableReplica> replica = node.replica(t.uuid());
-            if (replica.isPresent() && !t.isDetached()) {
+                """, (sink, scan) -> node.forEachReplica((t, replica) -> {
+            if (!t.isDetached()) {
                 Set<String> frozen = scan.request().columns().contains("is_frozen")
                         ? new FrozenParts(storage.files(), t.uuid()).partNames()
                         : Set.of();
                 new PartRows(t, node.storageOf(t), part -> storage.pathOf(part, node),
-                        new PartitionValues(node, storage, t, scan), frozen, replica.get().storage().layout(),
+                        new PartitionValues(node, storage, t, scan), frozen, replica.storage().layout(),
                         sink)
-                        .addAll(replica.get().storage(), storage.store().events());
+                        .addAll(replica.storage(), storage.store().events());
             }
         }));
     }
@@ -115,12 +113,10 @@ final class PartTables {
                 min_block_number Nullable(Int64)
                 max_block_number Nullable(Int64)
                 level Nullable(UInt32)
-                """, (sink, scan) -> node.catalog()
-                .tables()
-                .forEach(t -> node.replica(t.uuid()).ifPresent(replica -> {
+                """, (sink, scan) -> node.forEachReplica((t, replica) -> {
                     foldersOf(t, new DetachedParts(storage.files(), t.uuid()), sink);
                     damagedPartsOf(t, replica, sink);
-                })));
+                }));
     }
 
     private static void foldersOf(TableEntry table, DetachedParts detached, RowSink sink) {

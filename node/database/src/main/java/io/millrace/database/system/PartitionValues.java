@@ -19,10 +19,8 @@ import io.millrace.storage.table.TableScan;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.IntColumn;
-import io.millrace.values.column.LongColumn;
-import io.millrace.values.column.ShortColumn;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.Integers;
@@ -169,10 +167,6 @@ final class PartitionValues {
     }
 
     private static LongStream numbers(Column values) {
-        return IntStream.range(0, values.rowCount()).mapToLong(row -> switch (values) {
-            case ShortColumn days -> days.unsignedAt(row);
-            case IntColumn seconds -> Integer.toUnsignedLong(seconds.valueAt(row));
-            default -> ((LongColumn) values).valueAt(row);
-        });
+        return IntStream.range(0, values.rowCount()).mapToLong(row -> Cells.integer(values, row, false));
     }
 }

@@ -13,7 +13,6 @@ import io.millrace.storage.store.PartRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
@@ -72,10 +71,9 @@ final class ReplicaTables {
                 replica_is_active Map(String, UInt8)
                 readonly_duration Nullable(UInt64)
                 is_filling UInt8
-                """, (sink, scan) -> node.catalog().tables().forEach(t -> {
-            Optional<TableReplica> replica = node.replica(t.uuid());
-            if (replica.isPresent() && !t.isDetached()) {
-                replicaOf(node, t, replica.get(), sink);
+                """, (sink, scan) -> node.forEachReplica((t, replica) -> {
+            if (!t.isDetached()) {
+                replicaOf(node, t, replica, sink);
             }
         }));
     }

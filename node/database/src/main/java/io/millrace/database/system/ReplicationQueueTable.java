@@ -53,10 +53,7 @@ final class ReplicationQueueTable {
         return new RowTable("replication_queue", SHOWN, COLUMNS, (sink, scan) -> {
             Map<PartId, Fetch> fetches = new HashMap<>();
             node.fetches().forEach(fetch -> fetches.put(fetch.part().partId(), fetch));
-            node.catalog()
-                    .tables()
-                    .forEach(table -> node.replica(table.uuid())
-                            .ifPresent(replica -> addRows(table, replica, fetches, sink)));
+            node.forEachReplica((table, replica) -> addRows(table, replica, fetches, sink));
         });
     }
 

@@ -14,6 +14,8 @@ import io.millrace.values.type.Block;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
+import java.time.Instant;
+import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +37,11 @@ public final class RowTable implements TableSource {
     public record Scan(ScanRequest request, QueryContext context) {
         public Principal viewer() {
             return context.principal();
+        }
+
+        /** The value for a column {@code event_date}. */
+        long dayOf(Instant time) {
+            return LocalDate.ofInstant(time, context.serverZone()).toEpochDay();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.database.system;
 
 import io.millrace.catalog.definition.EngineName;
+import io.millrace.catalog.definition.MergeTreeSettings;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.sql.settings.KnownSetting;
 import io.millrace.sql.settings.KnownSettings;
@@ -9,10 +10,11 @@ import io.millrace.sql.settings.SettingConstraint;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.syntax.SettingsChange.Writability;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** {@code system.settings}, {@code macros}, {@code build_options}, {@code table_engines} and {@code one}. */
+/** {@code system.settings}, {@code merge_tree_settings}, {@code macros}, {@code build_options}, {@code table_engines} and {@code one}. */
 final class ServerTables {
     private ServerTables() {}
 
@@ -42,6 +44,34 @@ final class ServerTables {
                         bounds == null ? null : bounds.min(), bounds == null ? null : bounds.max(),
                         profile.is(s.name(), Writability.CONST),
                         s.type().text(), s.defaultText(), s.description().startsWith("Obsolete"));
+            }
+        });
+    }
+
+    /** What a MergeTree table may have in SETTINGS. */
+    static RowTable mergeTreeSettings(String name, NodeFacts node) {
+        return new RowTable(name, Disclosure.OPEN, """
+                name String
+                value String
+                default String
+                changed UInt8
+                description String
+                min Nullable(String)
+                max Nullable(String)
+                disallowed_values Array(String)
+                readonly UInt8
+                type String
+                is_obsolete UInt8
+                tier String
+                effect String
+                """, (sink, scan) -> {
+            for (MergeTreeSettings.Known s : MergeTreeSettings.all()) {
+                boolean isFixed = s.effect().equals("default");
+                sink.row(s.name(), node.tableDefaults().getOrDefault(s.name(), s.defaultText()), s.defaultText(),
+                        node.tableDefaults().containsKey(s.name()), s.description(),
+                        isFixed ? s.defaultText() : null, isFixed ? s.defaultText() : null, List.of(), isFixed,
+                        s.type(),
+                        0, "Production", s.effect());
             }
         });
     }

@@ -56,8 +56,8 @@ public final class SystemTables {
                         ServerTables.buildOptions(node), ServerTables.tableEngines(), ServerTables.one(),
                         DiskTables.disks(node, storage), DiskTables.storagePolicies(node),
                         DiskTables.warnings(node, storage, activity.idleLimits(), warnings),
-                        MergeTreeSettingTable.of("merge_tree_settings", node),
-                        MergeTreeSettingTable.of("replicated_merge_tree_settings", node)));
+                        ServerTables.mergeTreeSettings("merge_tree_settings", node),
+                        ServerTables.mergeTreeSettings("replicated_merge_tree_settings", node)));
         tables.addAll(ActivityTables.of(node, activity, history));
         tables.addAll(DialectTables.all(node));
         tables.addAll(InformationSchema.views());

@@ -9,11 +9,9 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.StringColumn;
-import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.Field;
-import io.millrace.values.type.Schema;
 import io.millrace.values.type.string.StringType;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,15 +55,6 @@ public final class TextRows {
 
     /** Columns of type String. */
     public static Block block(List<String> names, List<List<String>> rows) {
-        List<Column> columns = new ArrayList<>();
-        for (int i = 0; i < names.size(); i++) {
-            StringColumnBuilder column = new StringColumnBuilder(rows.size());
-            for (List<String> row : rows) {
-                column.append(row.get(i));
-            }
-            columns.add(column.build());
-        }
-        return new Block(new Schema(names.stream().map(name -> new Field(name, StringType.STRING)).toList()), columns,
-                rows.size());
+        return TypedRows.of(names.stream().map(name -> new Field(name, StringType.STRING)).toList(), rows);
     }
 }

@@ -20,6 +20,10 @@ public final class TypedRows {
                 .map(column -> column.split(" ", 2))
                 .map(nameAndType -> new Field(nameAndType[0], DataTypes.parse(nameAndType[1])))
                 .toList();
+        return of(fields, rows);
+    }
+
+    static Block of(List<Field> fields, List<? extends List<?>> rows) {
         RowSink sink = new RowSink(fields.stream().map(Field::type).toList(),
                 IntStream.range(0, fields.size()).toArray(), _ -> true);
         rows.forEach(row -> sink.row(row.toArray()));
