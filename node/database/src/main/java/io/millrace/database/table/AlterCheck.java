@@ -12,7 +12,6 @@ import io.millrace.database.table.iceberg.IcebergSetting;
 import io.millrace.database.table.kafka.KafkaSettingNames;
 import io.millrace.database.table.mergetree.MergeTreeDefinition;
 import io.millrace.database.table.ttl.TableTtl;
-import io.millrace.sql.function.Trait;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.error.ErrorCode;
@@ -60,7 +59,7 @@ record AlterCheck(TableEntry before, TableEntry after, TableServices services, L
     private void checkSortingKey(MergeTreeDefinition meaning) {
         List<Expression> old = MergeTreeDefinition.of(before, services.storage().macros()).sortingKey();
         for (Expression key : meaning.sortingKey()) {
-            if (!old.contains(key) && ExpressionTraits.find(key, Trait.VOLATILE, Trait.PER_QUERY).isPresent()) {
+            if (!old.contains(key) && ExpressionTraits.findNondeterministic(key).isPresent()) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS,
                         "A sorting key must be deterministic, but it has " + SqlText.expression(key));
             }

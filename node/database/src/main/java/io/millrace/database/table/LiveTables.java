@@ -6,6 +6,7 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.database.system.SystemTables;
+import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ReplicaCatchUp;
 import io.millrace.database.table.engine.DisabledEngine;
@@ -16,7 +17,6 @@ import io.millrace.database.table.newfield.NewFields;
 import io.millrace.database.table.remote.ShardReads;
 import io.millrace.database.table.s3.S3Access;
 import io.millrace.sql.execution.SelectExecutor;
-import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.ClusterTables;
@@ -215,11 +215,8 @@ public final class LiveTables implements TableResolver {
     /** The columns that a view's query answers now, as they would be written; none when it cannot run. */
     public List<DdlStatement.ColumnDefinition> viewColumns(TableEntry view) {
         try {
-            return SelectExecutor.describe(view.query().orElseThrow(), services.server().contextOf(view), this)
-                    .fields()
-                    .stream()
-                    .map(f -> DdlStatement.ColumnDefinition.of(f.name(), SqlParser.parseType(f.declaredType().text())))
-                    .toList();
+            return Definitions.written(
+                    SelectExecutor.describe(view.query().orElseThrow(), services.server().contextOf(view), this));
         } catch (UserException e) {
             return List.of(); // reason() tells why
         }

@@ -22,23 +22,12 @@ import io.millrace.database.table.mergetree.MergeTreeDefinition;
 import io.millrace.database.table.ttl.TableTtl;
 import io.millrace.ingest.block.ErrorPolicy;
 import io.millrace.ingest.settings.ErrorMode;
-import io.millrace.sql.execution.CompiledExpressions;
-import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.settings.KnownSettings;
-import io.millrace.sql.syntax.DdlStatement;
-import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;
-import io.millrace.sql.syntax.TypeName;
 import io.millrace.sql.syntax.ViewSecurity;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.registry.DataTypes;
-import io.millrace.values.type.DataType;
-import io.millrace.values.type.Field;
-import io.millrace.values.type.Schema;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Checks, before a statement is logged, that the tables which it creates or changes could run. */
 record StepCheck(TableServices services, LiveTables tables) {
@@ -65,14 +54,8 @@ record StepCheck(TableServices services, LiveTables tables) {
                     new AlterCheck(e.before(), e.after(), services, tables).run(before, step.next(),
                             tables.engine(e.after().uuid()).orElse(null));
                 }
-                case Effect.Detached e -> {
-                    // always possible
-                }
-                case Effect.Dropped e -> {
-                    // always possible
-                }
-                case Effect.Renamed e -> {
-                    // the step has checked the names
+                case Effect.Detached _, Effect.Dropped _, Effect.Renamed _ -> {
+                    // Always possible. The step has checked the names.
                 }
             }
         }
@@ -80,7 +63,7 @@ record StepCheck(TableServices services, LiveTables tables) {
         if (step.effects()
                 .stream()
                 .anyMatch(effect -> effect instanceof Effect.Appeared e && before.earlier(e.table()).isEmpty())
-                && services.storage().topologies().known().filter(topology -> !topology.isOneShard()).isPresent()) {
+                && !services.storage().isOneShard()) {
             new DistributedRules(step.next(), services.contexts()).requireNoNewScattering(before);
         }
     }
@@ -167,26 +150,5 @@ record StepCheck(TableServices services, LiveTables tables) {
 
     private TableEngine engineOf(TableEntry entry) {
         return tables.newEngine(entry, services, tables);
-    }
-
-    boolean sharePlace(TableEntry one, TableEntry other) {
-        List<String> paths = Stream.of(one, other)
-                .flatMap(table -> MergeTreeDefinition.path(table, services.storage().macros()).stream())
-                .map(path -> path.path() + "/")
-                .sorted()
-                .toList();
-        return one.uuid().equals(other.uuid()) || (paths.size() == 2 && paths.getLast().startsWith(paths.getFirst()));
-    }
-
-    TypeName typeOf(Expression expression, List<DdlStatement.ColumnDefinition> columns) {
-        Schema schema = new Schema(columns.stream()
-                .map(c -> new Field(c.name(), DataTypes.parse(String.valueOf(c.type()))))
-                .toList());
-        DataType type = CompiledExpressions
-                .compileWithDictionaries(List.of(expression), null, schema, services.contexts())
-                .fields()
-                .getFirst()
-                .type();
-        return SqlParser.parseType(type.text());
     }
 }

@@ -16,8 +16,11 @@ import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.OutboxEngine;
 import io.millrace.database.table.engine.TableEngine;
+import io.millrace.database.table.mergetree.MergeTreeDefinition;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.ingest.source.Departure;
+import io.millrace.sql.execution.CompiledExpressions;
+import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.TypeName;
@@ -25,6 +28,10 @@ import io.millrace.storage.mergescheduler.Merges;
 import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -111,7 +118,12 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
 
     @Override
     public boolean sharePlace(TableEntry one, TableEntry other) {
-        return new StepCheck(services, tables).sharePlace(one, other);
+        List<String> paths = Stream.of(one, other)
+                .flatMap(table -> MergeTreeDefinition.path(table, services.storage().macros()).stream())
+                .map(path -> path.path() + "/")
+                .sorted()
+                .toList();
+        return one.uuid().equals(other.uuid()) || (paths.size() == 2 && paths.getLast().startsWith(paths.getFirst()));
     }
 
     /** A new engine, not open. */
@@ -121,7 +133,15 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
 
     @Override
     public TypeName typeOf(Expression expression, List<DdlStatement.ColumnDefinition> columns) {
-        return new StepCheck(services, tables).typeOf(expression, columns);
+        Schema schema = new Schema(columns.stream()
+                .map(c -> new Field(c.name(), DataTypes.parse(String.valueOf(c.type()))))
+                .toList());
+        DataType type = CompiledExpressions
+                .compileWithDictionaries(List.of(expression), null, schema, services.contexts())
+                .fields()
+                .getFirst()
+                .type();
+        return SqlParser.parseType(type.text());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.millrace.database.statement.define;
 
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.execution.SelectExecutor;
@@ -32,9 +33,7 @@ record InferredColumns(LiveTables tables, ServerDefaults server, QueryContext co
             return new InferredFileTable(server, context).complete(s);
         }
         return inference(s).map(Supplier::get)
-                .<DdlStatement> map(schema -> s.with(
-                        s.definition().withColumns(schema.fields().stream().map(LoggedDdl::column).toList()),
-                        s.storage()))
+                .<DdlStatement> map(schema -> s.with(s.definition().withColumns(Definitions.written(schema)), s.storage()))
                 .orElse(statement);
     }
 

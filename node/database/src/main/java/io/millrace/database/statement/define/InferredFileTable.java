@@ -1,6 +1,7 @@
 package io.millrace.database.statement.define;
 
 import io.millrace.catalog.definition.EngineName;
+import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.file.FileFunction;
 import io.millrace.database.table.file.FileTable;
@@ -56,14 +57,7 @@ record InferredFileTable(ServerDefaults server, QueryContext context) {
                 .toList();
         return new DdlStatement.CreateTable(s.mode(), s.temporary(), s.ifNotExists(), s.name(), s.uuid(), s.cluster(),
                 hasColumns ? s.definition()
-                        : s.definition()
-                                .withColumns(
-                                        call.structure()
-                                                .orElseThrow()
-                                                .fields()
-                                                .stream()
-                                                .map(LoggedDdl::column)
-                                                .toList()),
+                        : s.definition().withColumns(Definitions.written(call.structure().orElseThrow())),
                 storage.withEngine(new DdlStatement.Engine(EngineName.FILE.text(), arguments)).withSettings(settings),
                 null, s.comment());
     }

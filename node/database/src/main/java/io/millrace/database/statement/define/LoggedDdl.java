@@ -17,6 +17,7 @@ import io.millrace.database.statement.insert.Inserts;
 import io.millrace.database.statement.need.RequestScope;
 import io.millrace.database.statement.need.StatementNeeds;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.TablePlacements;
@@ -24,17 +25,13 @@ import io.millrace.database.table.kafka.LentCredentials;
 import io.millrace.database.table.newfield.LentAlters;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.execution.SelectExecutor;
-import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Query;
-import io.millrace.sql.syntax.TypeName;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.type.Field;
-import io.millrace.values.type.Schema;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -182,12 +179,6 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
 
     /** The result columns of a query as they would be written in CREATE TABLE. */
     private List<DdlStatement.ColumnDefinition> columns(Query query, QueryContext context) {
-        Schema schema = SelectExecutor.describe(query, context, tables);
-        return schema.fields().stream().map(LoggedDdl::column).toList();
-    }
-
-    static DdlStatement.ColumnDefinition column(Field field) {
-        TypeName type = SqlParser.parseType(field.declaredType().text());
-        return DdlStatement.ColumnDefinition.of(field.name(), type);
+        return Definitions.written(SelectExecutor.describe(query, context, tables));
     }
 }

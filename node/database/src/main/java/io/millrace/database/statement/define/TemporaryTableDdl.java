@@ -144,11 +144,7 @@ public record TemporaryTableDdl(CatalogHolder catalog, TableResolver tables, Tab
         return new ColumnTypes() {
             @Override
             public List<DdlStatement.ColumnDefinition> ofQuery(Query query) {
-                return SelectExecutor.describe(query, context, tables)
-                        .fields()
-                        .stream()
-                        .map(LoggedDdl::column)
-                        .toList();
+                return Definitions.written(SelectExecutor.describe(query, context, tables));
             }
 
             @Override

@@ -1,5 +1,6 @@
 package io.millrace.database.statement.insert;
 
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
@@ -10,6 +11,7 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,24 +47,9 @@ final class InputTable implements TableSource {
                 .stream()
                 .map(name -> new Field(name, definition.column(name).orElseThrow().declaredType()))
                 .toList());
-        return new BlockStream() {
-            @Override
-            public Schema schema() {
-                return schema;
-            }
-
-            @Override
-            public @Nullable Block next() {
-                Block block = nextRows(context);
-                return block == null ? null
-                        : new Block(schema, request.columns().stream().map(block::column).toList(), block.rowCount());
-            }
-
-            @Override
-            public void close() {
-                // the statement owns the data
-            }
-        };
+        // The statement owns the data, so there is nothing to close.
+        return SmallRows.of(
+                schema, () -> Optional.ofNullable(nextRows(context)).map(rows -> SmallRows.pick(rows, schema)), () -> {});
     }
 
     /** Reads what the query did not need, because a client sends all its data before it looks at the answer. */

@@ -13,6 +13,8 @@ import io.millrace.database.statement.StatementTask;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
 import io.millrace.database.table.asyncinsert.AsyncWriter;
+import io.millrace.database.table.definition.DecodedData;
+import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.definition.TargetColumns;
@@ -148,7 +150,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
             }
             case Statement.InsertSource.InlineData d -> {
                 Optional<Supplier<@Nullable Block>> blocks = text.hasData() ? Optional.empty()
-                        : client.requestRows(writer.definition(), schema(columns), context.settings());
+                        : client.requestRows(writer.definition(), Definitions.declaredSchema(columns), context.settings());
                 blocks.ifPresentOrElse(sent -> fromClient(sent, columns, writer, context),
                         () -> fromData(d.format(), text, spill, columns, writer, context));
                 if (writer instanceof AsyncWriter async) {
@@ -266,14 +268,10 @@ public final class Inserts implements StatementTask<Statement.Insert> {
                 && name.joined().equals("ALL");
     }
 
-    static Schema schema(List<ColumnDefinition> columns) {
-        return new Schema(columns.stream().map(c -> new Field(c.name(), c.declaredType())).toList());
-    }
-
     private static void fromQuery(Query query, TableResolver tables, List<ColumnDefinition> columns,
             InsertWriter writer, QueryContext context) {
         try (SelectResult result = SelectExecutor.execute(query, context, tables)) {
-            SelectedColumns selected = new SelectedColumns(result.schema(), schema(columns),
+            SelectedColumns selected = new SelectedColumns(result.schema(), Definitions.declaredSchema(columns),
                     context.settings().get(QuerySettings.INSERT_NULL_AS_DEFAULT), CastSettings.of(context));
             // The dictionaries of sorted rows depend on whether the sort has spilled, and must not decide where a block ends.
             boolean isRepeatableSort = query instanceof Query.Select select && !select.orderBy().isEmpty()
@@ -316,7 +314,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
     /** A client's blocks may have the columns in any order, and with other types. */
     private static void fromClient(Supplier<@Nullable Block> sent, List<ColumnDefinition> columns, InsertWriter writer,
             QueryContext context) {
-        Schema target = schema(columns);
+        Schema target = Definitions.declaredSchema(columns);
         boolean nullAsDefault = context.settings().isOn(FormatSetting.INPUT_FORMAT_NULL_AS_DEFAULT);
         fromBlocks(() -> {
             context.allowance().nextBatch();
@@ -342,7 +340,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
         long blockRows = context.settings().get(QuerySettings.MIN_INSERT_BLOCK_SIZE_ROWS);
         long blockBytes = Math.min(context.settings().get(QuerySettings.MIN_INSERT_BLOCK_SIZE_BYTES),
                 mostBlockBytes(context));
-        BlockGatherer gathered = new BlockGatherer(schema(columns), context.allowance());
+        BlockGatherer gathered = new BlockGatherer(Definitions.declaredSchema(columns), context.allowance());
         OmittedMask omitted = mask(columns);
         long gatheredWeight = 0;
         for (Block block = blocks.get(); block != null; block = blocks.get()) {
@@ -380,7 +378,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
 
     private void fromData(String format, SentStatement text, SpilledBytes spill, List<ColumnDefinition> columns,
             InsertWriter writer, QueryContext context) {
-        Schema schema = schema(columns);
+        Schema schema = Definitions.declaredSchema(columns);
         Supplier<BlockBuilder> blocks = () -> new BlockBuilder(schema, 1024, mask(columns));
         if (text.isWhole()) {
             RowDecoder decoder = InputFormats.decoder(format, schema, formatSettings(context),
@@ -407,7 +405,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
         StreamDecoder decoder = new StreamDecoder(format, schema, formatSettings(context), limits, blocks,
                 new ValuesExpressions(context));
         decoder.spillTo(spill, context.allowance());
-        return new DecodedData(decoder, text.data(), context.allowance()::checkRunning);
+        return new DecodedData(decoder, text.data(), context.allowance()::checkRunning, SentStatement::unreadable);
     }
 
     /** Short data: nothing is inserted when any row of them is bad. */

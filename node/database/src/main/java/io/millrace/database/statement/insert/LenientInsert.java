@@ -3,6 +3,7 @@ package io.millrace.database.statement.insert;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.system.TypedRows;
+import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.insert.InsertWriter;
 import io.millrace.database.table.insert.TableWriter;
 import io.millrace.formats.columnar.SpilledBytes;
@@ -87,7 +88,7 @@ final class LenientInsert {
     }
 
     private FileContent read(@Nullable List<ColumnDefinition> columns) {
-        FileContent content = file.read(columns == null ? null : Inserts.schema(columns).fields());
+        FileContent content = file.read(columns == null ? null : Definitions.declaredSchema(columns).fields());
         report.addAll(file.findings());
         content.columns()
                 .forEach(field -> report.add(ReportRow.of("column", field.name(), field.declaredType().text(), "")));

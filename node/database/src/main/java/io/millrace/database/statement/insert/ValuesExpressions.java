@@ -1,5 +1,6 @@
 package io.millrace.database.statement.insert;
 
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.formats.input.ValuesExpressionFallback;
 import io.millrace.sql.execution.BlockCast;
 import io.millrace.sql.execution.CompiledExpressions;
@@ -29,7 +30,6 @@ import java.util.List;
 
 /** Expressions in VALUES: finds where one ends, computes it without any column, appends it. Owned by one INSERT. */
 record ValuesExpressions(QueryContext context, FormatSettings formats) implements ValuesExpressionFallback {
-    private static final Schema NOTHING = new Schema(List.of());
 
     ValuesExpressions(QueryContext context) {
         this(context, context.settings().formats(FormatSettings.defaults(context.serverZone())));
@@ -39,9 +39,9 @@ record ValuesExpressions(QueryContext context, FormatSettings formats) implement
     public boolean append(byte[] source, int from, int endExclusive, Field field, ColumnBuilder to) {
         Expression expression = SqlParser
                 .parseExpression(new String(source, from, endExclusive - from, StandardCharsets.UTF_8));
-        CompiledExpressions compiled = CompiledExpressions.compileWithDictionaries(List.of(expression), null, NOTHING,
+        CompiledExpressions compiled = CompiledExpressions.compileWithDictionaries(List.of(expression), null, SmallRows.ONE_ROW.schema(),
                 () -> context);
-        Column value = compiled.apply(new Block(NOTHING, List.of(), 1)).getFirst();
+        Column value = compiled.apply(SmallRows.ONE_ROW).getFirst();
         if (value.isNull(0) && !field.type().isNullable()) {
             return false;
         }

@@ -5,7 +5,6 @@ import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
-import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.ByteColumn;
@@ -16,7 +15,6 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
-import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.number.BoolType;
@@ -53,12 +51,7 @@ public final class Constraints {
     }
 
     private void compile(DdlStatement.ConstraintDefinition constraint, TableEntry entry) {
-        Schema stored = new Schema(Definitions.of(entry, List.of())
-                .columns()
-                .stream()
-                .filter(ColumnDefinition::isStored)
-                .map(column -> new Field(column.name(), column.type()))
-                .toList());
+        Schema stored = Definitions.storedSchema(Definitions.of(entry, List.of()));
         CompiledExpressions condition = CompiledExpressions.compileWithDictionaries(
                 List.of(new AliasColumns(entry).expand(constraint.condition(), "Constraint " + constraint.name())),
                 null, stored, contexts);

@@ -3,6 +3,7 @@ package io.millrace.database.table.definition;
 import io.millrace.catalog.definition.CatalogColumn;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.sql.execution.CompiledExpressions;
+import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.ColumnDefinition;
@@ -12,6 +13,7 @@ import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Converts catalog entries to the definitions of the SQL engine. Pure. */
@@ -35,6 +37,40 @@ public final class Definitions {
 
     public static TableDefinition of(TableEntry table, List<Field> virtualColumns) {
         return of(table, virtualColumns, List.of(), List.of(), List.of());
+    }
+
+    /** The table with further virtual columns. A column of its own hides the virtual one with its name. */
+    public static TableDefinition withVirtual(TableDefinition table, List<Field> more) {
+        Stream<Field> added = more.stream().filter(field -> table.column(field.name()).isEmpty());
+        List<Field> virtual = Stream.concat(table.virtualColumns().stream(), added).distinct().toList();
+        return new TableDefinition(table.database(), table.name(), table.uuid(), table.engine(), table.columns(),
+                virtual, table.sortingKey(), table.primaryKey(), table.partitionKey());
+    }
+
+    /** These columns of the table, in this order. */
+    public static Schema schema(TableDefinition table, List<String> names) {
+        return new Schema(names.stream()
+                .map(name -> new Field(name, table.column(name).orElseThrow().type()))
+                .toList());
+    }
+
+    public static Schema storedSchema(TableDefinition table) {
+        return new Schema(table.columns().stream()
+                .filter(ColumnDefinition::isStored)
+                .map(column -> new Field(column.name(), column.type()))
+                .toList());
+    }
+
+    /** With the types as they were declared, which formats need. */
+    public static Schema declaredSchema(List<ColumnDefinition> columns) {
+        return new Schema(columns.stream().map(c -> new Field(c.name(), c.declaredType())).toList());
+    }
+
+    /** The columns as they would be written in CREATE TABLE. */
+    public static List<DdlStatement.ColumnDefinition> written(Schema columns) {
+        return columns.fields().stream()
+                .map(f -> DdlStatement.ColumnDefinition.of(f.name(), SqlParser.parseType(f.declaredType().text())))
+                .toList();
     }
 
     private static List<ColumnDefinition> columns(TableEntry table) {
@@ -61,10 +97,8 @@ public final class Definitions {
                 .complete(new Block(new Schema(List.of()), List.of(), 0), null);
         for (ColumnDefinition column : definition.columns()) {
             if (column.kind() == ColumnDefinition.Kind.ALIAS && column.expression() != null) {
-                Schema all = new Schema(definition.columns()
-                        .stream()
+                Schema all = declaredSchema(definition.columns().stream()
                         .filter(c -> c.kind() != ColumnDefinition.Kind.ALIAS)
-                        .map(c -> new Field(c.name(), c.declaredType()))
                         .toList());
                 CompiledExpressions.compileWithDictionaries(List.of(column.expression()), List.of(column.type()), all,
                         server.contexts());

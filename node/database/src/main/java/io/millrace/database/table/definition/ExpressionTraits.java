@@ -31,6 +31,11 @@ public final class ExpressionTraits {
                 .findFirst();
     }
 
+    /** The first call whose result may differ between rows, queries or nodes although its arguments are the same. */
+    public static Optional<Expression.FunctionCall> findNondeterministic(Expression expression) {
+        return find(expression, Trait.VOLATILE, Trait.PER_QUERY);
+    }
+
     /** The expression and all that it is made of, outermost first. Subqueries are not entered. */
     public static Stream<Expression> parts(Expression expression) {
         List<Expression> inner = switch (expression) {

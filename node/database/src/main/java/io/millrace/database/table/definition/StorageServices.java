@@ -3,6 +3,7 @@ package io.millrace.database.table.definition;
 import io.millrace.coordination.oncluster.ClusterQueue;
 import io.millrace.coordination.shard.Placements;
 import io.millrace.coordination.shard.Topologies;
+import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.zkrecovery.RescueMode;
 import io.millrace.storage.call.PeerCalls;
@@ -33,6 +34,11 @@ public record StorageServices(Replicas replicas, BlockInserter inserter, MergeSe
 
     public Placements placements() {
         return replicas.placements();
+    }
+
+    /** True also if the shards are not known, as in rescue mode, where no other shard can be reached. */
+    public boolean isOneShard() {
+        return topologies.known().map(Topology::isOneShard).orElse(true);
     }
 
     public String nodeName() {

@@ -4,8 +4,6 @@ import io.millrace.catalog.definition.CatalogColumn;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TypeChange;
 import io.millrace.coordination.log.ContentChecksum;
-import io.millrace.sql.execution.CompiledExpressions;
-import io.millrace.sql.function.Trait;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
@@ -39,7 +37,6 @@ import org.jspecify.annotations.Nullable;
  * Immutable; any thread.
  */
 public final class StoredCast {
-    private static final Schema NO_COLUMNS = new Schema(List.of());
 
     private final TableEntry table;
     private final CatalogColumn column;
@@ -62,15 +59,13 @@ public final class StoredCast {
     }
 
     private Column constant(Expression value, DataType type, Supplier<QueryContext> contexts) {
-        if (ExpressionTraits.find(value, Trait.VOLATILE, Trait.PER_QUERY).isPresent()
+        if (ExpressionTraits.findNondeterministic(value).isPresent()
                 || ExpressionTraits.parts(value)
                         .anyMatch(e -> e instanceof Expression.Identifier || e instanceof Expression.Subquery)) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Replacing NULL in column " + column.name() + " with "
                     + SqlText.expression(value) + " is not supported: the DEFAULT must be a constant");
         }
-        return CompiledExpressions.compile(List.of(value), List.of(type), NO_COLUMNS, contexts)
-                .apply(new Block(NO_COLUMNS, List.of(), 1))
-                .getFirst();
+        return SmallRows.constant(value, type, contexts);
     }
 
     /** For a reader that meets rows which were written after an ALTER that it does not know. */

@@ -44,11 +44,7 @@ public final class TargetColumns {
         this.table = table;
         this.zone = zone;
         this.contexts = contexts;
-        this.stored = new Schema(table.columns()
-                .stream()
-                .filter(ColumnDefinition::isStored)
-                .map(c -> new Field(c.name(), c.type()))
-                .toList());
+        this.stored = Definitions.storedSchema(table);
         this.nested = new NestedArrays(table.columns());
     }
 

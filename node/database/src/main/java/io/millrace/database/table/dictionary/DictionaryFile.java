@@ -57,7 +57,7 @@ record DictionaryFile(DictionaryDefinition meaning, ServerDefaults server) imple
     public BlockStream open(Reading reading) {
         // A file that an earlier release read must still load, or the views that ask the dictionary stall.
         FormatSettings formats = server.formats().with(FormatSetting.DATE_TIME_OVERFLOW_BEHAVIOR, "ignore");
-        return new DecodedRows(meaning, formats, reading.context(), () -> Files.newInputStream(path()),
+        return DecodedRows.of(meaning, formats, reading.context(), () -> Files.newInputStream(path()),
                 this::unreadable);
     }
 

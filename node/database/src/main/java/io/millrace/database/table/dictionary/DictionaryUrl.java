@@ -60,7 +60,7 @@ record DictionaryUrl(DictionaryDefinition meaning, ServerDefaults server) implem
                         settings.get(QuerySettings.HTTP_RECEIVE_TIMEOUT), Download.Limits.WHOLE_TIME,
                         settings.get(QuerySettings.MAX_HTTP_GET_REDIRECTS), Download.Limits.BODY_BYTES),
                 reading.storage().ticker());
-        return new DecodedRows(meaning, server.formats(), reading.context(), () -> download.open(url(), headers()),
+        return DecodedRows.of(meaning, server.formats(), reading.context(), () -> download.open(url(), headers()),
                 e -> new UserException(
                         e instanceof SocketTimeoutException ? ErrorCode.SOCKET_TIMEOUT : ErrorCode.NETWORK_ERROR,
                         "The URL cannot be read: " + e.getClass().getSimpleName() + ": " + e.getMessage(), e));

@@ -1,6 +1,5 @@
 package io.millrace.database.table.dictionary;
 
-import io.millrace.coordination.shard.Topology;
 import io.millrace.database.table.definition.ForwardingResolver;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.ForwardedSource;
@@ -26,7 +25,7 @@ record WholeTables(TableResolver tables, StorageServices storage,
     /** In rescue mode no other node can be asked, and a dictionary goes on with its shard's rows. */
     static TableResolver of(TableResolver tables, StorageServices storage, Optional<String> source) {
         boolean isOwnOnly = storage.rescue().isOn()
-                || storage.topologies().known().map(Topology::isOneShard).orElse(true);
+                || storage.isOneShard();
         return isOwnOnly ? tables : new WholeTables(tables, storage, source);
     }
 

@@ -4,7 +4,6 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableArguments;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
-import io.millrace.coordination.shard.ShardState;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.sql.settings.RefreshSettings;
 import io.millrace.sql.syntax.QualifiedName;
@@ -44,22 +43,13 @@ public enum RefreshShare {
                     "On several shards, a refresh of " + view.name() + " cannot replace the rows of " + target.name()
                             + ", which all shards share. Use APPEND, or a table of each shard as the target");
         }
-        if (differs || topology.ownShard().equals(firstActive(topology))) {
+        if (differs || topology.ownShard().equals(ShardRouter.active(topology).getFirst().name())) {
             return ROWS;
         }
         if (clause.isAppend() || isOfAllShards(target)) {
             return NOTHING;
         }
         return isReadAsOne(target, catalog) ? NO_ROWS : ROWS;
-    }
-
-    private static String firstActive(Topology topology) {
-        return topology.shards()
-                .stream()
-                .filter(shard -> shard.state() == ShardState.ACTIVE)
-                .findFirst()
-                .orElse(topology.shards().getFirst())
-                .name();
     }
 
     private static boolean isOfAllShards(TableEntry table) {

@@ -190,7 +190,7 @@ public final class ShardRouter {
         return new Route.Random(slots.get(Math.floorMod(seed, slots.size())));
     }
 
-    private static List<Shard> active(Topology topology) {
+    static List<Shard> active(Topology topology) {
         List<Shard> active = topology.shards().stream().filter(shard -> shard.state() == ShardState.ACTIVE).toList();
         return active.isEmpty() ? topology.shards() : active; // they refuse the rows, and say why
     }

@@ -9,7 +9,6 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.sql.execution.CompiledExpressions;
-import io.millrace.sql.function.Trait;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
@@ -62,7 +61,7 @@ public final class ShardingKey {
                 List.of(Expression.FunctionCall.of("toUInt64", Expression.FunctionCall.of(unsigned, expression))),
                 schema, () -> contexts.get().forStoredKeys());
         Schema stored = storedColumns(destination);
-        this.isDeterministic = ExpressionTraits.find(expression, Trait.VOLATILE, Trait.PER_QUERY).isEmpty()
+        this.isDeterministic = ExpressionTraits.findNondeterministic(expression).isEmpty()
                 && values.requiredColumns()
                         .stream()
                         .allMatch(name -> stored.indexOf(name) >= 0
@@ -135,7 +134,7 @@ public final class ShardingKey {
         return source.equals(destination) || to.defaultKind() != DdlStatement.DefaultKind.MATERIALIZED
                 || computed == null
                 || (from.defaultKind() == to.defaultKind() && computed.equals(from.defaultExpression())
-                        && ExpressionTraits.find(computed, Trait.VOLATILE, Trait.PER_QUERY).isEmpty());
+                        && ExpressionTraits.findNondeterministic(computed).isEmpty());
     }
 
     private static boolean changesInMerges(String column, TableEntry table) {

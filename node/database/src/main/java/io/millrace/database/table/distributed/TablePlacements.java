@@ -173,7 +173,7 @@ public record TablePlacements(StorageServices storage, Catalog catalog) {
     }
 
     private void endEnforcement(TableEntry table, Predicate<Placement> matters) {
-        if (storage.topologies().known().map(Topology::isOneShard).orElse(true)) {
+        if (storage.isOneShard()) {
             return; // every row is in its place
         }
         Deadline deadline = Deadline.after(storage.ticker(), TIMEOUT);

@@ -2,15 +2,12 @@ package io.millrace.database.table.engine;
 
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
-import io.millrace.coordination.log.SourceRange;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.dictionary.DictionaryDefinition;
 import io.millrace.database.table.dictionary.DictionaryRows;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
-import io.millrace.values.type.Block;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -56,11 +53,6 @@ final class DictionaryEngine implements SmallEngine {
 
     @Override
     public void checkWritable() {
-        throw unsupported("INSERT");
-    }
-
-    @Override
-    public TableWrite write(Block block, List<SourceRange> ranges, long maxPartitions) {
         throw unsupported("INSERT");
     }
 }

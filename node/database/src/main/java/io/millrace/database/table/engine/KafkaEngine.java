@@ -168,10 +168,8 @@ public final class KafkaEngine implements OutboxEngine {
     }
 
     private Schema messageColumns() {
-        return new Schema(describe().columns()
-                .stream()
+        return Definitions.declaredSchema(describe().columns().stream()
                 .filter(c -> c.kind() == ColumnDefinition.Kind.PLAIN)
-                .map(c -> new Field(c.name(), c.declaredType()))
                 .toList());
     }
 

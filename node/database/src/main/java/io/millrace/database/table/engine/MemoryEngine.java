@@ -14,8 +14,6 @@ import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.type.Block;
-import io.millrace.values.type.Field;
-import io.millrace.values.type.Schema;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -113,12 +111,7 @@ public final class MemoryEngine implements TableEngine {
                         .map(each -> SmallRows.pick(older.fit(each.block(), each.table()), request.columns()))
                         .toList();
                 picked.forEach(block -> context.addRead(block.rowCount(), block.sizeBytes()));
-                Schema schema = new Schema(request.columns()
-                        .stream()
-                        .map(name -> new Field(name,
-                                definition.column(name).orElseThrow().type()))
-                        .toList());
-                return BlockStream.of(schema, picked);
+                return BlockStream.of(Definitions.schema(definition, request.columns()), picked);
             }
 
             @Override

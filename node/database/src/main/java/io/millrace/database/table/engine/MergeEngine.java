@@ -3,12 +3,10 @@ package io.millrace.database.table.engine;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.EngineClause;
 import io.millrace.catalog.definition.TableEntry;
-import io.millrace.coordination.log.SourceRange;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.sql.execution.CompiledExpressions;
-import io.millrace.sql.function.Trait;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.SqlText;
@@ -20,7 +18,6 @@ import io.millrace.sql.table.TablePattern;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.string.StringType;
 import java.util.List;
@@ -40,7 +37,7 @@ record MergeEngine(TableEntry entry, ServerDefaults server) implements TableEngi
     }
 
     private void checkString(EngineClause clause, Expression argument, boolean isRegexp) {
-        if (ExpressionTraits.find(argument, Trait.VOLATILE, Trait.PER_QUERY).isPresent()
+        if (ExpressionTraits.findNondeterministic(argument).isPresent()
                 || !StringType.isStringLike(compile(argument).fields().getFirst().type())) {
             throw clause.error(ErrorCode.BAD_ARGUMENTS,
                     "Engine argument " + SqlText.expression(argument) + " must be a constant string");
@@ -78,16 +75,9 @@ record MergeEngine(TableEntry entry, ServerDefaults server) implements TableEngi
 
     @Override
     public void checkWritable() {
-        throw notWritable();
-    }
-
-    @Override
-    public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
-        throw notWritable();
-    }
-
-    private UserException notWritable() {
-        return new UserException(ErrorCode.NOT_IMPLEMENTED, "Method write is not supported by storage Merge: "
-                + entry.name() + ". Let inserts and materialized views use one of the tables that it reads");
+        throw new UserException(
+                ErrorCode.NOT_IMPLEMENTED,
+                "Method write is not supported by storage Merge: " + entry.name()
+                        + ". Let inserts and materialized views use one of the tables that it reads");
     }
 }

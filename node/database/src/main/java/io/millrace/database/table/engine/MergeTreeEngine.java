@@ -21,7 +21,6 @@ import io.millrace.database.table.mergetree.MergeTreeRows;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.projection.CompiledProjection;
 import io.millrace.database.table.projection.ProjectionModes;
-import io.millrace.sql.function.Trait;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.TableDefinition;
@@ -112,7 +111,7 @@ final class MergeTreeEngine implements TableEngine {
     }
 
     private static void requireDeterministic(Expression expression, String key) {
-        ExpressionTraits.find(expression, Trait.VOLATILE, Trait.PER_QUERY).ifPresent(call -> {
+        ExpressionTraits.findNondeterministic(expression).ifPresent(call -> {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "Expression must be deterministic but it contains non-deterministic part `" + SqlText.format(call)
                             + "`: for " + key);

@@ -1,5 +1,6 @@
 package io.millrace.database.table.engine;
 
+import io.millrace.database.table.definition.Definitions;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.BlockStream;
@@ -7,8 +8,6 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
-import io.millrace.values.type.Field;
-import io.millrace.values.type.Schema;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -33,10 +32,6 @@ record NoRows(TableDefinition definition, Optional<Query> viewQuery,
 
     @Override
     public BlockStream scan(ScanRequest request, QueryContext context) {
-        Schema schema = new Schema(request.columns()
-                .stream()
-                .map(name -> new Field(name, definition.column(name).orElseThrow().type()))
-                .toList());
-        return BlockStream.of(schema, List.of());
+        return BlockStream.of(Definitions.schema(definition, request.columns()), List.of());
     }
 }

@@ -60,11 +60,15 @@ public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullE
 
     /**
      * Says how rows get into the table. Changes nothing yet. A table with too many parts waits or refuses here.
+     * An engine that takes no rows overrides {@link #checkWritable} instead.
      *
      * @param ranges the Kafka messages that the rows were made of; empty for an INSERT
      * @param maxPartitions table partitions that the rows may touch; 0 is no limit
      */
-    TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions);
+    default TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
+        checkWritable();
+        throw new IllegalStateException("neither takes nor refuses rows: " + entry().name());
+    }
 
     /** @throws UserException why an ALTER could not add these columns. The engine need not be open */
     default void checkNewColumns(List<Field> added) {}

@@ -5,7 +5,6 @@ import io.millrace.catalog.definer.Invoker;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.CatalogColumn;
 import io.millrace.catalog.definition.TableEntry;
-import io.millrace.coordination.log.SourceRange;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.SmallRows;
@@ -24,7 +23,6 @@ import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,17 +71,8 @@ record ViewEngine(TableEntry entry, ServerDefaults server, TableResolver resolve
 
     @Override
     public void checkWritable() {
-        throw notWritable();
-    }
-
-    @Override
-    public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
-        throw notWritable();
-    }
-
-    private UserException notWritable() {
-        return new UserException(ErrorCode.NOT_IMPLEMENTED,
-                "Method write is not supported by storage View: " + entry.name());
+        throw new UserException(
+                ErrorCode.NOT_IMPLEMENTED, "Method write is not supported by storage View: " + entry.name());
     }
 
     @Override

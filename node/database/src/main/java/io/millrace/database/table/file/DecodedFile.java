@@ -1,5 +1,6 @@
 package io.millrace.database.table.file;
 
+import io.millrace.database.table.definition.DecodedData;
 import io.millrace.formats.compression.FileCompression;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.StreamDecoder;
@@ -11,14 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The rows of one file, decoded as they are asked for. Owned by one thread. */
 final class DecodedFile implements AutoCloseable {
-    private static final int CHUNK_BYTES = 64 << 10;
     private static final long BLOCK_BYTES = 4 << 20;
 
     private final OpenedFile bytes;
     private final StreamDecoder decoder;
     private final QueryContext context;
     private final SpilledInput spill;
-    private final byte[] chunk = new byte[CHUNK_BYTES];
+    private final DecodedData streamed;
     private final boolean readsInPlace;
     private boolean hasEnded;
 
@@ -34,6 +34,7 @@ final class DecodedFile implements AutoCloseable {
                         Math.clamp(context.settings().get(QuerySettings.MAX_BLOCK_SIZE), 1, most.rowCount()),
                         BLOCK_BYTES, most.rowSizeBytes()),
                 blocks, null);
+        this.streamed = new DecodedData(decoder, bytes, context::checkRunning, bytes::undecodable);
         // Without temporary files, as in a view, a compressed one must fit into memory.
         this.readsInPlace = encoding.isColumnar()
                 && (bytes.compression() == FileCompression.NONE || context.temporaryFiles().isPresent());
@@ -43,22 +44,14 @@ final class DecodedFile implements AutoCloseable {
     @Nullable
     BlockBuilder next() {
         context.checkRunning();
-        if (readsInPlace && !hasEnded) {
+        if (!readsInPlace) {
+            return streamed.next();
+        }
+        if (!hasEnded) {
             decoder.finishWith(bytes.section(spill, context.allowance()));
             hasEnded = true;
         }
-        BlockBuilder full = decoder.next();
-        while (full == null && !hasEnded) {
-            int length = bytes.read(chunk, 0, chunk.length);
-            hasEnded = length < 0;
-            if (hasEnded) {
-                decoder.finish();
-            } else {
-                decoder.feed(chunk, 0, length);
-            }
-            full = decoder.next();
-        }
-        return full;
+        return decoder.next();
     }
 
     @Override

@@ -4,8 +4,8 @@ import io.millrace.database.file.DataFile;
 import io.millrace.database.file.FileDirectory;
 import io.millrace.database.file.FileSet;
 import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.access.Need;
-import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
@@ -22,7 +22,6 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
-import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.string.StringType;
@@ -51,11 +50,8 @@ public record FileFunction(ServerDefaults server) {
         if (argument instanceof Literal && !(argument instanceof Literal.StringLiteral)) {
             return Optional.empty();
         }
-        Block oneRow = new Block(new Schema(List.of()), List.of(), 1);
-        List<Column> value = CompiledExpressions
-                .compile(List.of(argument), List.of(StringType.STRING), oneRow.schema(), () -> context)
-                .apply(oneRow);
-        return Optional.of(new Argument(StringType.STRING, value.getFirst()).string());
+        Column value = SmallRows.constant(argument, StringType.STRING, () -> context);
+        return Optional.of(new Argument(StringType.STRING, value).string());
     }
 
     /** See {@link FileTables#open(FileCall, SettingValues, QueryContext)}. */

@@ -2,6 +2,7 @@ package io.millrace.database.table.file;
 
 import io.millrace.database.file.DataFile;
 import io.millrace.database.file.FileSet;
+import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.TargetColumns;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.OmittedMask;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class FileSource implements TableSource {
     private static final LowCardinalityType TEXT = new LowCardinalityType(StringType.STRING);
     private static final DataType TIME = new DateTimeType(null);
-    private static final List<Field> VIRTUAL = List.of(new Field("_path", TEXT), new Field("_file", TEXT),
+    static final List<Field> VIRTUAL = List.of(new Field("_path", TEXT), new Field("_file", TEXT),
             new Field("_size", new NullableType(NumberType.UINT64)), new Field("_time", new NullableType(TIME)));
 
     private final TableDefinition definition;
@@ -51,17 +52,10 @@ final class FileSource implements TableSource {
     /** @param defaults computes the DEFAULT of a field that a row lacks; empty if no column has one */
     FileSource(TableDefinition table, FileEncoding encoding, Function<QueryContext, FileSet> files,
             Optional<TargetColumns> defaults) {
-        this.definition = withVirtualColumns(table);
+        this.definition = Definitions.withVirtual(table, VIRTUAL);
         this.encoding = encoding;
         this.files = files;
         this.defaults = defaults;
-    }
-
-    /** A column of the data hides the virtual one with its name. */
-    static TableDefinition withVirtualColumns(TableDefinition table) {
-        return new TableDefinition(table.database(), table.name(), table.uuid(), table.engine(), table.columns(),
-                VIRTUAL.stream().filter(field -> table.column(field.name()).isEmpty()).toList(), List.of(), List.of(),
-                null);
     }
 
     @Override
@@ -175,7 +169,7 @@ final class FileSource implements TableSource {
         }
 
         private DecodedFile decode(OpenedFile bytes) {
-            Schema columns = new Schema(read.stream().map(c -> new Field(c.name(), c.declaredType())).toList());
+            Schema columns = Definitions.declaredSchema(read);
             boolean[] hasDefault = new boolean[read.size()];
             for (int i = 0; i < hasDefault.length; i++) {
                 hasDefault[i] = read.get(i).expression() != null;

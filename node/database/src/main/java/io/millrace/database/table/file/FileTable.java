@@ -26,8 +26,6 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
-import io.millrace.values.type.Field;
-import io.millrace.values.type.Schema;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,7 +86,7 @@ public final class FileTable {
     }
 
     public static TableDefinition describe(TableEntry entry) {
-        return FileSource.withVirtualColumns(Definitions.of(entry, List.of()));
+        return Definitions.of(entry, FileSource.VIRTUAL);
     }
 
     /** @throws UserException DATABASE_ACCESS_DENIED (291) for a path outside the directory */
@@ -147,7 +145,7 @@ public final class FileTable {
     public FileOutput output(SettingValues ofStatement) {
         SettingValues both = withOwn(ofStatement);
         return new FileOutput(directory, path, encoding,
-                new Schema(definition.columns().stream().map(c -> new Field(c.name(), c.declaredType())).toList()),
+                Definitions.declaredSchema(definition.columns()),
                 hasNumberedFiles() ? both : both.with(QuerySettings.ENGINE_FILE_ALLOW_CREATE_MULTIPLE_FILES, "0"));
     }
 

@@ -10,7 +10,6 @@ import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.expression.Parts;
 import io.millrace.sql.function.CastSettings;
-import io.millrace.sql.function.Trait;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
@@ -98,7 +97,7 @@ public final class SkipIndex implements IndexRecipe {
     }
 
     private static void requireDeterministic(Expression expression) {
-        if (ExpressionTraits.find(expression, Trait.VOLATILE, Trait.PER_QUERY).isPresent()
+        if (ExpressionTraits.findNondeterministic(expression).isPresent()
                 || ExpressionTraits.parts(expression).anyMatch(Expression.Subquery.class::isInstance)) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "Expression " + SqlText.format(expression) + " must be deterministic and have no subquery");

@@ -13,6 +13,7 @@ import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
+import io.millrace.database.system.TextRows;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ReplicaCatchUp;
 import io.millrace.database.table.distributed.ShardChoice;
@@ -32,11 +33,9 @@ import io.millrace.ingest.block.Rejection;
 import io.millrace.ingest.consume.RangeReader;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
-import io.millrace.sql.parser.SqlParser;
-import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SqlText;
-import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.values.allowance.Allowance;
@@ -137,15 +136,13 @@ public final class LetterReplay {
     }
 
     private void readLetters() {
-        Statement.SelectStatement select = (Statement.SelectStatement) SqlParser
-                .parse("SELECT " + LetterRows.SELECTED + " FROM " + DeadLetterTables.LETTERS
-                        + " WHERE database = " + SqlText.format(new Literal.StringLiteral(kafka.entry().database()))
-                        + " AND table = " + SqlText.format(new Literal.StringLiteral(kafka.entry().name().name()))
-                        + " AND letter_id NOT IN (SELECT letter_id FROM " + DeadLetterTables.REPLAYS + ")")
-                .statement();
+        Query select = TextRows.parse("SELECT " + LetterRows.SELECTED + " FROM " + DeadLetterTables.LETTERS
+                + " WHERE database = " + SqlText.string(kafka.entry().database())
+                + " AND table = " + SqlText.string(kafka.entry().name().name())
+                + " AND letter_id NOT IN (SELECT letter_id FROM " + DeadLetterTables.REPLAYS + ")");
         List<Letter> batch = new ArrayList<>();
         long bytes = 0;
-        try (SelectResult result = SelectExecutor.execute(select.query(), context, tables)) {
+        try (SelectResult result = SelectExecutor.execute(select, context, tables)) {
             for (Block block = result.next(); block != null; block = result.next()) {
                 for (int row = 0; row < block.rowCount(); row++) {
                     batch.add(LetterRows.read(block.slice(row, row + 1)));

@@ -3,7 +3,6 @@ package io.millrace.database.table.insert;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.shard.Placement;
-import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.ShardChoice;
@@ -59,7 +58,7 @@ public final class ShardWrites {
 
     /** Refreshes the placements, for a writer that cannot route its rows again and so must not use stale ones. */
     void readPlacements(InsertPlan plan) {
-        boolean isOneShard = storage.topologies().known().map(Topology::isOneShard).orElse(true);
+        boolean isOneShard = storage.isOneShard();
         plan.tables().map(table -> table.entry().uuid()).distinct().forEach(table -> {
             var _ = isOneShard ? storage.placements().cached(table) : storage.placements().read(table);
         });

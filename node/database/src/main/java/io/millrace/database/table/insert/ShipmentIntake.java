@@ -2,12 +2,12 @@ package io.millrace.database.table.insert;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.shard.Topology;
+import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TargetColumns;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.engine.TableWrite;
-import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.storage.replica.InsertTarget;
@@ -99,11 +99,7 @@ public record ShipmentIntake(Function<UUID, Optional<TableEngine>> engines, Serv
     /** An ALTER may have come since the writer planned its insert. Then the columns are matched by their ids, and converted. */
     Block rowsFor(TableEngine table, Shipment.Load load, List<List<Column>> pieces) {
         TableDefinition definition = table.describe();
-        Schema stored = new Schema(definition.columns()
-                .stream()
-                .filter(ColumnDefinition::isStored)
-                .map(column -> new Field(column.name(), column.type()))
-                .toList());
+        Schema stored = Definitions.storedSchema(definition);
         boolean isSame = Shipment.StoredColumn.of(table.entry(), stored).equals(load.columns());
         List<Field> fields = new ArrayList<>();
         List<Column> columns = new ArrayList<>();

@@ -1,11 +1,11 @@
 package io.millrace.database.table.insert;
 
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.definition.TargetColumns;
 import io.millrace.ingest.block.ErrorPolicy;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
-import java.util.List;
 import java.util.Objects;
 
 /**
@@ -14,7 +14,7 @@ import java.util.Objects;
  */
 final class StaticViewCheck {
     /** One row, of which no column is known. */
-    static final Block NOTHING_KNOWN = new Block(new Schema(List.of()), List.of(), 1);
+    static final Block NOTHING_KNOWN = SmallRows.ONE_ROW;
 
     private StaticViewCheck() {}
 

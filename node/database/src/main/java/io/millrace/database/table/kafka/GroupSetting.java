@@ -52,9 +52,6 @@ public final class GroupSetting {
         } else {
             settings.add(new Setting(SETTING, value));
         }
-        return new DdlStatement.CreateTable(table.mode(), table.temporary(), table.ifNotExists(), table.name(),
-                table.uuid(), table.cluster(), table.definition(), new DdlStatement.Storage(engine, old.partitionBy(),
-                        old.primaryKey(), old.orderBy(), old.sampleBy(), old.ttl(), settings),
-                table.as(), table.comment());
+        return table.with(table.definition(), old.withEngine(engine).withSettings(settings));
     }
 }

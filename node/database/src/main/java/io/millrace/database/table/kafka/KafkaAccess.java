@@ -48,7 +48,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What statements do with the topic of one Kafka table: write rows to it, read from it outside the group. The producer's
@@ -220,32 +219,20 @@ public final class KafkaAccess implements OutboxDestination, AutoCloseable {
         KafkaTableReader reader = KafkaTableReader.open(settings, config, table, columns, Set.copyOf(request.columns()),
                 formats, kafka.ledgers(), ANSWER_TIMEOUT);
         Schema schema = SmallRows.schema(reader.schema(), request.columns());
-        return new BlockStream() {
-            @Override
-            public Schema schema() {
-                return schema;
-            }
-
-            @Override
-            public @Nullable Block next() {
-                context.checkRunning();
-                Block block = reader.next();
-                if (block == null) {
-                    if (commits) {
-                        requireMayCommit(context);
-                        reader.commit(Instant.now());
-                    }
-                    return null;
+        Supplier<Optional<Block>> blocks = () -> {
+            context.checkRunning();
+            Block block = reader.next();
+            if (block == null) {
+                if (commits) {
+                    requireMayCommit(context);
+                    reader.commit(Instant.now());
                 }
-                context.addRead(block.rowCount(), block.sizeBytes());
-                return SmallRows.pick(block, schema);
+                return Optional.empty();
             }
-
-            @Override
-            public void close() {
-                reader.close();
-            }
+            context.addRead(block.rowCount(), block.sizeBytes());
+            return Optional.of(SmallRows.pick(block, schema));
         };
+        return SmallRows.of(schema, blocks, reader::close);
     }
 
     @Override

@@ -19,6 +19,8 @@ import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.table.DefaultValues;
+import io.millrace.storage.table.GranulePruner;
+import io.millrace.storage.table.ReadRequest;
 import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
@@ -44,7 +46,6 @@ import org.jspecify.annotations.Nullable;
  * names some. Immutable; any thread.
  */
 public final class AddedColumns {
-    private static final Schema NO_COLUMNS = new Schema(List.of());
 
     private final String table;
     private final TableLayout layout;
@@ -129,10 +130,7 @@ public final class AddedColumns {
         }
         // Computed once in any case, so that an expression that always fails is refused with its statement.
         try {
-            Column value = CompiledExpressions
-                    .compile(List.of(expression), List.of(column.type()), NO_COLUMNS, contexts)
-                    .apply(new Block(NO_COLUMNS, List.of(), 1))
-                    .getFirst();
+            Column value = SmallRows.constant(expression, column.type(), contexts);
             if (ExpressionTraits.find(expression, Trait.VOLATILE).isPresent()) {
                 computed(column, expression, contexts); // each row gets a value of its own
             } else {
@@ -191,8 +189,8 @@ public final class AddedColumns {
                 .anyMatch(name -> !parts.stream().allMatch(part -> isIn(part.manifest(), name)));
     }
 
-    /** The wanted columns, and behind them those that parts without some of them need to compute these. */
-    public List<String> withRequired(List<String> wanted, List<VisiblePart> parts) {
+    /** For the wanted columns, and behind them those that parts without some of them need to compute these. */
+    public ReadRequest readRequest(List<String> wanted, List<VisiblePart> parts, GranulePruner pruner) {
         Set<String> all = new LinkedHashSet<>(wanted);
         List<String> waiting = new ArrayList<>(wanted);
         while (!waiting.isEmpty()) {
@@ -202,10 +200,11 @@ public final class AddedColumns {
                 expression.get().requiredColumns().stream().filter(all::add).forEach(waiting::add);
             }
         }
-        return List.copyOf(all);
+        List<TableColumn> columns = all.stream().map(name -> Objects.requireNonNull(layout.column(name), name)).toList();
+        return new ReadRequest(columns, pruner, constants());
     }
 
-    /** The wanted columns of a block that has those of {@link #withRequired}. */
+    /** The wanted columns of a block that has those of {@link #readRequest}. */
     public Block complete(Block block, PartManifest part, List<String> wanted) {
         if (computed.isEmpty()) {
             return block;

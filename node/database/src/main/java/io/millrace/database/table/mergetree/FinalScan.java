@@ -215,7 +215,7 @@ final class FinalScan implements BlockStream {
             this.firstNumber = fetches.openedCount;
             fetches.openedCount += selection.granules().length;
             this.columns = new ScannedColumns(table.meaning().layout(), isForMerge ? merged : shown);
-            this.request = table.readRequest(columns.stored(), List.of(selection.part()), GranulePruner.NONE);
+            this.request = table.added().readRequest(columns.stored(), List.of(selection.part()), GranulePruner.NONE);
         }
 
         @Override

@@ -20,7 +20,6 @@ import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.table.GranulePruner;
 import io.millrace.storage.table.PartSnapshot;
-import io.millrace.storage.table.ReadRequest;
 import io.millrace.storage.table.TableScan;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.table.VisiblePart;
@@ -36,7 +35,6 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.function.Supplier;
@@ -179,12 +177,7 @@ public final class MergeTreeMutator implements Mutator {
                 return null;
             }
             List<String> wanted = List.of(column.name());
-            List<TableColumn> needed = added.withRequired(wanted, List.of(part))
-                    .stream()
-                    .map(name -> Objects.requireNonNull(layout.column(name)))
-                    .toList();
-            Block block = TableScan.readGranule(new ReadRequest(needed, GranulePruner.NONE, added.constants()), part,
-                    granule);
+            Block block = TableScan.readGranule(added.readRequest(wanted, List.of(part), GranulePruner.NONE), part, granule);
             return new MutatedRows.Values(added.complete(block, manifest, wanted).column(0), column.type(),
                     layout.schemaVersion());
         }

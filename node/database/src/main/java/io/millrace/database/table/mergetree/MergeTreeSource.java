@@ -1,8 +1,10 @@
 package io.millrace.database.table.mergetree;
 
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.index.IndexPruner;
 import io.millrace.database.table.projection.CompiledProjection;
 import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.Granules;
@@ -21,14 +23,10 @@ import io.millrace.storage.quorum.SequentialRead;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.table.GranulePruner;
 import io.millrace.storage.table.PartSnapshot;
-import io.millrace.storage.table.ReadRequest;
 import io.millrace.storage.table.TableScan;
-import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.type.Block;
-import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -57,6 +55,11 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         return !meaning.variant().isPlain();
     }
 
+    /** The id of the table partition that a clause names; empty for ALL, and without a clause. See {@link PartitionClause#id}. */
+    public Optional<String> partitionOf(DdlStatement.@Nullable PartitionChoice choice, QueryContext context) {
+        return choice == null ? Optional.empty() : new PartitionClause(meaning, context).id(choice);
+    }
+
     @Override
     public Optional<Long> exactRowCount() {
         if (!replica.firstFill().isReadable() || !replica.changes().lostParts().isEmpty()
@@ -81,13 +84,26 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
             }
             guards.checkPartitions(snapshot.parts(), pruner);
             ScannedColumns columns = new ScannedColumns(meaning.layout(), request.columns());
-            ReadRequest read = readRequest(columns.stored(), snapshot.parts(),
-                    pruner);
-            return new Stream(snapshot, snapshot.scan(read), columns, added, deletes, context);
+            TableScan scan = snapshot.scan(added.readRequest(columns.stored(), snapshot.parts(), pruner));
+            return SmallRows.of(columns.schema(), () -> next(scan, columns, deletes, context), snapshot::close);
         } catch (RuntimeException | Error e) {
             snapshot.close();
             throw e;
         }
+    }
+
+    private Optional<Block> next(TableScan scan, ScannedColumns wanted, PendingDeletes deletes, QueryContext context) {
+        context.checkRunning();
+        for (Block block = scan.next(); block != null; block = scan.next()) {
+            context.addRead(block.rowCount(), block.sizeBytes());
+            Block left = deletes.apply(
+                    added.complete(block, scan.part().manifest(), wanted.stored()), scan.part(), scan.granule(), 0);
+            if (left.rowCount() > 0) {
+                return Optional.of(wanted.complete(left, scan.part().fact()));
+            }
+            context.allowance().nextBatch();
+        }
+        return Optional.empty();
     }
 
     @Override
@@ -119,7 +135,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
             guards.requireKeys(request, snapshot.parts());
             guards.checkPartitions(snapshot.parts(), pruner);
             return Optional.of(new PartGranules(snapshot,
-                    snapshot.scan(readRequest(request.columns(), snapshot.parts(), pruner)).granules()));
+                    snapshot.scan(added.readRequest(request.columns(), snapshot.parts(), pruner)).granules()));
         } catch (RuntimeException | Error e) {
             snapshot.close();
             throw e;
@@ -179,15 +195,6 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         }
     }
 
-    /** For the wanted columns, and those that older parts compute them from. */
-    ReadRequest readRequest(List<String> wanted, List<VisiblePart> parts, GranulePruner pruner) {
-        List<TableColumn> columns = added.withRequired(wanted, parts)
-                .stream()
-                .map(name -> Objects.requireNonNull(meaning.layout().column(name), name))
-                .toList();
-        return new ReadRequest(columns, pruner, added.constants());
-    }
-
     /** @param isUsable whether the ranges of a column may decide */
     static GranulePruner pruner(ScanRequest request, TableLayout layout, Predicate<String> isUsable) {
         if (request.predicate().isEmpty()) {
@@ -203,54 +210,5 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
                 .filter(name -> !request.isFinal() && predicate.columns().contains(name) && layout.column(name) == null)
                 .toList();
         return new RangePruner(predicate, looked, virtual);
-    }
-
-    /** Owned by the query's thread. */
-    private static final class Stream implements BlockStream {
-        private final PartSnapshot snapshot;
-        private final TableScan scan;
-        private final ScannedColumns wanted;
-        private final AddedColumns added;
-        private final PendingDeletes deletes;
-        private final QueryContext context;
-        private boolean isClosed;
-
-        Stream(PartSnapshot snapshot, TableScan scan, ScannedColumns wanted, AddedColumns added, PendingDeletes deletes,
-                QueryContext context) {
-            this.snapshot = snapshot;
-            this.scan = scan;
-            this.wanted = wanted;
-            this.added = added;
-            this.deletes = deletes;
-            this.context = context;
-        }
-
-        @Override
-        public Schema schema() {
-            return wanted.schema();
-        }
-
-        @Override
-        public @Nullable Block next() {
-            context.checkRunning();
-            for (Block block = scan.next(); block != null; block = scan.next()) {
-                context.addRead(block.rowCount(), block.sizeBytes());
-                Block left = deletes.apply(added.complete(block, scan.part().manifest(), wanted.stored()), scan.part(),
-                        scan.granule(), 0);
-                if (left.rowCount() > 0) {
-                    return wanted.complete(left, scan.part().fact());
-                }
-                context.allowance().nextBatch();
-            }
-            return null;
-        }
-
-        @Override
-        public void close() {
-            if (!isClosed) {
-                isClosed = true;
-                snapshot.close();
-            }
-        }
     }
 }

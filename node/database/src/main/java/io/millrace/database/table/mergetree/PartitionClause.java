@@ -1,6 +1,7 @@
 package io.millrace.database.table.mergetree;
 
 import io.millrace.database.table.definition.ExpressionTraits;
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.parser.SqlParser;
@@ -142,7 +143,7 @@ public final class PartitionClause {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "A partition value must be constant, but it calls " + call.name());
         });
-        return evaluate(expression, new Block(new Schema(List.of()), List.of(), 1));
+        return evaluate(expression, SmallRows.ONE_ROW);
     }
 
     /** One row with the column {@link #VALUE}. */

@@ -1,7 +1,7 @@
 package io.millrace.database.table.mergetree;
 
 import io.millrace.coordination.log.PartFact;
-import io.millrace.sql.execution.CompiledExpressions;
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.table.QueryContext;
@@ -9,9 +9,7 @@ import io.millrace.sql.table.ScanPredicate;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.values.column.Column;
-import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
-import io.millrace.values.type.Schema;
 import java.time.LocalDate;
 import java.time.Period;
 import java.time.format.DateTimeFormatter;
@@ -117,11 +115,6 @@ final class PartitionPruner {
     }
 
     private Column valueOf(TableColumn column, String text) {
-        Block row = new Block(new Schema(List.of()), List.of(), 1);
-        return Columns.full(CompiledExpressions
-                .compile(List.of(new Literal.StringLiteral(text)), List.of(column.type()), row.schema(),
-                        () -> context)
-                .apply(row)
-                .getFirst());
+        return Columns.full(SmallRows.constant(new Literal.StringLiteral(text), column.type(), () -> context));
     }
 }

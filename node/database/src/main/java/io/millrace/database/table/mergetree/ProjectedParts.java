@@ -1,6 +1,7 @@
 package io.millrace.database.table.mergetree;
 
 import io.millrace.coordination.log.PartId;
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.projection.CompiledProjection;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.Granules;
@@ -17,19 +18,21 @@ import io.millrace.storage.part.ProjectionRows;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.Column;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** One projection of a table as queries see it. Any thread. */
 record ProjectedParts(MergeTreeSource table, CompiledProjection projection) implements TableProjection {
@@ -76,43 +79,22 @@ record ProjectedParts(MergeTreeSource table, CompiledProjection projection) impl
         }
     }
 
-    /** Owned by the query's thread. */
-    private static final class Blocks implements BlockStream {
-        private final Schema schema;
-        private final Granules granules;
-        private final QueryContext context;
-        private int next;
-
-        Blocks(Schema schema, Granules granules, QueryContext context) {
-            this.schema = schema;
-            this.granules = granules;
-            this.context = context;
-        }
-
-        @Override
-        public Schema schema() {
-            return schema;
-        }
-
-        @Override
-        public @Nullable Block next() {
+    /** Takes ownership of the granules. */
+    private static BlockStream blocksOf(Schema schema, Granules granules, QueryContext context) {
+        Iterator<Integer> rest = IntStream.range(0, granules.count()).iterator();
+        Supplier<Optional<Block>> blocks = () -> {
             context.checkRunning();
-            if (next == granules.count()) {
-                return null;
+            if (!rest.hasNext()) {
+                return Optional.empty();
             }
-            int granule = next++;
+            int granule = rest.next();
             granules.expect(granule, () -> IntStream.range(0, schema.size()));
-            Block block = new Block(schema,
-                    IntStream.range(0, schema.size()).mapToObj(c -> granules.read(granule, c)).toList(),
-                    granules.rowCount(granule));
+            List<Column> columns = IntStream.range(0, schema.size()).mapToObj(c -> granules.read(granule, c)).toList();
+            Block block = new Block(schema, columns, granules.rowCount(granule));
             context.addRead(block.rowCount(), block.sizeBytes());
-            return block;
-        }
-
-        @Override
-        public void close() {
-            granules.close();
-        }
+            return Optional.of(block);
+        };
+        return SmallRows.of(schema, blocks, granules::close);
     }
 
     /** It is its own source of projected rows. */
@@ -203,9 +185,8 @@ record ProjectedParts(MergeTreeSource table, CompiledProjection projection) impl
 
         @Override
         public BlockStream scan(ScanRequest request, QueryContext context) {
-            Schema schema = new Schema(
-                    request.columns().stream().map(name -> of.schema().field(of.schema().indexOf(name))).toList());
-            return new Blocks(schema, granules(request, context).orElseThrow(), context);
+            Schema schema = SmallRows.schema(of.schema(), request.columns());
+            return blocksOf(schema, granules(request, context).orElseThrow(), context);
         }
 
         @Override

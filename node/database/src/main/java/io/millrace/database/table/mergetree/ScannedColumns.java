@@ -1,6 +1,7 @@
 package io.millrace.database.table.mergetree;
 
 import io.millrace.coordination.log.PartFact;
+import io.millrace.database.table.definition.Definitions;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.values.column.Column;
@@ -14,7 +15,6 @@ import io.millrace.values.type.string.StringType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The columns of a scan: stored ones, and the virtual columns {@code _part} and {@code _partition_id}. Immutable. */
 public final class ScannedColumns {
@@ -35,12 +35,7 @@ public final class ScannedColumns {
 
     /** Only for scans: a materialized view gets its rows before they are in a part. */
     public static TableDefinition withVirtual(TableDefinition table) {
-        List<Field> virtual = Stream.concat(table.virtualColumns().stream(),
-                VIRTUAL.stream().filter(name -> table.column(name).isEmpty()).map(name -> new Field(name, TEXT)))
-                .distinct()
-                .toList();
-        return new TableDefinition(table.database(), table.name(), table.uuid(), table.engine(), table.columns(),
-                virtual, table.sortingKey(), table.primaryKey(), table.partitionKey());
+        return Definitions.withVirtual(table, VIRTUAL.stream().map(name -> new Field(name, TEXT)).toList());
     }
 
     List<String> stored() {

@@ -6,7 +6,6 @@ import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.TypeName;
 import io.millrace.sql.table.BlockStream;
-import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
@@ -28,7 +27,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 
 /** Values that were computed when a mutation was submitted, as small tables. Filled by one thread, then only read. */
 final class FixedTables implements TableResolver {
@@ -67,13 +65,7 @@ final class FixedTables implements TableResolver {
     @Override
     public Optional<TableSource> table(String database, String name) {
         return Optional.ofNullable(blocks.get(name))
-                .map(block -> new Rows(new TableDefinition(database, name, new UUID(0, 0), "Memory",
-                        block.schema()
-                                .fields()
-                                .stream()
-                                .map(field -> ColumnDefinition.plain(field.name(), field.type()))
-                                .toList(),
-                        List.of(), List.of(), List.of(), null), block));
+                .map(block -> new Rows(TableDefinition.plain(database, name, "Memory", block.schema().fields()), block));
     }
 
     /** These tables, and the dictionaries of the node. */

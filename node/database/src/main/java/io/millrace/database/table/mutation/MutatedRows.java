@@ -1,5 +1,6 @@
 package io.millrace.database.table.mutation;
 
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
@@ -113,18 +114,9 @@ public final class MutatedRows {
         if (!has(target)) {
             return; // dropped since
         }
-        // Built anew, so that no old value stays in a dictionary or under a NULL.
         Column old = rows.length == left.length ? values : column(target, schemaVersion);
-        ColumnBuilder builder = target.field().type().newBuilder(left.length);
-        int next = 0;
-        for (int row = 0; row < left.length; row++) {
-            if (next < rows.length && rows[next] == row) {
-                builder.appendFrom(values, next++);
-            } else {
-                builder.appendFrom(old, row);
-            }
-        }
-        columns.put(target.id(), new Values(builder.build(), target.field().type(), schemaVersion));
+        DataType type = target.field().type();
+        columns.put(target.id(), new Values(SmallRows.replace(old, type, rows, values), type, schemaVersion));
     }
 
     /** A dictionary is built anew: an entry that none of these rows uses must not fail a function. */

@@ -73,7 +73,7 @@ public final class CompiledProjection implements ProjectionRecipe {
             try {
                 QueryContext context = contexts.get();
                 ProjectionQuery query = ProjectionQuery.of(each,
-                        Definitions.of(table, List.of(), List.of(), List.of(), List.of()), context);
+                        Definitions.of(table, List.of()), context);
                 projections.add(new CompiledProjection(each.name(), query, new ProjectionModes(table, combinesRows),
                         layout, context));
             } catch (UserException e) {

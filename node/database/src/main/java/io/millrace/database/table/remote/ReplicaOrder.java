@@ -50,7 +50,7 @@ record ReplicaOrder(String self, SettingValues settings, ToIntFunction<String> f
                 shuffleAndSort(order, node -> nodes.indexOf(node) == first ? 0 : 1);
             }
             case "nearest_hostname" -> shuffleAndSort(order, this::differingPlaces);
-            case "hostname_levenshtein_distance" -> shuffleAndSort(order, this::edits);
+            case "hostname_levenshtein_distance" -> shuffleAndSort(order, node -> NearestNames.distance(node, self));
             default -> throw new UserException(ErrorCode.UNKNOWN_LOAD_BALANCING, "Unknown load_balancing '" + rule
                     + "'. Use random, in_order, round_robin, first_or_random, nearest_hostname or"
                     + " hostname_levenshtein_distance");
@@ -67,9 +67,5 @@ record ReplicaOrder(String self, SettingValues settings, ToIntFunction<String> f
         return (int) IntStream.range(0, Math.min(node.length(), self.length()))
                 .filter(i -> node.charAt(i) != self.charAt(i))
                 .count();
-    }
-
-    private int edits(String node) {
-        return NearestNames.distance(node, self);
     }
 }

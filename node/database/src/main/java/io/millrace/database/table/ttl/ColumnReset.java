@@ -1,12 +1,12 @@
 package io.millrace.database.table.ttl;
 
 import io.millrace.coordination.log.ContentChecksum;
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.storage.merge.KeyedBlock;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.part.ContentHash;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.Field;
@@ -41,19 +41,9 @@ record ColumnReset(Expiry expiry, Field column, @Nullable CompiledExpressions de
 
     /** A copy of the block in which the given rows, in rising order, have other values in one column. */
     static Block replace(Block block, Field column, int[] rows, Column values) {
-        Column old = block.column(column.name());
-        // Built anew, so that no dictionary keeps a replaced value.
-        ColumnBuilder builder = column.type().newBuilder(block.rowCount());
-        int next = 0;
-        for (int row = 0; row < block.rowCount(); row++) {
-            if (next < rows.length && rows[next] == row) {
-                builder.appendFrom(values, next++);
-            } else {
-                builder.appendFrom(old, row);
-            }
-        }
+        Column replaced = SmallRows.replace(block.column(column.name()), column.type(), rows, values);
         List<Column> columns = new ArrayList<>(block.columns());
-        columns.set(block.schema().indexOf(column.name()), builder.build());
+        columns.set(block.schema().indexOf(column.name()), replaced);
         return new Block(block.schema(), columns, block.rowCount());
     }
 

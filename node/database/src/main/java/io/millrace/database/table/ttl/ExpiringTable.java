@@ -64,7 +64,7 @@ final class ExpiringTable {
         this.ttl = ttl;
         this.plain = plain;
         this.index = index;
-        this.bounds = new PartBounds(ttl, plain.layout(), added, index);
+        this.bounds = new PartBounds(ttl, added, index);
         this.hot = new Rounds(false, new Recompression(ttl, plain, added, index, entry));
         this.cold = new Rounds(true, new Recompression(ttl, plain, added, index, entry));
         this.onlyDropsParts = TableSetting.TTL_ONLY_DROP_PARTS.isOnIn(entry);

@@ -2,7 +2,6 @@ package io.millrace.database.table.ttl;
 
 import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.sql.execution.CompiledExpressions;
-import io.millrace.sql.function.Trait;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.SqlText;
@@ -96,7 +95,7 @@ final class Expiry {
 
     /** Every replica must come to the same rows, at any time. */
     static void requireDeterministic(Expression expression) {
-        ExpressionTraits.find(expression, Trait.VOLATILE, Trait.PER_QUERY).ifPresent(call -> {
+        ExpressionTraits.findNondeterministic(expression).ifPresent(call -> {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "A TTL must be deterministic, but it depends on " + SqlText.format(call));
         });

@@ -1,5 +1,6 @@
 package io.millrace.database.table.ttl;
 
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.aggregate.Accumulator;
 import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.aggregate.registry.AggregateRegistry;
@@ -72,11 +73,10 @@ final class GroupAssignment {
     }
 
     private Call bind(Expression.FunctionCall call) {
-        Block nothing = new Block(new Schema(List.of()), List.of(), 1);
         List<Argument> parameters = call.parameters()
                 .stream()
-                .map(each -> CompiledExpressions.compile(List.of(each), nothing.schema(), contexts))
-                .map(each -> new Argument(each.fields().getFirst().type(), each.apply(nothing).getFirst()))
+                .map(each -> CompiledExpressions.compile(List.of(each), SmallRows.ONE_ROW.schema(), contexts))
+                .map(each -> new Argument(each.fields().getFirst().type(), each.apply(SmallRows.ONE_ROW).getFirst()))
                 .toList();
         List<DataType> types = CompiledExpressions.compile(call.arguments(), table, contexts)
                 .fields()

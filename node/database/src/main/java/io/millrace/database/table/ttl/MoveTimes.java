@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * Otherwise it goes by the granule statistics. These can be some hours early where months are added, which does a move no harm.
  * Any thread.
  */
-record MoveTimes(List<Expiry> moves, Optional<Expiry> deletion, TableLayout layout, AddedColumns added,
+record MoveTimes(List<Expiry> moves, Optional<Expiry> deletion, AddedColumns added,
         PartIndex index) {
     /** Empty unless the table's policy has a cold disk. */
     static Optional<TierRules> rulesOf(StorageNames names, TableLayout layout, PartIndex index,
@@ -44,7 +44,7 @@ record MoveTimes(List<Expiry> moves, Optional<Expiry> deletion, TableLayout layo
                     deletion = new Expiry(rule.expression(), null, layout, contexts);
                 }
             }
-            return new TierRules(policy, destinations, new MoveTimes(moves, Optional.ofNullable(deletion), layout,
+            return new TierRules(policy, destinations, new MoveTimes(moves, Optional.ofNullable(deletion),
                     new AddedColumns(names.table(), layout, contexts), index)::of);
         });
     }
@@ -62,7 +62,7 @@ record MoveTimes(List<Expiry> moves, Optional<Expiry> deletion, TableLayout layo
         long last = rule.endsOf(part.parts().getFirst().manifest())
                 .map(rule::lastOf)
                 .orElseGet(() -> Stream
-                        .generate(PartBounds.rows(part, rule.requiredColumns().distinct().toList(), layout, added,
+                        .generate(PartBounds.rows(part, rule.requiredColumns().distinct().toList(), added,
                                 allowance))
                         .takeWhile(Objects::nonNull)
                         .mapToLong(rule::lastOf)

@@ -6,20 +6,16 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.database.table.mergetree.AddedColumns;
 import io.millrace.database.table.mutation.CompiledMutation;
-import io.millrace.storage.part.TableColumn;
-import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.table.GranulePruner;
 import io.millrace.storage.table.PartIndex;
 import io.millrace.storage.table.PartSnapshot;
-import io.millrace.storage.table.ReadRequest;
 import io.millrace.storage.table.TableScan;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.type.Block;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,16 +29,14 @@ final class PartBounds {
     private record Known(TableTtl.Bounds bounds, boolean isRead) {}
 
     private final TableTtl ttl;
-    private final TableLayout layout;
     private final AddedColumns added;
     private final PartIndex index;
     private final Map<PartId, Known> known = new ConcurrentHashMap<>();
     /** Whether a mutation updates rows; forgotten with it. */
     private final Map<MutationCommand, Boolean> updates = Collections.synchronizedMap(new WeakHashMap<>());
 
-    PartBounds(TableTtl ttl, TableLayout layout, AddedColumns added, PartIndex index) {
+    PartBounds(TableTtl ttl, AddedColumns added, PartIndex index) {
         this.ttl = ttl;
-        this.layout = layout;
         this.added = added;
         this.index = index;
     }
@@ -78,18 +72,14 @@ final class PartBounds {
     }
 
     private TableTtl.Bounds read(PartSnapshot part, long nowSeconds, Allowance allowance) {
-        return ttl.bounds(rows(part, ttl.requiredColumns(), layout, added, allowance), nowSeconds);
+        return ttl.bounds(rows(part, ttl.requiredColumns(), added, allowance), nowSeconds);
     }
 
     /** Gives these columns of all rows of one part in order, then null. */
-    static Supplier<@Nullable Block> rows(PartSnapshot part, List<String> wanted, TableLayout layout,
+    static Supplier<@Nullable Block> rows(PartSnapshot part, List<String> wanted,
             AddedColumns added,
             Allowance allowance) {
-        List<TableColumn> columns = added.withRequired(wanted, part.parts())
-                .stream()
-                .map(name -> Objects.requireNonNull(layout.column(name), name))
-                .toList();
-        TableScan scan = part.scan(new ReadRequest(columns, GranulePruner.NONE, added.constants()));
+        TableScan scan = part.scan(added.readRequest(wanted, part.parts(), GranulePruner.NONE));
         return () -> {
             allowance.nextBatch();
             Block block = scan.next();

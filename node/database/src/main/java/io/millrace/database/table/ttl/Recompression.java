@@ -78,7 +78,7 @@ final class Recompression {
     Recompression(TableTtl ttl, MergeRecipe plain, AddedColumns added, PartIndex index, TableEntry entry) {
         this.stages = ttl.recompressions()
                 .stream()
-                .map(rule -> new Stage(new PartBounds(rule.expiry(), plain.layout(), added, index),
+                .map(rule -> new Stage(new PartBounds(rule.expiry(), added, index),
                         new Mark(rule.codec())))
                 .toList();
         this.plain = plain;

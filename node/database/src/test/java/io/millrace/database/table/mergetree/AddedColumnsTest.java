@@ -7,6 +7,8 @@ import io.millrace.catalog.definition.Catalogs;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.insert.TableFixture;
+import io.millrace.storage.part.TableColumn;
+import io.millrace.storage.table.GranulePruner;
 import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +26,9 @@ final class AddedColumnsTest {
                 MergeTreeDefinition.of(table, new Macros(Map.of("shard", "1", "replica", "n1"))).layout(),
                 TableFixture.CONTEXTS);
 
-        assertThat(added.withRequired(List.of("due"), List.of())).containsExactly("due");
+        assertThat(added.readRequest(List.of("due"), List.of(), GranulePruner.NONE).columns())
+                .extracting(TableColumn::name)
+                .containsExactly("due");
         assertThatThrownBy(added::check).isInstanceOf(UserException.class).hasMessageContaining("Atlantis");
     }
 }
