@@ -5,6 +5,7 @@ import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.Session;
 import io.millrace.database.system.TextRows;
+import io.millrace.database.system.TypedRows;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
@@ -45,5 +46,10 @@ public record StatementCall(QueryContext context, Session session, ClientLink cl
 
     public QueryResult texts(List<String> columns, List<List<String>> rows) {
         return rows(TextRows.block(columns, rows));
+    }
+
+    /** One row with 1 or 0. */
+    public QueryResult result(boolean isTrue) {
+        return rows(TypedRows.block(List.of("result UInt8"), List.of(List.of(isTrue))));
     }
 }

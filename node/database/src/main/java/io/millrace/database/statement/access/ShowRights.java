@@ -9,7 +9,6 @@ import io.millrace.database.statement.StatementTask;
 import io.millrace.database.statement.show.ShowDefinition;
 import io.millrace.database.system.AccessListing;
 import io.millrace.database.system.TextRows;
-import io.millrace.database.system.TypedRows;
 import io.millrace.database.table.LiveTables;
 import io.millrace.sql.access.Grants;
 import io.millrace.sql.access.Need;
@@ -69,7 +68,7 @@ public record ShowRights(AccessListing all, CatalogHolder catalog,
                 .stream()
                 .map(element -> element.inDatabase(call.context().currentDatabase()))
                 .allMatch(element -> grants.has(element.privilege(), element.target()));
-        return call.rows(TypedRows.block(List.of("result UInt8"), List.of(List.of(hasAll))));
+        return call.result(hasAll);
     }
 
     private boolean isTable(String written, StatementCall call) {

@@ -8,7 +8,6 @@ import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.mergetree.MergeTreeSource;
-import io.millrace.database.table.mergetree.PartitionClause;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
@@ -25,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** MATERIALIZE and CLEAR of indexes and projections. Commands beside them that change the definition run first. */
 public record AlterIndexes(TargetTables targets, LiveTables tables, StatementTask<DdlStatement> ddl)
@@ -60,7 +60,7 @@ public record AlterIndexes(TargetTables targets, LiveTables tables, StatementTas
     List<Runnable> prepare(DdlStatement.AlterTable statement, QueryContext context) {
         QualifiedName name = statement.name().inDatabase(context.currentDatabase());
         Catalog catalog = targets.currentCatalog(name, context);
-        TableEntry table = catalog.require(catalog.require(name).innerTable().orElse(name));
+        TableEntry table = TargetTables.storing(catalog.require(name), catalog);
         List<AlterAction.Rewrite> rewrites = statement.actions()
                 .stream()
                 .filter(AlterAction.Rewrite.class::isInstance)
@@ -71,21 +71,15 @@ public record AlterIndexes(TargetTables targets, LiveTables tables, StatementTas
     }
 
     private static boolean exists(AlterAction.Rewrite rewrite, TableEntry table) {
-        if (rewrite instanceof AlterAction.RewriteProjection) {
-            boolean exists = table.elements()
-                    .projections()
-                    .stream()
-                    .anyMatch(each -> each.name().equals(rewrite.name()));
-            if (!exists && !rewrite.ifExists()) {
-                throw new UserException(ErrorCode.NO_SUCH_PROJECTION_IN_TABLE,
-                        "Table " + table.name() + " has no projection " + rewrite.name());
-            }
-            return exists;
-        }
-        boolean exists = table.elements().indexes().stream().anyMatch(index -> index.name().equals(rewrite.name()));
+        boolean isProjection = rewrite instanceof AlterAction.RewriteProjection;
+        Stream<String> names = isProjection
+                ? table.elements().projections().stream().map(DdlStatement.ProjectionDefinition::name)
+                : table.elements().indexes().stream().map(DdlStatement.IndexDefinition::name);
+        boolean exists = names.anyMatch(rewrite.name()::equals);
         if (!exists && !rewrite.ifExists()) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                    "Table " + table.name() + " has no index " + rewrite.name());
+            throw new UserException(
+                    isProjection ? ErrorCode.NO_SUCH_PROJECTION_IN_TABLE : ErrorCode.BAD_ARGUMENTS,
+                    "Table " + table.name() + " has no " + (isProjection ? "projection " : "index ") + rewrite.name());
         }
         return exists;
     }
@@ -104,8 +98,7 @@ public record AlterIndexes(TargetTables targets, LiveTables tables, StatementTas
         Map<Optional<String>, AlterAction> built = new LinkedHashMap<>();
         Map<Optional<String>, List<AlterAction.Rewrite>> cleared = new LinkedHashMap<>();
         for (AlterAction.Rewrite rewrite : rewrites) {
-            Optional<String> partition = Optional.ofNullable(rewrite.partition())
-                    .flatMap(choice -> new PartitionClause(source.meaning(), context).id(choice));
+            Optional<String> partition = source.partitionOf(rewrite.partition(), context);
             if (rewrite.clears()) {
                 cleared.computeIfAbsent(partition, _ -> new ArrayList<>()).add(rewrite);
             } else {

@@ -56,7 +56,7 @@ public record AlterParts(TargetTables targets, LiveTables tables, Retention rete
     private Runnable prepare(AlterAction action, TableEntry table, QueryContext context) {
         return switch (action) {
             case AlterAction.DropPartition drop -> {
-                Optional<String> partition = targets.partitionOf(table, drop.partition(), context);
+                Optional<String> partition = targets.sourceOf(table).partitionOf(drop.partition(), context);
                 new DropLimits(tables, context.settings()).checkPartition(table, partition);
                 yield () -> targets.mergesOf(table)
                         .drops()
@@ -76,7 +76,7 @@ public record AlterParts(TargetTables targets, LiveTables tables, Retention rete
                             "Cannot MATERIALIZE TTL: table " + table.name() + " has no TTL");
                 }
                 Optional<String> partition = Optional.ofNullable(materialize.partition())
-                        .flatMap(choice -> targets.partitionOf(table, choice, context));
+                        .flatMap(choice -> targets.sourceOf(table).partitionOf(choice, context));
                 yield () -> materialize(table, partition, context);
             }
             default -> throw new UserException(ErrorCode.NOT_IMPLEMENTED,

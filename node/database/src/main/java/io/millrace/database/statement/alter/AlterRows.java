@@ -2,7 +2,6 @@ package io.millrace.database.statement.alter;
 
 import io.millrace.catalog.ddl.DdlService;
 import io.millrace.catalog.definition.TableEntry;
-import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.table.QueryContext;
@@ -28,10 +27,7 @@ public record AlterRows(TargetTables targets, DdlService ddl) implements RowChan
                 ErrorCode.NOT_IMPLEMENTED, context);
         MutationSubmission submission = new MutationSubmission(table, targets, ddl, context);
         statement.actions().forEach(submission::add);
-        long sync = context.settings().get(QuerySettings.MUTATIONS_SYNC);
-        if (statement.actions().stream().anyMatch(AlterAction.ClearColumn.class::isInstance)) {
-            sync = Math.max(sync, TargetTables.alterSync(context));
-        }
+        long sync = ShardChanges.mutationsSync(statement, context);
         return List.of(submission.prepare(statement.actions(), false, sync));
     }
 }

@@ -32,6 +32,6 @@ public record LightweightDelete(TargetTables targets,
                 List.of(new AlterAction.Assignment("_row_exists", Literal.IntegerLiteral.of(0))), statement.partition(),
                 statement.where());
         return List.of(submission.prepare(List.of(shown), true,
-                context.settings().get(QuerySettings.LIGHTWEIGHT_DELETES_SYNC)));
+                ShardChanges.mutationsSync(statement, context)));
     }
 }

@@ -5,10 +5,8 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.MutationCommand;
-import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.distributed.TablePlacements;
 import io.millrace.database.table.mergetree.MergeTreeSource;
-import io.millrace.database.table.mergetree.PartitionClause;
 import io.millrace.database.table.mutation.MutationPlanner;
 import io.millrace.database.table.mutation.SharedValues;
 import io.millrace.sql.syntax.AlterAction;
@@ -41,20 +39,23 @@ final class MutationSubmission {
     private final Set<Optional<String>> partitions = new LinkedHashSet<>();
 
     MutationSubmission(TableEntry table, TargetTables targets, DdlService ddl, QueryContext context) {
-        LiveTables tables = targets.tables();
         this.ddl = ddl;
         this.table = table;
         this.context = context;
         this.merges = targets.mergesOf(table);
         this.placements = targets.placements();
-        if (!(tables.find(table.uuid()).orElse(null) instanceof MergeTreeSource open)
-                || open.meaning().layout().schemaVersion() != table.schemaVersion()) {
-            throw new UserException(ErrorCode.ABORTED,
-                    "Table " + table.name() + " is being altered. Nothing was changed; send the statement again");
-        }
-        this.source = open;
-        this.planner = new MutationPlanner(table, open.meaning().layout(), open.keys().get().keyColumns(), context,
-                tables, targets.order().orElseGet(() -> SharedValues.of(Map.of())));
+        this.source = targets.findSource(table)
+                .filter(open -> open.meaning().layout().schemaVersion() == table.schemaVersion())
+                .orElseThrow(() -> new UserException(
+                        ErrorCode.ABORTED,
+                        "Table " + table.name() + " is being altered. Nothing was changed; send the statement again"));
+        this.planner = new MutationPlanner(
+                table,
+                source.meaning().layout(),
+                source.keys().get().keyColumns(),
+                context,
+                targets.tables(),
+                targets.order().orElseGet(() -> SharedValues.of(Map.of())));
     }
 
     /** The table itself, or the hidden table of a materialized view. */
@@ -83,8 +84,7 @@ final class MutationSubmission {
     }
 
     private Optional<String> include(DdlStatement.@Nullable PartitionChoice choice) {
-        Optional<String> partition = choice == null ? Optional.empty()
-                : new PartitionClause(source.meaning(), context).id(choice);
+        Optional<String> partition = source.partitionOf(choice, context);
         partitions.add(partition);
         return partition;
     }

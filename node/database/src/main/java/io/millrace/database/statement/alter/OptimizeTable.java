@@ -6,7 +6,6 @@ import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.mergetree.DeduplicateRule;
 import io.millrace.database.table.mergetree.MergeTreeSource;
-import io.millrace.database.table.mergetree.PartitionClause;
 import io.millrace.database.table.projection.ProjectionModes;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.settings.QuerySettings;
@@ -37,8 +36,7 @@ public record OptimizeTable(TargetTables targets, LiveTables tables) implements 
             throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
                     "OPTIMIZE does not take PARTITION ALL; FINAL without PARTITION merges all partitions");
         }
-        Optional<String> partition = Optional.ofNullable(statement.partition())
-                .flatMap(choice -> new PartitionClause(table.meaning(), context).id(choice));
+        Optional<String> partition = table.partitionOf(statement.partition(), context);
         if (statement.deduplicateBy() != null) {
             ProjectionModes.checkDeduplicate(storing(name));
         }

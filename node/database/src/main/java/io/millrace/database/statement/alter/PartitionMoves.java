@@ -2,15 +2,12 @@ package io.millrace.database.statement.alter;
 
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
-import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.cut.FrozenOffsets;
 import io.millrace.database.statement.define.DropLimits;
 import io.millrace.database.system.ShownStatements;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.mergetree.AttachedRows;
 import io.millrace.database.table.mergetree.MergeTreeDefinition;
-import io.millrace.database.table.mergetree.MergeTreeSource;
-import io.millrace.database.table.mergetree.PartitionClause;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.PartitionCommand;
@@ -58,16 +55,8 @@ public record PartitionMoves(TargetTables targets, Partitions partitions, TableS
     }
 
     private PartitionTable open(TableEntry table) {
-        return AttachedRows.partitionTable(table, sourceOf(table),
+        return AttachedRows.partitionTable(table, targets.sourceOf(table),
                 targets.mergesOf(table), targets.storage().policies(), services.contexts());
-    }
-
-    private MergeTreeSource sourceOf(TableEntry table) {
-        if (table.kind().has(TableKind.Feature.PARTS)
-                && targets.tables().find(table.uuid()).orElse(null) instanceof MergeTreeSource source) {
-            return source;
-        }
-        throw targets.withoutParts(table);
     }
 
     private final class Planner {
@@ -192,7 +181,7 @@ public record PartitionMoves(TargetTables targets, Partitions partitions, TableS
         }
 
         private PartChoice choiceOf(DdlStatement.PartitionChoice partition) {
-            return PartChoice.in(new PartitionClause(sourceOf(table).meaning(), context).id(partition));
+            return PartChoice.in(targets.sourceOf(table).partitionOf(partition, context));
         }
 
         private String onePartition(DdlStatement.PartitionChoice partition) {
@@ -204,8 +193,8 @@ public record PartitionMoves(TargetTables targets, Partitions partitions, TableS
         /** Another table with the same columns and keys. */
         private PartitionTable openAlike(QualifiedName name) {
             TableEntry other = catalog.require(name.inDatabase(context.currentDatabase()));
-            MergeTreeDefinition theirs = sourceOf(other).meaning();
-            MergeTreeDefinition ours = sourceOf(table).meaning();
+            MergeTreeDefinition theirs = targets.sourceOf(other).meaning();
+            MergeTreeDefinition ours = targets.sourceOf(table).meaning();
             String both = "Tables " + table.name() + " and " + other.name() + " have different ";
             List<String> different = Stream.concat(columnsOnlyIn(ours, theirs), columnsOnlyIn(theirs, ours)).toList();
             if (!different.isEmpty()) {

@@ -8,10 +8,12 @@ import io.millrace.coordination.log.MutationCommand;
 import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.mutation.SharedValues;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.mergescheduler.TableMerges;
 import java.util.List;
@@ -72,6 +74,17 @@ public record ShardChanges(AlterParts parts, LoggedDdl logged) {
 
     public static long alterSync(QueryContext context) {
         return TargetTables.alterSync(context);
+    }
+
+    /** What it waits for, as {@code mutations_sync}; 0 unless it is a mutation. */
+    public static long mutationsSync(Statement statement, QueryContext context) {
+        if (statement instanceof DdlStatement.DeleteFrom) {
+            return context.settings().get(QuerySettings.LIGHTWEIGHT_DELETES_SYNC);
+        }
+        long sync = isMutation(statement) ? context.settings().get(QuerySettings.MUTATIONS_SYNC) : 0;
+        return SyntaxTrees.any(statement, AlterAction.ClearColumn.class::isInstance)
+                ? Math.max(sync, alterSync(context))
+                : sync;
     }
 
     /** The catalog with every statement that was logged before this call. */

@@ -1,7 +1,6 @@
 package io.millrace.database.statement.alter;
 
 import io.millrace.catalog.definition.TableEntry;
-import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.database.system.StorageNames;
 import io.millrace.database.table.mergetree.MergeTreeSource;
@@ -20,10 +19,7 @@ import java.util.function.Supplier;
 record StorageMove(TargetTables targets, Tiers tiers, TableEntry table, PartitionCommand.MoveToStorage command) {
     /** Checks the command. Nothing changes until the result is run. */
     Runnable prepare(QueryContext context) {
-        if (!table.kind().has(TableKind.Feature.PARTS)
-                || !(targets.tables().find(table.uuid()).orElse(null) instanceof MergeTreeSource source)) {
-            throw targets.withoutParts(table);
-        }
+        MergeTreeSource source = targets.sourceOf(table);
         PolicyVolume target = new StorageNames(table, tiers.policies()).destination(command.isVolume(), command.name());
         RequestedMove request = tiers.request(source.replica(), targets.mergesOf(table), context.allowance());
         Supplier<List<PartFact>> parts = switch (command.parts()) {
@@ -32,7 +28,7 @@ record StorageMove(TargetTables targets, Tiers tiers, TableEntry table, Partitio
                 yield () -> part(request, name, target);
             }
             case PartitionCommand.InPartition in -> {
-                String partition = targets.partitionOf(table, in.partition(), context)
+                String partition = source.partitionOf(in.partition(), context)
                         .orElseThrow(() -> new UserException(ErrorCode.SUPPORT_IS_DISABLED,
                                 "MOVE takes one partition, not PARTITION ALL"));
                 yield () -> partition(request, partition, target);

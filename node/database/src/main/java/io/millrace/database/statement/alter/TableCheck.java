@@ -8,7 +8,6 @@ import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.system.TypedRows;
 import io.millrace.database.table.mergetree.MergeTreeSource;
-import io.millrace.database.table.mergetree.PartitionClause;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.PartitionCommand;
 import io.millrace.sql.syntax.Statement;
@@ -47,8 +46,9 @@ public record TableCheck(TargetTables targets) implements StatementTask<Statemen
             throw new UserException(ErrorCode.NO_SUCH_DATA_PART,
                     "Table " + statement.name() + " has no part '" + part.name() + "' on this node");
         }
-        return call.rows(!context.settings().get(QuerySettings.CHECK_QUERY_SINGLE_VALUE_RESULT) ? byPart(parts)
-                : summary(parts));
+        return context.settings().get(QuerySettings.CHECK_QUERY_SINGLE_VALUE_RESULT)
+                ? call.result(parts.stream().allMatch(part -> part.problem().isEmpty()))
+                : call.rows(byPart(parts));
     }
 
     private Predicate<PartFact> choice(PartitionCommand.@Nullable Parts parts, MergeTreeSource table,
@@ -59,7 +59,7 @@ public record TableCheck(TargetTables targets) implements StatementTask<Statemen
         return switch (parts) {
             case PartitionCommand.NamedPart named -> part -> part.name().equals(named.name());
             case PartitionCommand.InPartition in -> {
-                Optional<String> id = new PartitionClause(table.meaning(), context).id(in.partition());
+                Optional<String> id = table.partitionOf(in.partition(), context);
                 yield part -> id.map(part.tablePartition()::equals).orElse(true);
             }
         };
@@ -96,11 +96,6 @@ public record TableCheck(TargetTables targets) implements StatementTask<Statemen
             }
             return String.valueOf(e.getMessage());
         }
-    }
-
-    private static Block summary(List<Checked> parts) {
-        return TypedRows.block(List.of("result UInt8"),
-                List.of(List.of(parts.stream().allMatch(part -> part.problem().isEmpty()))));
     }
 
     private static Block byPart(List<Checked> parts) {

@@ -13,11 +13,9 @@ import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.TablePlacements;
 import io.millrace.database.table.mergetree.MergeTreeSource;
-import io.millrace.database.table.mergetree.PartitionClause;
 import io.millrace.database.table.mutation.SharedValues;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
-import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableOpener;
@@ -106,11 +104,13 @@ public record TargetTables(LiveTables tables, StorageServices storage, CurrentCa
                 statement + " is not supported for " + name + ": it is not a MergeTree table");
     }
 
-    Optional<String> partitionOf(TableEntry table, DdlStatement.PartitionChoice choice, QueryContext context) {
-        if (tables.find(table.uuid()).orElse(null) instanceof MergeTreeSource source) {
-            return new PartitionClause(source.meaning(), context).id(choice);
-        }
-        throw withoutParts(table);
+    /** Empty unless it is an open MergeTree table. */
+    Optional<MergeTreeSource> findSource(TableEntry table) {
+        return tables.find(table.uuid()).map(rows -> rows instanceof MergeTreeSource source ? source : null);
+    }
+
+    MergeTreeSource sourceOf(TableEntry table) {
+        return findSource(table).orElseThrow(() -> withoutParts(table));
     }
 
     TablePlacements placements() {
@@ -121,7 +121,7 @@ public record TargetTables(LiveTables tables, StorageServices storage, CurrentCa
         return merges().find(table.uuid()).orElseThrow(() -> withoutParts(table));
     }
 
-    UserException withoutParts(TableEntry table) {
+    private UserException withoutParts(TableEntry table) {
         return tables.reason(table)
                 .map(reason -> new UserException(ErrorCode.UNKNOWN_TABLE, reason))
                 .orElseGet(() -> new UserException(ErrorCode.NOT_IMPLEMENTED,

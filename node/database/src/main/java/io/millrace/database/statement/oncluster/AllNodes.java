@@ -74,7 +74,7 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
             case Statement.SystemCommand _ -> true;
             case Statement.Kill kill ->
                 kill.target() == Statement.KillTarget.QUERY || (kill.mode() == Statement.KillMode.TEST
-                        && !onCluster().isOneShard());
+                        && !logged.storage().isOneShard());
             case DdlStatement.Truncate truncate -> !TemporaryTable.isTargetOf(truncate, context)
                     && isOfNode(truncate.name().inDatabase(context.currentDatabase()));
             default -> false;
@@ -174,7 +174,7 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
                 .max(Comparator.comparingInt(List::size))
                 .orElse(List.of());
         if (columns.isEmpty()) {
-            return report.answer(call, logged.tables());
+            return report.answer(call);
         }
         var _ = report.judge(call.context());
         List<List<String>> rows = new ArrayList<>();
@@ -208,9 +208,5 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
             case DdlStatement.Truncate s -> new DdlStatement.Truncate(s.ifExists(), s.name(), null, s.sync());
             default -> throw new IllegalArgumentException("not taken: " + statement.getClass().getSimpleName());
         };
-    }
-
-    private OnClusterContext onCluster() {
-        return new OnClusterContext(logged);
     }
 }

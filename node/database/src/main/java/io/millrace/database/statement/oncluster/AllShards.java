@@ -108,7 +108,7 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
             throw new UserException(ErrorCode.UNFINISHED, "The mutation is done in all live shards. " + report.notes());
         }
         tables.forEach(this::showHere);
-        return report.answer(call, changes.logged().tables());
+        return report.answer(call);
     }
 
     /** Queues the statement behind all DDL statements, unless those since the check have changed its meaning or who may send it. */

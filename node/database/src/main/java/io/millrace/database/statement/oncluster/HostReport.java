@@ -5,17 +5,12 @@ import io.millrace.coordination.ddl.DdlResult;
 import io.millrace.coordination.shard.ShardNode;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
-import io.millrace.database.system.TextRows;
-import io.millrace.sql.execution.SelectExecutor;
-import io.millrace.sql.execution.SelectResult;
+import io.millrace.database.system.RowSink;
+import io.millrace.database.system.TypedRows;
 import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.syntax.SqlText;
-import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.sql.table.TableResolver;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.type.Block;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,8 +19,8 @@ import java.util.stream.Collectors;
 /** How a statement went in each shard or on each node, and the answer that {@code distributed_ddl_output_mode} makes of it. Immutable. */
 record HostReport(List<Line> lines) {
 
-    private static final String COLUMNS = "host String, port UInt16, status Nullable(Int64), error String,"
-            + " num_hosts_remaining UInt64, num_hosts_active UInt64, shard String";
+    private static final List<String> COLUMNS = List.of("host String", "port UInt16", "status Nullable(Int64)",
+            "error String", "num_hosts_remaining UInt64", "num_hosts_active UInt64", "shard String");
 
     /**
      * @param who    "Shard 01" or "Node n1"
@@ -97,30 +92,25 @@ record HostReport(List<Line> lines) {
     }
 
     /** ClickHouse's columns, and the shard. */
-    QueryResult answer(StatementCall call, TableResolver tables) {
+    QueryResult answer(StatementCall call) {
         if (!judge(call.context())) {
             return call.done();
         }
         long remaining = lines.stream().filter(line -> line.result().isEmpty()).count();
         long active = lines.stream().filter(Line::isLate).count();
-        String rows = lines.stream()
-                .map(line -> "(%s, %s, %s, %s, %d, %d, %s)".formatted(SqlText.string(line.node().name()),
-                        portOf(line.node()), line.result().map(how -> Integer.toString(how.errorCode())).orElse("NULL"),
-                        SqlText.string(line.text()), remaining, active, SqlText.string(line.shard())))
-                .collect(Collectors.joining(", "));
-        // Without the statement's settings and time limit, which must not cut the answer to what has happened.
-        try (SelectResult result = SelectExecutor.execute(
-                TextRows.parse("SELECT * FROM values(" + SqlText.string(COLUMNS) + ", " + rows + ")"),
-                QueryContext.builder(call.context().principal()).build(), tables)) {
-            List<Block> blocks = new ArrayList<>();
-            for (Block block = result.next(); block != null; block = result.next()) {
-                blocks.add(block);
-            }
-            return call.rows(BlockStream.of(result.schema(), blocks));
+        List<List<Object>> rows = new ArrayList<>();
+        for (Line line : lines) {
+            Object status = RowSink.lazy(() -> line.result().map(DdlResult::errorCode));
+            rows.add(List.of(
+                    line.node().name(), portOf(line.node()), status, line.text(), remaining, active, line.shard()));
         }
+        return call.rows(TypedRows.block(COLUMNS, rows));
     }
 
-    private static String portOf(ShardNode node) {
-        return node.live().map(info -> info.addresses().get("tcp")).map(at -> at.replaceFirst(".*:", "")).orElse("0");
+    private static int portOf(ShardNode node) {
+        return node.live()
+                .map(info -> info.addresses().get("tcp"))
+                .map(at -> Integer.parseInt(at.replaceFirst(".*:", "")))
+                .orElse(0);
     }
 }

@@ -42,11 +42,6 @@ record OnClusterContext(LoggedDdl logged) {
         return logged.storage();
     }
 
-    /** In rescue mode no other shard can be reached. */
-    boolean isOneShard() {
-        return storage().topologies().known().map(Topology::isOneShard).orElse(true);
-    }
-
     List<NodeBehind> nodesBehind() {
         return new ClusterLevel(storage().context().znodes()).behind();
     }

@@ -152,10 +152,10 @@ public final class OnClusterExecution implements ClusterWork {
     private void await(Statement statement, OnClusterAttributes terms, TableEntry table, OptionalLong logged,
             QueryContext context) {
         if (ShardChanges.isMutation(statement) && table.kind().has(TableKind.Feature.PARTS)) {
-            awaitMutation(table, logged, OnClusterStatement.mutationsSync(statement, context));
+            awaitMutation(table, logged, ShardChanges.mutationsSync(statement, context));
         } else if (table.kind().has(TableKind.Feature.REPLICA)
                 && (ShardChanges.alterSync(context) >= 2
-                        || OnClusterStatement.mutationsSync(statement, context) >= 2)) {
+                        || ShardChanges.mutationsSync(statement, context) >= 2)) {
             changes.awaitReplicas(table);
             OnClusterStatement.otherTablesOf(statement)
                     .forEach(other -> storing(terms, other).ifPresent(changes::awaitReplicas));

@@ -111,15 +111,4 @@ final class OnClusterStatement {
     static UserException refused(String what, String advice) {
         return new UserException(ErrorCode.NOT_IMPLEMENTED, what + " is not supported ON CLUSTER. " + advice);
     }
-
-    /** What it waits for, as {@code mutations_sync}; 0 unless it is a mutation. */
-    static long mutationsSync(Statement statement, QueryContext context) {
-        if (statement instanceof DdlStatement.DeleteFrom) {
-            return context.settings().get(QuerySettings.LIGHTWEIGHT_DELETES_SYNC);
-        }
-        long sync = ShardChanges.isMutation(statement) ? context.settings().get(QuerySettings.MUTATIONS_SYNC) : 0;
-        return SyntaxTrees.any(statement, AlterAction.ClearColumn.class::isInstance)
-                ? Math.max(sync, ShardChanges.alterSync(context))
-                : sync;
-    }
 }

@@ -40,7 +40,7 @@ public record PartialFill(LoggedDdl logged, StatementTask<DdlStatement.CreateMat
     }
 
     private boolean missesShards(Query query, QueryContext context) {
-        return !new OnClusterContext(logged).isOneShard()
+        return !logged.storage().isOneShard()
                 && RowOrigin.ofRows(query, context.currentDatabase(), logged.catalog().catalog())
                         .contains(RowOrigin.OWN_SHARD);
     }

@@ -29,7 +29,7 @@ public record ShardedDdl(ShardChanges changes, StatementTask<DdlStatement.Create
 
     @Override
     public boolean takes(DdlStatement statement, QueryContext context) {
-        return !onCluster().isOneShard() && dependsOnRows(statement, context);
+        return !changes.logged().storage().isOneShard() && dependsOnRows(statement, context);
     }
 
     private boolean dependsOnRows(DdlStatement statement, QueryContext context) {

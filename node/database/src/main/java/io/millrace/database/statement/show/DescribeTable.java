@@ -6,7 +6,7 @@ import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.system.ShownCodecs;
-import io.millrace.database.system.TextRows;
+import io.millrace.database.system.TypedRows;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.function.tuple.Subcolumn;
@@ -21,17 +21,13 @@ import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
-import io.millrace.values.column.ByteColumn;
-import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
-import io.millrace.values.type.number.NumberType;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -39,6 +35,11 @@ import java.util.stream.Stream;
 
 /** DESCRIBE of a table, a table function or a query. */
 public record DescribeTable(CatalogHolder catalog, TableResolver tables) implements StatementTask<Statement.Describe> {
+    /** The last is shown only with the subcolumns. */
+    private static final List<String> COLUMNS = List.of("name String", "type String", "default_type String",
+            "default_expression String", "comment String", "codec_expression String", "ttl_expression String",
+            "is_subcolumn UInt8");
+
     @Override
     public QueryResult run(Statement.Describe statement, StatementCall call) {
         QueryContext context = call.context();
@@ -50,17 +51,15 @@ public record DescribeTable(CatalogHolder catalog, TableResolver tables) impleme
             case FromItem.QuerySource q -> ofSchema(SelectExecutor.describe(q.query(), context, tables));
             default -> ofSchema(SelectExecutor.describe(SmallRows.selectAll(statement.source()), context, tables));
         };
-        List<List<String>> rows = Stream
-                .concat(columns.stream(),
-                        withSubcolumns ? columns.stream().flatMap(Described::subcolumns) : Stream.<Described> empty())
-                .map(c -> List.of(c.name(), typeText(c.declaredType(), context), c.kind(), c.expression(), c.comment(),
-                        c.codecs(), c.ttl()))
-                .toList();
-        Block texts = TextRows.block(
-                List.of("name", "type", "default_type", "default_expression", "comment", "codec_expression",
-                        "ttl_expression"),
-                rows);
-        return call.rows(withSubcolumns ? withSubcolumnFlag(texts, columns.size()) : texts);
+        boolean isPretty = context.settings().get(QuerySettings.PRINT_PRETTY_TYPE_NAMES);
+        List<List<Object>> rows = new ArrayList<>();
+        columns.forEach(column -> rows.add(column.row(isPretty, false)));
+        if (withSubcolumns) {
+            columns.stream().flatMap(Described::subcolumns).forEach(part -> rows.add(part.row(isPretty, true)));
+        }
+        Block all = TypedRows.block(COLUMNS, rows);
+        List<Field> shown = all.schema().fields().subList(0, COLUMNS.size() - (withSubcolumns ? 0 : 1));
+        return call.rows(SmallRows.pick(all, new Schema(shown)));
     }
 
     /** A row of DESCRIBE. */
@@ -71,6 +70,11 @@ public record DescribeTable(CatalogHolder catalog, TableResolver tables) impleme
                 DataType part = Objects.requireNonNull(Subcolumn.find(type, path)).type();
                 return new Described(name + "." + path, part, part, "", "", comment, codecs, ttl);
             });
+        }
+
+        List<Object> row(boolean isPretty, boolean isSubcolumn) {
+            String typeText = isPretty ? declaredType.prettyText(0) : declaredType.text();
+            return List.of(name, typeText, kind, expression, comment, codecs, ttl, isSubcolumn);
         }
     }
 
@@ -104,24 +108,10 @@ public record DescribeTable(CatalogHolder catalog, TableResolver tables) impleme
         return rows;
     }
 
-    private static String typeText(DataType type, QueryContext context) {
-        return context.settings().get(QuerySettings.PRINT_PRETTY_TYPE_NAMES) ? type.prettyText(0) : type.text();
-    }
-
     private static List<Described> ofSchema(Schema schema) {
         return schema.fields()
                 .stream()
                 .map(f -> new Described(f.name(), f.type(), f.declaredType(), "", "", "", "", ""))
                 .toList();
-    }
-
-    private static Block withSubcolumnFlag(Block texts, int firstSubcolumn) {
-        List<Field> fields = new ArrayList<>(texts.schema().fields());
-        fields.add(new Field("is_subcolumn", NumberType.UINT8));
-        byte[] flags = new byte[texts.rowCount()];
-        Arrays.fill(flags, firstSubcolumn, flags.length, (byte) 1);
-        List<Column> columns = new ArrayList<>(texts.columns());
-        columns.add(new ByteColumn(flags, 0, flags.length));
-        return new Block(new Schema(fields), columns, flags.length);
     }
 }

@@ -6,12 +6,10 @@ import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
-import io.millrace.database.system.TypedRows;
 import io.millrace.database.table.LiveTables;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
-import java.util.List;
 import java.util.Optional;
 
 /** EXISTS. */
@@ -33,6 +31,6 @@ public record TellExistence(CatalogHolder catalog, LiveTables tables) implements
                                 && (statement.kind() == Statement.EntityKind.TABLE || entry.get().kind().isView()));
             }
         };
-        return call.rows(TypedRows.block(List.of("result UInt8"), List.of(List.of(isThere))));
+        return call.result(isThere);
     }
 }
