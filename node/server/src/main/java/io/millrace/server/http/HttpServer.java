@@ -102,12 +102,6 @@ public final class HttpServer {
         this.upkeep = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("http-upkeep", true));
     }
 
-    /** Without TLS, and without the console. */
-    public static HttpServer start(HttpServerOptions options, QueryService queries, OutputEncodings encodings,
-            NodeHealth health, MeterList meters) {
-        return start(options, queries, encodings, health, meters, Optional.empty(), Optional.empty());
-    }
-
     /** @throws ConfigException when a port cannot be bound; says which key to change */
     public static HttpServer start(HttpServerOptions options, QueryService queries, OutputEncodings encodings,
             NodeHealth health, MeterList meters, Optional<HttpsPort> https, Optional<WebConsole> console) {

@@ -3,7 +3,6 @@ package io.millrace.server.login;
 import io.millrace.api.http.Credentials;
 import io.millrace.catalog.access.Directory;
 import io.millrace.catalog.access.credential.Networks;
-import io.millrace.catalog.access.credential.Password;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Meters;
@@ -13,7 +12,6 @@ import io.millrace.database.session.ClientFacts;
 import io.millrace.server.config.User;
 import io.millrace.server.login.Verdict.Known;
 import io.millrace.server.login.Verdict.Refused;
-import io.millrace.server.login.token.IssuedTokens;
 import io.millrace.sql.access.Identity;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.UserClauses;
@@ -72,19 +70,6 @@ public final class Authentication {
         this.log = new RefusalLog(ticker);
         this.wrongTotal = meters.counter("millrace_wrong_passwords_total",
                 "Failed logins (wrong name, password, certificate, token or address) on any port.");
-    }
-
-    /** With the users of a configuration alone, and without an audit trail. */
-    public Authentication(Supplier<Map<String, User>> configured, Ticker ticker, Meters meters) {
-        this(configured, () -> Directory.EMPTY, IssuedTokens.none()::verify, () -> false, AuditTrail.NONE,
-                InstantSource.system(), ticker, meters);
-    }
-
-    /** As a node without a section {@code users}: user default, without a password, on this machine alone. */
-    public static Authentication ofThisMachine() {
-        Map<String, User> users = Map.of(Credentials.DEFAULT_USER,
-                new User(Password.NONE, Networks.THIS_MACHINE, SettingValues.DEFAULTS));
-        return new Authentication(() -> users, Ticker.SYSTEM, Meters.NONE);
     }
 
     /**

@@ -1,5 +1,10 @@
 package io.millrace.server.main;
 
+import io.millrace.api.rpc.proto.Consumer;
+import io.millrace.api.rpc.proto.Member;
+import io.millrace.api.rpc.proto.QueueEntry;
+import io.millrace.api.rpc.proto.Replica;
+import io.millrace.api.rpc.proto.Table;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.KnownWriter;
@@ -18,12 +23,8 @@ import io.millrace.ingest.consume.KafkaTableConsumer;
 import io.millrace.ingest.seek.SeekCommand;
 import io.millrace.ingest.seek.TableSeek;
 import io.millrace.server.rpc.AdminSource;
-import io.millrace.server.rpc.ConsumerView;
 import io.millrace.server.rpc.DrainService;
-import io.millrace.server.rpc.MemberView;
-import io.millrace.server.rpc.PartView;
-import io.millrace.server.rpc.QueueEntryView;
-import io.millrace.server.rpc.ReplicaView;
+import io.millrace.server.rpc.Answers;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.TableSource;
 import io.millrace.storage.replica.Fetch;
@@ -38,9 +39,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The node as its admin RPC sees it. Stateless; any thread. */
@@ -55,16 +54,16 @@ record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker,
     }
 
     @Override
-    public List<MemberView> members() {
+    public List<Member> members() {
         StorageServices storage = node.services().storage();
-        return MemberView.all(node.membership().live(), KnownWriter.list(storage.context().znodes()),
+        return Answers.members(node.membership().live(), KnownWriter.list(storage.context().znodes()),
                 storage.topologies().current(), nodeName());
     }
 
     // ------------------------------------------------------------------------------------------------------ consumers
 
     @Override
-    public List<ConsumerView> consumers(TableFilter filter) {
+    public List<Consumer> consumers(TableFilter filter) {
         filter.database().ifPresent(node.tables()::requireDatabase);
         LedgerCounters counters = new LedgerCounters();
         return node.tables()
@@ -76,7 +75,7 @@ record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker,
                 .flatMap(consumed -> consumed.consumers()
                         .stream()
                         .sorted(Comparator.comparingInt(status -> status.index()))
-                        .map(status -> ConsumerView.of(status, consumed.group(), counters.of(status))))
+                        .map(status -> Answers.consumer(status, consumed.group(), counters::of)))
                 .toList();
     }
 
@@ -84,14 +83,8 @@ record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker,
     private final class LedgerCounters {
         private boolean isUnreachable;
 
-        Function<TopicPartitionRef, Optional<Counters>> of(ConsumerStatus status) {
-            return partition -> status.assignments()
-                    .stream()
-                    .filter(each -> each.topic().equals(partition.topic())
-                            && each.topicPartition() == partition.topicPartition())
-                    .findFirst()
-                    .flatMap(ConsumerStatus.Assignment::ledger)
-                    .flatMap(this::read);
+        Optional<Counters> of(ConsumerStatus.Assignment assignment) {
+            return assignment.ledger().flatMap(this::read);
         }
 
         private Optional<Counters> read(LedgerKey key) {
@@ -137,7 +130,7 @@ record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker,
     // --------------------------------------------------------------------------------------------------------- tables
 
     @Override
-    public List<TableView> tables(TableFilter filter) {
+    public List<Table> tables(TableFilter filter) {
         filter.database().ifPresent(node.tables()::requireDatabase);
         return node.catalog()
                 .tables()
@@ -147,66 +140,61 @@ record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker,
                 .toList();
     }
 
-    private TableView table(TableEntry table) {
-        Optional<TableReplica> replica = node.replicas().find(table.uuid());
-        Optional<Size> size = replica.map(RunningNodeAdmin::size);
-        Optional<Long> rows = size.map(Size::rowCount)
-                .or(() -> node.tables().find(table.uuid()).flatMap(TableSource::exactRowCount));
-        return new TableView(table.database(), table.name().name(), table.engineName(), table.uuid().toString(),
-                replica.map(r -> r.path().path()), table.schemaVersion(), table.isDetached(), optional(rows),
-                optional(size.map(Size::partCount)), optional(size.map(Size::sizeBytes)));
-    }
-
-    /** What queries see of a table's parts. */
-    private record Size(long rowCount, long partCount, long sizeBytes) {}
-
-    private static Size size(TableReplica replica) {
+    /** Its sizes are what queries on this node see. */
+    private Table table(TableEntry table) {
+        Table.Builder out = Table.newBuilder()
+                .setDatabase(table.database())
+                .setName(table.name().name())
+                .setEngine(table.engineName())
+                .setUuid(table.uuid().toString())
+                .setSchemaVersion(table.schemaVersion())
+                .setDetached(table.isDetached());
+        TableReplica replica = node.replicas().find(table.uuid()).orElse(null);
+        if (replica == null) {
+            node.tables().find(table.uuid()).flatMap(TableSource::exactRowCount).ifPresent(out::setRows);
+            return out.build();
+        }
         try (PartSnapshot snapshot = replica.storage().snapshot()) {
-            return new Size(snapshot.rowCount(), snapshot.parts().size(),
-                    snapshot.parts().stream().mapToLong(part -> part.fact().sizeBytes()).sum());
+            return out.setReplicatedPath(replica.path().path())
+                    .setRows(snapshot.rowCount())
+                    .setParts(snapshot.parts().size())
+                    .setBytes(snapshot.parts().stream().mapToLong(part -> part.fact().sizeBytes()).sum())
+                    .build();
         }
     }
 
-    private static OptionalLong optional(Optional<Long> value) {
-        return value.map(OptionalLong::of).orElse(OptionalLong.empty());
-    }
-
     @Override
-    public List<ReplicaView> replicas(TableRef table) {
+    public List<Replica> replicas(TableRef table) {
         TableReplica own = replica(table);
         List<ReplicaStatus> all = own.registry().list();
-        OptionalLong lastIndex = own.log().lastIndex();
-        OptionalLong logEnd = OptionalLong.of(lastIndex.orElse(-1));
+        long logEnd = own.log().lastIndex().orElse(-1);
         return all.stream()
-                .map(status -> ReplicaView.of(status, logEnd, status.replica().equals(own.replica())
-                        ? Optional.of(ReplicaView.Detail.of(own.view()))
-                        : Optional.empty()))
+                .map(status -> Answers.replica(
+                        status, logEnd, status.replica().equals(own.replica()) ? Optional.of(own.view()) : Optional.empty()))
                 .toList();
     }
 
     @Override
-    public PartList parts(TableRef table, int limit) {
+    public List<PartRecord> parts(TableRef table) {
         TableReplica replica = replica(table);
-        List<PartRecord> all = Stream
-                .concat(replica.storage().partSet().stream(), replica.storage().prepared().stream())
+        return Stream.concat(replica.storage().partSet().stream(), replica.storage().prepared().stream())
                 .sorted(Comparator.comparing(PartRecord::fact, Comparator.comparing(PartFact::tablePartition)
                         .thenComparingLong(PartFact::minBlock)
                         .thenComparing(fact -> fact.partId().toString())))
                 .toList();
-        return new PartList(all.stream().limit(limit).map(PartView::of).toList(), all.size());
     }
 
     @Override
-    public List<QueueEntryView> queue(TableFilter filter) {
+    public List<QueueEntry> queue(TableFilter filter) {
         filter.database().ifPresent(node.tables()::requireDatabase);
         Map<UUID, TableEntry> byId = new HashMap<>();
         node.catalog().tables().filter(table -> accepts(filter, table)).forEach(table -> byId.put(table.uuid(), table));
         long nowNs = ticker.nanoTime();
-        List<QueueEntryView> queue = new ArrayList<>();
+        List<QueueEntry> queue = new ArrayList<>();
         for (Fetch fetch : node.fetches()) {
             TableEntry table = byId.get(fetch.table().tableId());
             if (table != null) {
-                queue.add(QueueEntryView.of(table.database(), table.name().name(), fetch, nowNs));
+                queue.add(Answers.queueEntry(table, fetch, nowNs));
             }
         }
         return queue;

@@ -49,25 +49,6 @@ public final class AdminServer implements AutoCloseable {
         this.port = server.getPort();
     }
 
-    /** Binds and serves clients on this machine, without failpoints. */
-    public static AdminServer start(String host, int port, AdminSource source) {
-        return start(host, port, source, Authentication.ofThisMachine(), Optional.empty());
-    }
-
-    /** Binds and serves without TLS. */
-    public static AdminServer start(String host, int port, AdminSource source, Authentication authentication,
-            Optional<ArmedFailpoints> failpoints) {
-        return start(host, port, source, authentication, Optional.empty(), failpoints);
-    }
-
-    /** Binds and serves without the rebalance, the recovery and backups. */
-    public static AdminServer start(String host, int port, AdminSource source, Authentication authentication,
-            Optional<CurrentSslContext> tls, Optional<ArmedFailpoints> failpoints) {
-        return start(host, port, source, authentication, CallRights.withoutDirectory(), tls, failpoints,
-                Optional.empty(), Optional.empty(),
-                Optional.empty());
-    }
-
     /**
      * Binds and serves.
      *

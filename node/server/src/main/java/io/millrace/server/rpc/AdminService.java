@@ -2,6 +2,7 @@ package io.millrace.server.rpc;
 
 import io.grpc.stub.StreamObserver;
 import io.millrace.api.rpc.proto.AdminGrpc;
+import io.millrace.api.rpc.proto.Assignment;
 import io.millrace.api.rpc.proto.ListConsumersRequest;
 import io.millrace.api.rpc.proto.ListConsumersResponse;
 import io.millrace.api.rpc.proto.ListMembersRequest;
@@ -24,15 +25,15 @@ import io.millrace.api.rpc.proto.TopicPartition;
 import io.millrace.ingest.seek.SeekCommand;
 import io.millrace.ingest.seek.SeekTarget;
 import io.millrace.ingest.seek.TableSeek;
-import io.millrace.server.rpc.AdminSource.PartList;
 import io.millrace.server.rpc.AdminSource.TableFilter;
 import io.millrace.server.rpc.AdminSource.TableRef;
 import io.millrace.server.rpc.AdminSource.TopicPartitionRef;
-import io.millrace.server.rpc.ConsumerView.AssignmentView;
+import io.millrace.storage.store.PartRecord;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,11 +52,10 @@ final class AdminService extends AdminGrpc.AdminImplBase {
 
     @Override
     public void listMembers(ListMembersRequest request, StreamObserver<ListMembersResponse> observer) {
-        answer("ListMembers", observer,
-                () -> ListMembersResponse.newBuilder()
-                        .setNode(source.nodeName())
-                        .addAllMembers(source.members().stream().map(Answers::member).toList())
-                        .build());
+        answer("ListMembers", observer, () -> ListMembersResponse.newBuilder()
+                .setNode(source.nodeName())
+                .addAllMembers(source.members())
+                .build());
     }
 
     @Override
@@ -63,10 +63,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         answer("ListConsumers", observer,
                 () -> ListConsumersResponse.newBuilder()
                         .setNode(source.nodeName())
-                        .addAllConsumers(source.consumers(filter(request.getDatabase(), request.getTable()))
-                                .stream()
-                                .map(Answers::consumer)
-                                .toList())
+                        .addAllConsumers(source.consumers(filter(request.getDatabase(), request.getTable())))
                         .build());
     }
 
@@ -74,9 +71,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     public void pauseConsumption(PauseConsumptionRequest request, StreamObserver<PauseConsumptionResponse> observer) {
         answer("PauseConsumption", observer, () -> {
             TableRef table = table(request.getDatabase(), request.getTable());
-            Optional<TopicPartitionRef> scope = request.hasTopicPartition()
-                    ? Optional.of(topicPartition(request.getTopicPartition()))
-                    : Optional.empty();
+            Optional<TopicPartitionRef> scope = scope(request.hasTopicPartition(), request.getTopicPartition());
             source.pauseConsumption(table, scope);
             LOG.info("consumption of {} paused by the admin RPC: {}", table, describe(scope));
             return PauseConsumptionResponse.newBuilder()
@@ -91,9 +86,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
             StreamObserver<ResumeConsumptionResponse> observer) {
         answer("ResumeConsumption", observer, () -> {
             TableRef table = table(request.getDatabase(), request.getTable());
-            Optional<TopicPartitionRef> scope = request.hasTopicPartition()
-                    ? Optional.of(topicPartition(request.getTopicPartition()))
-                    : Optional.empty();
+            Optional<TopicPartitionRef> scope = scope(request.hasTopicPartition(), request.getTopicPartition());
             source.resumeConsumption(table, scope);
             LOG.info("consumption of {} resumed by the admin RPC: {}", table, describe(scope));
             return ResumeConsumptionResponse.newBuilder()
@@ -108,10 +101,8 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         answer("SeekConsumption", observer, () -> {
             TableRef table = table(request.getDatabase(), request.getTable());
             SeekTarget target = SeekMessages.target(request);
-            Optional<TopicPartitionRef> scope = request.hasTopicPartition()
-                    ? Optional.of(topicPartition(request.getTopicPartition()))
-                    : Optional.empty();
-            List<AssignmentView> here = request.hasOffset() ? assignedHere(table, scope) : List.of();
+            Optional<TopicPartitionRef> scope = scope(request.hasTopicPartition(), request.getTopicPartition());
+            List<Assignment> here = request.hasOffset() ? assignedHere(table, scope) : List.of();
             if (here.isEmpty()) {
                 SeekCommand order = new SeekCommand(scope.map(TopicPartitionRef::topic),
                         scope.stream().mapToInt(TopicPartitionRef::topicPartition).findFirst(), target);
@@ -119,11 +110,14 @@ final class AdminService extends AdminGrpc.AdminImplBase {
             }
             // The owner can commit what it has read first.
             TopicPartitionRef partition = scope.orElseThrow();
+            Assignment before = here.getFirst();
+            OptionalLong committed =
+                    before.hasCommitted() ? OptionalLong.of(before.getCommitted()) : OptionalLong.empty();
             source.seekConsumption(table, partition, request.getOffset());
             LOG.info("consumption of {} sent to another offset by the admin RPC: {} from {} to {}", table, partition,
-                    here.getFirst().committed(), request.getOffset());
-            return SeekMessages.response(source.nodeName(), List.of(new TableSeek.Moved(partition.topic(),
-                    partition.topicPartition(), here.getFirst().committed(), request.getOffset())));
+                    committed, request.getOffset());
+            return SeekMessages.response(source.nodeName(), List.of(
+                    new TableSeek.Moved(partition.topic(), partition.topicPartition(), committed, request.getOffset())));
         });
     }
 
@@ -132,10 +126,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         answer("ListTables", observer,
                 () -> ListTablesResponse.newBuilder()
                         .setNode(source.nodeName())
-                        .addAllTables(source.tables(filter(request.getDatabase(), request.getTable()))
-                                .stream()
-                                .map(Answers::table)
-                                .toList())
+                        .addAllTables(source.tables(filter(request.getDatabase(), request.getTable())))
                         .build());
     }
 
@@ -144,10 +135,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         answer("ListReplicas", observer,
                 () -> ListReplicasResponse.newBuilder()
                         .setNode(source.nodeName())
-                        .addAllReplicas(source.replicas(table(request.getDatabase(), request.getTable()))
-                                .stream()
-                                .map(Answers::replica)
-                                .toList())
+                        .addAllReplicas(source.replicas(table(request.getDatabase(), request.getTable())))
                         .build());
     }
 
@@ -158,12 +146,12 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS,
                         "limit " + request.getLimit() + " is not between 1 and " + MAX_PARTS);
             }
-            PartList found = source.parts(table(request.getDatabase(), request.getTable()),
-                    request.getLimit() == 0 ? DEFAULT_PARTS : request.getLimit());
+            List<PartRecord> all = source.parts(table(request.getDatabase(), request.getTable()));
+            int limit = request.getLimit() == 0 ? DEFAULT_PARTS : request.getLimit();
             return ListPartsResponse.newBuilder()
                     .setNode(source.nodeName())
-                    .addAllParts(found.parts().stream().map(Answers::part).toList())
-                    .setTotal(found.total())
+                    .addAllParts(all.stream().limit(limit).map(Answers::part).toList())
+                    .setTotal(all.size())
                     .build();
         });
     }
@@ -173,10 +161,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         answer("ListQueue", observer,
                 () -> ListQueueResponse.newBuilder()
                         .setNode(source.nodeName())
-                        .addAllEntries(source.queue(filter(request.getDatabase(), request.getTable()))
-                                .stream()
-                                .map(Answers::queueEntry)
-                                .toList())
+                        .addAllEntries(source.queue(filter(request.getDatabase(), request.getTable())))
                         .build());
     }
 
@@ -192,16 +177,13 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         observer.onCompleted();
     }
 
-    private List<AssignmentView> assignedHere(TableRef table, Optional<TopicPartitionRef> scope) {
-        return source.consumers(only(table))
+    private List<Assignment> assignedHere(TableRef table, Optional<TopicPartitionRef> scope) {
+        return source.consumers(filter(table.database(), table.table()))
                 .stream()
-                .flatMap(consumer -> consumer.assignments().stream())
-                .filter(assignment -> scope.map(assignment::is).orElse(true))
+                .flatMap(consumer -> consumer.getAssignmentsList().stream())
+                .filter(each -> scope.isEmpty()
+                        || scope.get().equals(new TopicPartitionRef(each.getTopic(), each.getPartition())))
                 .toList();
-    }
-
-    private static TableFilter only(TableRef table) {
-        return new TableFilter(Optional.of(table.database()), Optional.of(table.table()));
     }
 
     private static TableFilter filter(String database, String table) {
@@ -217,12 +199,15 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         return new TableRef(database, table);
     }
 
-    private static TopicPartitionRef topicPartition(TopicPartition partition) {
+    private static Optional<TopicPartitionRef> scope(boolean isGiven, TopicPartition partition) {
+        if (!isGiven) {
+            return Optional.empty();
+        }
         if (partition.getTopic().isEmpty() || partition.getPartition() < 0) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "not a topic partition: topic='" + partition.getTopic()
                     + "' partition=" + partition.getPartition());
         }
-        return new TopicPartitionRef(partition.getTopic(), partition.getPartition());
+        return Optional.of(new TopicPartitionRef(partition.getTopic(), partition.getPartition()));
     }
 
     private static String describe(Optional<TopicPartitionRef> scope) {

@@ -1,10 +1,15 @@
 package io.millrace.server.rpc;
 
+import io.millrace.api.rpc.proto.Consumer;
+import io.millrace.api.rpc.proto.Member;
+import io.millrace.api.rpc.proto.QueueEntry;
+import io.millrace.api.rpc.proto.Replica;
+import io.millrace.api.rpc.proto.Table;
 import io.millrace.ingest.seek.SeekCommand;
 import io.millrace.ingest.seek.TableSeek;
+import io.millrace.storage.store.PartRecord;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * The running node, as the admin RPC needs it. Called from many threads at once; a call may wait for ZooKeeper, within a
@@ -24,10 +29,10 @@ public interface AdminSource {
     }
 
     /** The nodes, by name; this one is among them while its session lasts. */
-    List<MemberView> members();
+    List<Member> members();
 
     /** The consumers of this node, by database, table and index. */
-    List<ConsumerView> consumers(TableFilter filter);
+    List<Consumer> consumers(TableFilter filter);
 
     /** Stops fetching, of the whole table when no topic partition is given. Harmless to repeat. */
     void pauseConsumption(TableRef table, Optional<TopicPartitionRef> topicPartition);
@@ -46,16 +51,16 @@ public interface AdminSource {
     List<TableSeek.Moved> moveLedgers(TableRef table, SeekCommand order);
 
     /** Tables and views, detached ones included, by database and name. */
-    List<TableView> tables(TableFilter filter);
+    List<Table> tables(TableFilter filter);
 
     /** All replicas of one table, by name. */
-    List<ReplicaView> replicas(TableRef table);
+    List<Replica> replicas(TableRef table);
 
     /** The parts of one table here, prepared ones included, by table partition and block number. */
-    PartList parts(TableRef table, int limit);
+    List<PartRecord> parts(TableRef table);
 
     /** Parts that are known and not here, oldest first. */
-    List<QueueEntryView> queue(TableFilter filter);
+    List<QueueEntry> queue(TableFilter filter);
 
     /** Names one table. */
     record TableRef(String database, String table) {
@@ -87,35 +92,8 @@ public interface AdminSource {
 
     /** Which tables are asked for; empty is all. A name that no table has gives an empty answer, not an error. */
     record TableFilter(Optional<String> database, Optional<String> table) {
-        /** Every table. */
-        public static final TableFilter ALL = new TableFilter(Optional.empty(), Optional.empty());
-
         public boolean accepts(String databaseName, String tableName) {
             return database.map(databaseName::equals).orElse(true) && table.map(tableName::equals).orElse(true);
         }
     }
-
-    /**
-     * The first parts of a table.
-     *
-     * @param total how many there are
-     */
-    record PartList(List<PartView> parts, long total) {
-        public PartList {
-            parts = List.copyOf(parts);
-            if (total < parts.size()) {
-                throw new IllegalArgumentException("total=" + total + " parts=" + parts.size());
-            }
-        }
-    }
-
-    /**
-     * A table or view.
-     *
-     * @param replicatedPath the table's znode; empty when it has no parts, such as a view
-     * @param rowCount       what queries on this node see; empty when it keeps no rows or is detached
-     */
-    record TableView(String database, String name, String engine, String uuid, Optional<String> replicatedPath,
-            int schemaVersion, boolean isDetached, OptionalLong rowCount, OptionalLong partCount,
-            OptionalLong sizeBytes) {}
 }

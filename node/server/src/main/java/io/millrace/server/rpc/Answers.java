@@ -3,79 +3,130 @@ package io.millrace.server.rpc;
 import com.google.protobuf.Timestamp;
 import io.millrace.api.rpc.proto.Assignment;
 import io.millrace.api.rpc.proto.Consumer;
-import io.millrace.api.rpc.proto.ConsumerException;
 import io.millrace.api.rpc.proto.ConsumerTotals;
 import io.millrace.api.rpc.proto.Member;
-import io.millrace.api.rpc.proto.MemberShard;
 import io.millrace.api.rpc.proto.MessageCounters;
 import io.millrace.api.rpc.proto.Part;
 import io.millrace.api.rpc.proto.PartState;
 import io.millrace.api.rpc.proto.QueueEntry;
 import io.millrace.api.rpc.proto.Replica;
-import io.millrace.api.rpc.proto.ReplicaDetail;
 import io.millrace.api.rpc.proto.SourceRange;
-import io.millrace.api.rpc.proto.Table;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.coordination.fence.KnownWriter;
 import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.replica.ReplicaStatus;
+import io.millrace.coordination.shard.Shard;
+import io.millrace.coordination.shard.Topology;
 import io.millrace.ingest.consume.ConsumerStatus;
-import io.millrace.server.rpc.AdminSource.TableView;
+import io.millrace.storage.replica.Fetch;
+import io.millrace.storage.replica.ReplicaSummary;
+import io.millrace.storage.store.PartRecord;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The node's records as messages. Stateless. */
-final class Answers {
+public final class Answers {
     private Answers() {}
 
-    static Member member(MemberView member) {
-        Member.Builder out = Member.newBuilder()
-                .setName(member.name())
-                .setThisNode(member.isThisNode())
-                .setAlive(member.isAlive())
-                .setRelease(member.release())
-                .setInstanceId(member.instanceId())
-                .putAllAddresses(member.addresses())
-                .putAllMacros(member.macros());
-        member.startedAt().ifPresent(at -> out.setStarted(timestamp(at)));
-        member.shard()
-                .ifPresent(shard -> out.setShard(MemberShard.newBuilder()
-                        .setName(shard.name())
-                        .setNumber(shard.number())
-                        .setWeight(shard.weight())
-                        .setState(shard.isEmptied() ? "EMPTIED" : shard.state().name())));
+    /** The live nodes, then the stopped ones. A data directory that runs under another name now is one node, not two. */
+    public static List<Member> members(
+            List<NodeInfo> live, List<KnownWriter> known, Topology topology, String thisNode) {
+        Map<String, Shard> shards = new HashMap<>();
+        topology.withEmptied().forEach(shard -> shard.nodes().forEach(node -> shards.put(node.name(), shard)));
+        Set<String> names = live.stream().map(NodeInfo::name).collect(Collectors.toSet());
+        Set<String> installations = live.stream().map(NodeInfo::installationId).collect(Collectors.toSet());
+        Stream<Member> stopped = known.stream()
+                .filter(each -> !names.contains(each.node())
+                        && (shards.containsKey(each.node()) || !installations.contains(each.installationId())))
+                .map(each -> stoppedMember(each.node(), thisNode));
+        return Stream.concat(live.stream().map(info -> liveMember(info, thisNode)), stopped)
+                .map(member -> inShard(member, shards.get(member.getName())))
+                .toList();
+    }
+
+    static Member liveMember(NodeInfo info, String thisNode) {
+        return Member.newBuilder()
+                .setName(info.name())
+                .setThisNode(info.name().equals(thisNode))
+                .setAlive(true)
+                .setRelease(info.release())
+                .setStarted(timestamp(info.startedAtMs()))
+                .setInstanceId(info.instanceId())
+                .putAllAddresses(info.addresses())
+                .putAllMacros(info.macros())
+                .build();
+    }
+
+    static Member stoppedMember(String name, String thisNode) {
+        return Member.newBuilder().setName(name).setThisNode(name.equals(thisNode)).build();
+    }
+
+    /** @param shard null until a new node has applied the DDL log */
+    private static Member inShard(Member member, @Nullable Shard shard) {
+        if (shard == null) {
+            return member;
+        }
+        Member.Builder out = member.toBuilder();
+        if (!member.getAlive()) {
+            out.putMacros("shard", shard.name()); // the one macro that is known of a stopped node
+        }
+        out.getShardBuilder()
+                .setName(shard.name())
+                .setNumber(shard.number())
+                .setWeight(shard.weight())
+                .setState(shard.isEmptied() ? "EMPTIED" : shard.state().name());
         return out.build();
     }
 
-    static Consumer consumer(ConsumerView consumer) {
+    /** @param counters those of an assignment's ledger, where they are at hand */
+    public static Consumer consumer(
+            ConsumerStatus status, String group, Function<ConsumerStatus.Assignment, Optional<Counters>> counters) {
         Consumer.Builder out = Consumer.newBuilder()
-                .setDatabase(consumer.database())
-                .setTable(consumer.table())
-                .setIndex(consumer.index())
-                .setConsumerId(consumer.consumerId())
-                .setGroup(consumer.group())
-                .setState(consumer.state())
-                .setStateReason(consumer.stateReason())
-                .setTotals(totals(consumer.totals()));
-        consumer.assignments().forEach(each -> out.addAssignments(assignment(each)));
-        consumer.exceptions()
-                .forEach(each -> out.addExceptions(
-                        ConsumerException.newBuilder().setTime(timestamp(each.time())).setText(each.text())));
-        consumer.lastPoll().ifPresent(at -> out.setLastPoll(timestamp(at)));
-        consumer.lastCommit().ifPresent(at -> out.setLastCommit(timestamp(at)));
-        consumer.lastRebalance().ifPresent(at -> out.setLastRebalance(timestamp(at)));
+                .setDatabase(status.database())
+                .setTable(status.table())
+                .setIndex(status.index())
+                .setConsumerId(status.consumerId())
+                .setGroup(group)
+                .setState(status.state().name())
+                .setStateReason(status.stateReason())
+                .setTotals(totals(status.counts()));
+        status.assignments().forEach(each -> out.addAssignments(assignment(each, counters.apply(each))));
+        for (ConsumerStatus.ExceptionEntry each : status.exceptions()) {
+            out.addExceptionsBuilder().setTime(timestamp(each.time())).setText(each.text());
+        }
+        Optional.ofNullable(status.lastPollTime()).ifPresent(at -> out.setLastPoll(timestamp(at)));
+        Optional.ofNullable(status.lastCommitTime()).ifPresent(at -> out.setLastCommit(timestamp(at)));
+        Optional.ofNullable(status.lastRebalanceTime()).ifPresent(at -> out.setLastRebalance(timestamp(at)));
         return out.build();
     }
 
-    private static Assignment assignment(ConsumerView.AssignmentView assignment) {
+    private static Assignment assignment(ConsumerStatus.Assignment assignment, Optional<Counters> counters) {
+        long position = assignment.nextOffset();
         Assignment.Builder out = Assignment.newBuilder()
                 .setTopic(assignment.topic())
                 .setPartition(assignment.topicPartition())
-                .setPhase(assignment.phase())
+                .setPhase(assignment.phase().name())
                 .setPaused(assignment.isPaused())
-                .setPosition(assignment.position())
+                .setPosition(position)
                 .setEpoch(assignment.epoch());
-        assignment.committed().ifPresent(out::setCommitted);
-        assignment.endOffset().ifPresent(out::setEndOffset);
-        assignment.lag().ifPresent(out::setLag);
-        assignment.counters().ifPresent(each -> out.setCounters(counters(each)));
+        assignment.committedOffset().ifPresent(out::setCommitted);
+        if (assignment.lag().isPresent()) {
+            // The consumer counts its lag from its position. The answer's lag is all that is not yet in the tables.
+            long end = position + assignment.lag().getAsLong();
+            out.setEndOffset(end).setLag(Math.max(0, end - assignment.committedOffset().orElse(position)));
+        }
+        counters.ifPresent(each -> out.setCounters(counters(each)));
         return out.build();
     }
 
@@ -108,40 +159,25 @@ final class Answers {
                 .build();
     }
 
-    static Table table(TableView table) {
-        Table.Builder out = Table.newBuilder()
-                .setDatabase(table.database())
-                .setName(table.name())
-                .setEngine(table.engine())
-                .setUuid(table.uuid())
-                .setSchemaVersion(table.schemaVersion())
-                .setDetached(table.isDetached());
-        table.replicatedPath().ifPresent(out::setReplicatedPath);
-        table.rowCount().ifPresent(out::setRows);
-        table.partCount().ifPresent(out::setParts);
-        table.sizeBytes().ifPresent(out::setBytes);
-        return out.build();
-    }
-
-    static Replica replica(ReplicaView replica) {
+    /** @param own present only for this node's replica */
+    public static Replica replica(ReplicaStatus status, long logEndIndex, Optional<ReplicaSummary> own) {
         Replica.Builder out = Replica.newBuilder()
-                .setName(replica.name())
-                .setNode(replica.node())
-                .setAlive(replica.isAlive())
-                .setAppliedIndex(replica.appliedIndex())
-                .setStateHash(replica.stateHash());
-        replica.logEndIndex().ifPresent(out::setLogEndIndex);
-        replica.detail()
-                .ifPresent(detail -> out.setDetail(ReplicaDetail.newBuilder()
-                        .setPhase(detail.phase())
-                        .setQueueSize(detail.queueSize())
-                        .setReadOnly(detail.readOnlyReason().isPresent())
-                        .setReadOnlyReason(detail.readOnlyReason().orElse(""))
-                        .setLastException(detail.lastException().orElse(""))));
+                .setName(status.replica())
+                .setNode(status.state().node())
+                .setAlive(status.isAlive())
+                .setAppliedIndex(status.state().appliedIndex())
+                .setStateHash(status.state().stateHash())
+                .setLogEndIndex(logEndIndex);
+        own.ifPresent(summary -> out.getDetailBuilder()
+                .setPhase(summary.phase().name())
+                .setQueueSize(summary.queueSize())
+                .setReadOnly(!summary.reason().isEmpty())
+                .setReadOnlyReason(summary.reason())
+                .setLastException(summary.lastError()));
         return out.build();
     }
 
-    static Part part(PartView part) {
+    static Part part(PartRecord part) {
         PartFact fact = part.fact();
         Part.Builder out = Part.newBuilder()
                 .setName(fact.name())
@@ -160,8 +196,8 @@ final class Answers {
                 .setContentChecksum(fact.contentChecksum().toString())
                 .setFileChecksum(fact.fileChecksum())
                 .setOrigin(part.origin())
-                .setSchemaVersion(fact.schemaVersion());
-        part.changedAt().ifPresent(at -> out.setChanged(timestamp(at)));
+                .setSchemaVersion(fact.schemaVersion())
+                .setChanged(timestamp(part.changedAtMs()));
         fact.sourceRanges()
                 .forEach(range -> out.addSources(SourceRange.newBuilder()
                         .setTopicId(range.topicId())
@@ -172,22 +208,27 @@ final class Answers {
         return out.build();
     }
 
-    static QueueEntry queueEntry(QueueEntryView entry) {
+    /** @param nowNs by the node's ticker */
+    public static QueueEntry queueEntry(TableEntry table, Fetch fetch, long nowNs) {
         return QueueEntry.newBuilder()
-                .setDatabase(entry.database())
-                .setTable(entry.table())
-                .setPartName(entry.partName())
-                .setPartId(entry.partId())
-                .setState(entry.state())
-                .setAgeMs(entry.age().toMillis())
-                .setTries(entry.tries())
-                .setLastError(entry.lastError().orElse(""))
-                .setOrigin(entry.origin())
-                .setBytes(entry.sizeBytes())
+                .setDatabase(table.database())
+                .setTable(table.name().name())
+                .setPartName(fetch.part().name())
+                .setPartId(fetch.part().partId().toString())
+                .setState(fetch.state().name())
+                .setAgeMs(TimeUnit.NANOSECONDS.toMillis(Math.max(0, nowNs - fetch.queuedAtNs())))
+                .setTries(fetch.tries())
+                .setLastError(fetch.lastError())
+                .setOrigin(fetch.origin())
+                .setBytes(fetch.part().sizeBytes())
                 .build();
     }
 
-    static Timestamp timestamp(Instant at) {
+    static Timestamp timestamp(long atMs) {
+        return timestamp(Instant.ofEpochMilli(atMs));
+    }
+
+    private static Timestamp timestamp(Instant at) {
         return Timestamp.newBuilder().setSeconds(at.getEpochSecond()).setNanos(at.getNano()).build();
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.server.rpc;
 
-import com.google.protobuf.Timestamp;
 import io.grpc.stub.StreamObserver;
 import io.millrace.api.rpc.proto.BackupJobInfo;
 import io.millrace.api.rpc.proto.BackupJobRequest;
@@ -26,7 +25,6 @@ import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -70,7 +68,7 @@ public final class BackupService extends BackupsGrpc.BackupsImplBase {
     }
 
     private BackupJobInfo started(Statement statement) {
-        return info(job(new CallerStatement(queries).run(SqlText.format(statement)).getFirst().text("id")));
+        return info(job(run(statement).getFirst().text("id")));
     }
 
     @Override
@@ -124,7 +122,7 @@ public final class BackupService extends BackupsGrpc.BackupsImplBase {
                         .setEncrypted(row.number("is_encrypted") != 0)
                         .setProblem(row.text("problem"));
                 if (row.number("time") != 0) {
-                    entry.setTime(time(row.number("time")));
+                    entry.setTime(Answers.timestamp(row.number("time")));
                 }
             }
             return list.build();
@@ -208,7 +206,7 @@ public final class BackupService extends BackupsGrpc.BackupsImplBase {
                 .setBase(start.wanted().base())
                 .setNode(start.node())
                 .setUser(start.user())
-                .setStarted(time(start.atMs()))
+                .setStarted(Answers.timestamp(start.atMs()))
                 .setPhase(job.phase())
                 .setTotalFiles(counts.expected().files())
                 .setTotalBytes(counts.expected().bytes())
@@ -216,10 +214,6 @@ public final class BackupService extends BackupsGrpc.BackupsImplBase {
                 .setSkippedBytes(counts.skipped().bytes())
                 .addAllNotices(job.notices())
                 .setError(job.error());
-        return (job.isRunning() ? info : info.setEnded(time(job.endedAtMs()))).build();
-    }
-
-    private static Timestamp time(long atMs) {
-        return Answers.timestamp(Instant.ofEpochMilli(atMs));
+        return (job.isRunning() ? info : info.setEnded(Answers.timestamp(job.endedAtMs()))).build();
     }
 }

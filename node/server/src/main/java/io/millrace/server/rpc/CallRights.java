@@ -10,7 +10,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
-import io.millrace.catalog.access.Directory;
 import io.millrace.catalog.access.Principals;
 import io.millrace.database.audit.AuditTrail;
 import io.millrace.database.session.ClientFacts;
@@ -24,12 +23,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks the calls of an authenticated user against its grants, and records them in the audit trail. For any thread. */
 public record CallRights(Principals principals, AuditTrail audit) {
+    private static final Context.Key<Verdict.Known> USER = Context.key("user");
     private static final Context.Key<Principal> CALLER = Context.key("principal");
     private static final Context.Key<ClientFacts> CLIENT = Context.key("client");
 
-    /** For a node that has only the users of its configuration. */
-    static CallRights withoutDirectory() {
-        return new CallRights(Principals.of(() -> Directory.EMPTY), AuditTrail.NONE);
+    /** Who has made the call that this thread answers. */
+    static Verdict.Known user() {
+        return Objects.requireNonNull(USER.get(), "no call");
     }
 
     /** With its rights, for the thread that answers the call. */
@@ -61,7 +61,7 @@ public record CallRights(Principals principals, AuditTrail audit) {
                     + " has a readonly profile, and " + checked.method()
                     + " needs write access. Connect as another user"));
         }
-        Context context = Context.current().withValues(CALLER, caller, CLIENT, client);
+        Context context = Context.current().withValues(USER, user, CALLER, caller, CLIENT, client);
         return checked.before(Contexts.interceptCall(context, checked, headers, next));
     }
 

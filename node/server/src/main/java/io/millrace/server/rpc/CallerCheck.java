@@ -1,7 +1,5 @@
 package io.millrace.server.rpc;
 
-import io.grpc.Context;
-import io.grpc.Contexts;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -19,7 +17,6 @@ import io.millrace.server.login.Verdict;
 import io.millrace.values.error.UserException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -31,8 +28,6 @@ final class CallerCheck implements ServerInterceptor {
             Metadata.ASCII_STRING_MARSHALLER);
     private static final String HOW = "Send it in the authorization metadata with the Basic or Bearer scheme;"
             + " 'millrace admin' has --user and --password for it";
-
-    private static final Context.Key<Verdict.Known> CALLER = Context.key("caller");
 
     private final Authentication authentication;
     private final CallRights rights;
@@ -60,19 +55,12 @@ final class CallerCheck implements ServerInterceptor {
             return refuse(call, e);
         }
         return switch (verdict) {
-            case Verdict.Known known ->
-                Contexts.interceptCall(Context.current().withValue(CALLER, known), call, headers,
-                        (_, _) -> rights.start(known, clientOf(call), call, headers, next));
+            case Verdict.Known known -> rights.start(known, clientOf(call), call, headers, next);
             case Verdict.Refused refused -> {
                 await(refused.delay());
                 yield refuse(call, refused.why());
             }
         };
-    }
-
-    /** Who has made the call that this thread answers. */
-    static Verdict.Known caller() {
-        return Objects.requireNonNull(CALLER.get(), "no call");
     }
 
     private static ClientFacts clientOf(ServerCall<?, ?> call) {

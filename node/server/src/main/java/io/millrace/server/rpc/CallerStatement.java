@@ -52,7 +52,7 @@ final class CallerStatement implements ClientLink {
     }
 
     List<Row> run(String statement) {
-        Verdict.Known caller = CallerCheck.caller();
+        Verdict.Known caller = CallRights.user();
         Session session = new Session(caller.database());
         session.client(CallRights.client());
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.server.failpoint.ArmedFailpoints;
-import io.millrace.server.login.Authentication;
+import io.millrace.server.login.ConfiguredLogins;
 import io.millrace.server.rpc.AdminServer;
 import io.millrace.server.rpc.FakeAdminSource;
 import io.millrace.values.error.ErrorCode;
@@ -39,8 +39,8 @@ final class AdminCliTest {
 
     @BeforeEach
     void start() {
-        first = AdminServer.start("127.0.0.1", 0, one);
-        second = AdminServer.start("127.0.0.1", 0, two);
+        first = one.serve();
+        second = two.serve();
         for (FakeAdminSource source : List.of(one, two)) {
             source.rpcAddresses.put("node1", "127.0.0.1:" + first.port());
             source.rpcAddresses.put("node2", "127.0.0.1:" + second.port());
@@ -59,8 +59,7 @@ final class AdminCliTest {
         assertThat(errBytes.toString(StandardCharsets.UTF_8)).contains("test.failpoints");
         first.close();
         ArmedFailpoints failpoints = new ArmedFailpoints();
-        first = AdminServer.start("127.0.0.1", 0, one, Authentication.ofThisMachine(),
-                Optional.of(failpoints));
+        first = one.serve("127.0.0.1", 0, ConfiguredLogins.ofThisMachine(), Optional.empty(), Optional.of(failpoints));
         assertThat(run("failpoint", "arm", "commit.3.after=error@2")).isEqualTo(AdminCli.DONE);
         failpoints.reach("commit.3.after");
         outBytes.reset();
@@ -148,8 +147,8 @@ final class AdminCliTest {
 
     @Test
     void showsWhatIsUnknownAndWhyAConsumerIsIdle() {
-        try (AdminServer acquiring = AdminServer.start("127.0.0.1", 0, new FakeAdminSource("node3", 3));
-                AdminServer idle = AdminServer.start("127.0.0.1", 0, new FakeAdminSource("node4"))) {
+        try (AdminServer acquiring = new FakeAdminSource("node3", 3).serve();
+                AdminServer idle = new FakeAdminSource("node4").serve()) {
             assertThat(run("consumers", "--port", Integer.toString(acquiring.port()))).isZero();
             assertThat(out()).contains("github-3         RUNNING          -      1500    -    -  no")
                     .contains("total lag: 0 messages, not counting partitions with unknown lag")

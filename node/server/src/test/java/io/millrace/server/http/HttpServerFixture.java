@@ -1,17 +1,16 @@
 package io.millrace.server.http;
 
 import io.millrace.catalog.access.credential.Password;
-import io.millrace.coordination.meter.Meters;
-import io.millrace.coordination.time.Ticker;
 import io.millrace.database.meter.MeterList;
 import io.millrace.server.config.HttpLimits;
 import io.millrace.server.config.User;
-import io.millrace.server.login.Authentication;
+import io.millrace.server.login.ConfiguredLogins;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** A server on a free port over fakes. */
 public final class HttpServerFixture implements AutoCloseable {
@@ -26,7 +25,7 @@ public final class HttpServerFixture implements AutoCloseable {
 
     HttpServerFixture(HttpServerOptions options) {
         this.server = HttpServer.start(options, queries, new PlainEncodings(),
-                health, meters);
+                health, meters, Optional.empty(), Optional.empty());
     }
 
     /** What the pages tell of. */
@@ -56,9 +55,8 @@ public final class HttpServerFixture implements AutoCloseable {
 
     static HttpServerOptions options(int maxStatements, Duration receiveTimeout, Duration sendTimeout) {
         return new HttpServerOptions("127.0.0.1", 0, "node-1", ZoneId.of("Europe/Berlin"),
-                new Authentication(
-                        () -> Map.of("default", new User(Password.NONE), "reader", new User(Password.plain("s3cret"))),
-                        Ticker.SYSTEM, Meters.NONE),
+                ConfiguredLogins.of(
+                        Map.of("default", new User(Password.NONE), "reader", new User(Password.plain("s3cret")))),
                 new HttpLimits(64, maxStatements, receiveTimeout, receiveTimeout, receiveTimeout, sendTimeout, 1 << 20,
                         1 << 17),
                 1 << 20,

@@ -13,7 +13,7 @@ import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.NodeConfigParser;
 import io.millrace.server.health.ProcessEnd;
 import io.millrace.server.http.FakeQueryService;
-import io.millrace.server.login.Authentication;
+import io.millrace.server.login.ConfiguredLogins;
 import io.millrace.server.tcp.TcpServer;
 import io.millrace.server.tcp.TcpServices;
 import io.millrace.server.tcp.WireClient;
@@ -275,7 +275,7 @@ final class NativeProtocolIT {
 
     private static TcpServer server(String yaml) throws IOException {
         NodeConfig other = NodeConfigParser.parse(ConfigFiles.load(Files.writeString(dir.resolve("other.yaml"), yaml)));
-        return TcpServer.start(new TcpServices(() -> other, Authentication.ofThisMachine(), new Admission(other.http()),
+        return TcpServer.start(new TcpServices(() -> other, ConfiguredLogins.ofThisMachine(), new Admission(other.http()),
                 new FakeQueryService()), Optional.empty(), Meters.NONE);
     }
 

@@ -8,7 +8,7 @@ import io.millrace.coordination.tls.TlsFiles;
 import io.millrace.coordination.tls.TlsSettings;
 import io.millrace.coordination.tls.TlsSettings.Check;
 import io.millrace.coordination.tls.TlsSettings.Names;
-import io.millrace.server.login.Authentication;
+import io.millrace.server.login.ConfiguredLogins;
 import io.millrace.server.rpc.AdminServer;
 import io.millrace.server.rpc.FakeAdminSource;
 import java.io.ByteArrayOutputStream;
@@ -52,7 +52,7 @@ final class SecureAdminIT {
     }
 
     private static AdminServer start(Optional<TlsFiles> tls, Check clients) {
-        return AdminServer.start("127.0.0.1", 0, new FakeAdminSource("node1", 0), Authentication.ofThisMachine(),
+        return new FakeAdminSource("node1", 0).serve("127.0.0.1", 0, ConfiguredLogins.ofThisMachine(),
                 tls.map(files -> CurrentSslContext.ofServer(files, clients)), Optional.empty());
     }
 

@@ -66,7 +66,7 @@ final class AdminServerTest {
 
     @BeforeEach
     void start() {
-        server = AdminServer.start("127.0.0.1", 0, source);
+        server = source.serve();
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
         stub = AdminGrpc.newBlockingStub(channel).withDeadlineAfter(30, TimeUnit.SECONDS);
     }
@@ -392,12 +392,12 @@ final class AdminServerTest {
 
     @Test
     void saysWhatToDoWhenThePortIsTaken() {
-        assertThatThrownBy(() -> AdminServer.start("127.0.0.1", server.port(), source))
+        assertThatThrownBy(() -> source.serve("127.0.0.1", server.port()))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("127.0.0.1:" + server.port())
                 .hasMessageContaining("If another process has the port, stop it")
                 .hasMessageContaining("rpc_port");
-        assertThatThrownBy(() -> AdminServer.start("no-such-host.invalid", 0, source))
+        assertThatThrownBy(() -> source.serve("no-such-host.invalid", 0))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("listen_host");
     }

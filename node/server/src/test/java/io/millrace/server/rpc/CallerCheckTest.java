@@ -26,11 +26,10 @@ import io.millrace.api.rpc.proto.PauseConsumptionRequest;
 import io.millrace.api.rpc.proto.RebalancerGrpc;
 import io.millrace.catalog.access.credential.Networks;
 import io.millrace.catalog.access.credential.Password;
-import io.millrace.coordination.meter.Meters;
-import io.millrace.coordination.time.Ticker;
 import io.millrace.server.config.User;
 import io.millrace.server.failpoint.ArmedFailpoints;
 import io.millrace.server.login.Authentication;
+import io.millrace.server.login.ConfiguredLogins;
 import io.millrace.sql.access.Identity;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.QuerySettings;
@@ -47,17 +46,16 @@ import org.junit.jupiter.api.Test;
 
 /** The admin RPC of a node with passwords, over loopback. */
 final class CallerCheckTest {
-    private final Authentication authentication = new Authentication(
-            () -> Map.of("default", new User(Password.plain("s3cret")), "reader",
+    private final Authentication authentication = ConfiguredLogins.of(
+            Map.of("default", new User(Password.plain("s3cret")), "reader",
                     new User(Password.plain("pw"), Networks.ALL,
-                            SettingValues.DEFAULTS.with(QuerySettings.READONLY, "1"))),
-            Ticker.SYSTEM, Meters.NONE);
+                            SettingValues.DEFAULTS.with(QuerySettings.READONLY, "1"))));
     private AdminServer server;
     private ManagedChannel channel;
 
     @BeforeEach
     void start() {
-        server = AdminServer.start("127.0.0.1", 0, new FakeAdminSource("node1", 0), authentication,
+        server = new FakeAdminSource("node1", 0).serve("127.0.0.1", 0, authentication, Optional.empty(),
                 Optional.of(new ArmedFailpoints()));
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
     }

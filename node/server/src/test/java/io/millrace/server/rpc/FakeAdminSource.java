@@ -1,5 +1,13 @@
 package io.millrace.server.rpc;
 
+import io.millrace.api.rpc.CurrentSslContext;
+import io.millrace.api.rpc.proto.Consumer;
+import io.millrace.api.rpc.proto.Member;
+import io.millrace.api.rpc.proto.QueueEntry;
+import io.millrace.api.rpc.proto.Replica;
+import io.millrace.api.rpc.proto.Table;
+import io.millrace.catalog.access.Directory;
+import io.millrace.catalog.access.Principals;
 import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.log.ContentChecksum;
 import io.millrace.coordination.log.PartFact;
@@ -8,18 +16,21 @@ import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.replica.ReplicaState;
 import io.millrace.coordination.replica.ReplicaStatus;
+import io.millrace.database.audit.AuditTrail;
 import io.millrace.ingest.consume.ConsumerState;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.ingest.consume.PartitionPhase;
 import io.millrace.ingest.seek.SeekCommand;
 import io.millrace.ingest.seek.TableSeek;
+import io.millrace.server.failpoint.ArmedFailpoints;
+import io.millrace.server.login.Authentication;
+import io.millrace.server.login.ConfiguredLogins;
 import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.ReplicaSummary;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -58,18 +69,35 @@ public final class FakeAdminSource implements AdminSource {
         rpcAddresses.put(node, "127.0.0.1:1");
     }
 
+    /** Serves clients on this machine, on a free port, without TLS or failpoints. */
+    public AdminServer serve() {
+        return serve("127.0.0.1", 0);
+    }
+
+    public AdminServer serve(String host, int port) {
+        return serve(host, port, ConfiguredLogins.ofThisMachine(), Optional.empty(), Optional.empty());
+    }
+
+    /** Serves without the rebalance, the recovery and backups. */
+    public AdminServer serve(String host, int port, Authentication authentication, Optional<CurrentSslContext> tls,
+            Optional<ArmedFailpoints> failpoints) {
+        CallRights rights = new CallRights(Principals.of(() -> Directory.EMPTY), AuditTrail.NONE);
+        return AdminServer.start(host, port, this, authentication, rights, tls, failpoints, Optional.empty(),
+                Optional.empty(), Optional.empty());
+    }
+
     @Override
     public String nodeName() {
         return node;
     }
 
     @Override
-    public List<MemberView> members() {
+    public List<Member> members() {
         failIfAsked();
         return rpcAddresses.entrySet()
                 .stream()
-                .map(each -> each.getValue().isEmpty() ? MemberView.absent(each.getKey(), node)
-                        : MemberView.live(NodeInfo.of(each.getKey(), "installation", "instance-" + each.getKey(),
+                .map(each -> each.getValue().isEmpty() ? Answers.stoppedMember(each.getKey(), node)
+                        : Answers.liveMember(NodeInfo.of(each.getKey(), "installation", "instance-" + each.getKey(),
                                 "0.1.0",
                                 STARTED.toEpochMilli(), Map.of("http", "127.0.0.1:8123", "rpc", each.getValue()),
                                 Map.of("shard", "01", "replica", each.getKey())), node))
@@ -77,7 +105,7 @@ public final class FakeAdminSource implements AdminSource {
     }
 
     @Override
-    public List<ConsumerView> consumers(TableFilter filter) {
+    public List<Consumer> consumers(TableFilter filter) {
         failIfAsked();
         if (!filter.accepts("default", "queue")) {
             return List.of();
@@ -93,7 +121,7 @@ public final class FakeAdminSource implements AdminSource {
                 List.of(new ConsumerStatus.ExceptionEntry(STARTED, "Code: 117. first line\nsecond line\u001B[31m")),
                 STARTED, null, STARTED, null, new ConsumerStatus.Counts(11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22,
                         23, 24, 25));
-        return List.of(ConsumerView.of(status, "group1", partition -> partition.topicPartition() == 3
+        return List.of(Answers.consumer(status, "group1", partition -> partition.topicPartition() == 3
                 ? Optional.empty()
                 : Optional.of(new Counters(1000, 900, 50, 30, 15, 5))));
     }
@@ -141,32 +169,43 @@ public final class FakeAdminSource implements AdminSource {
     }
 
     @Override
-    public List<TableView> tables(TableFilter filter) {
+    public List<Table> tables(TableFilter filter) {
         failIfAsked();
-        return Stream.of(
-                new TableView("default", "github", "ReplicatedMergeTree", TABLE_ID.toString(),
-                        Optional.of("/millrace/tables/" + TABLE_ID + "/01"), 2, false, OptionalLong.of(200_000),
-                        OptionalLong.of(3), OptionalLong.of(1_610_612_736L)),
-                new TableView("default", "queue", "Kafka", "22222222-2222-3333-4444-555555555555", Optional.empty(), 0,
-                        true, OptionalLong.empty(), OptionalLong.empty(), OptionalLong.empty()))
-                .filter(each -> filter.accepts(each.database(), each.name()))
+        Table github = Table.newBuilder()
+                .setDatabase("default")
+                .setName("github")
+                .setEngine("ReplicatedMergeTree")
+                .setUuid(TABLE_ID.toString())
+                .setReplicatedPath("/millrace/tables/" + TABLE_ID + "/01")
+                .setSchemaVersion(2)
+                .setRows(200_000)
+                .setParts(3)
+                .setBytes(1_610_612_736L)
+                .build();
+        Table queue = Table.newBuilder()
+                .setDatabase("default")
+                .setName("queue")
+                .setEngine("Kafka")
+                .setUuid("22222222-2222-3333-4444-555555555555")
+                .setDetached(true)
+                .build();
+        return Stream.of(github, queue)
+                .filter(each -> filter.accepts(each.getDatabase(), each.getName()))
                 .toList();
     }
 
     @Override
-    public List<ReplicaView> replicas(TableRef table) {
+    public List<Replica> replicas(TableRef table) {
         failIfAsked();
         requireGithub(table);
         return rpcAddresses.keySet()
                 .stream()
-                .map(name -> ReplicaView.of(
+                .map(name -> Answers.replica(
                         new ReplicaStatus(name, new ReplicaState(name, 41,
                                 differing.contains(name) ? "ffff" : "abcdef0123456789abcdef"), true),
-                        OptionalLong.of(42),
-                        name.equals(node) ? Optional.of(ReplicaView.Detail.of(
-                                new ReplicaSummary(
-                                        ReplicaPhase.FOLLOWING, 41, "", "", 2,
-                                        "lost a peer")))
+                        42,
+                        name.equals(node) ? Optional.of(
+                                new ReplicaSummary(ReplicaPhase.FOLLOWING, 41, "", "", 2, "lost a peer"))
                                 : Optional.empty()))
                 .toList();
     }
@@ -178,14 +217,13 @@ public final class FakeAdminSource implements AdminSource {
     }
 
     @Override
-    public PartList parts(TableRef table, int limit) {
+    public List<PartRecord> parts(TableRef table) {
         failIfAsked();
         requireGithub(table);
-        List<PartView> all = Stream.of(1L, 2L, 3L).map(FakeAdminSource::part).toList();
-        return new PartList(all.stream().limit(limit).toList(), all.size());
+        return Stream.of(1L, 2L, 3L).map(FakeAdminSource::part).toList();
     }
 
-    private static PartView part(long number) {
+    private static PartRecord part(long number) {
         PartState state = switch ((int) number) {
             case 1 -> PartState.LOCAL;
             case 2 -> PartState.KNOWN;
@@ -194,17 +232,26 @@ public final class FakeAdminSource implements AdminSource {
         PartFact fact = PartFact.inserted(new PartId(0, number), "202603", 10_000 * number, 1536 * number,
                 new ContentChecksum(number, 2), "00112233445566778899aabbccddeeff", 2,
                 List.of(new SourceRange("topicid", "github", 0, 10_000 * (number - 1), 10_000 * number)));
-        return PartView
-                .of(new PartRecord(TABLE_ID, state == PartState.PREPARED ? fact : fact.at(number), state, "token",
-                        state == PartState.PREPARED ? "" : "node1", STARTED.toEpochMilli()));
+        return new PartRecord(TABLE_ID, state == PartState.PREPARED ? fact : fact.at(number), state, "token",
+                        state == PartState.PREPARED ? "" : "node1", STARTED.toEpochMilli());
     }
 
     @Override
-    public List<QueueEntryView> queue(TableFilter filter) {
+    public List<QueueEntry> queue(TableFilter filter) {
         failIfAsked();
-        return filter.accepts("default", "github") ? List.of(new QueueEntryView("default", "github", "202603_2_2_0",
-                "00000000000000000000000000000002", "FETCHING", Duration.ofMillis(184_500), 3,
-                Optional.of("node1 refused: part is gone"), "node1", 3072)) : List.of();
+        QueueEntry entry = QueueEntry.newBuilder()
+                .setDatabase("default")
+                .setTable("github")
+                .setPartName("202603_2_2_0")
+                .setPartId("00000000000000000000000000000002")
+                .setState("FETCHING")
+                .setAgeMs(184_500)
+                .setTries(3)
+                .setLastError("node1 refused: part is gone")
+                .setOrigin("node1")
+                .setBytes(3072)
+                .build();
+        return filter.accepts("default", "github") ? List.of(entry) : List.of();
     }
 
     private void failIfAsked() {

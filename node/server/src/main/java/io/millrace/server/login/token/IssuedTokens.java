@@ -14,7 +14,6 @@ import io.millrace.server.config.OidcSection;
 import io.millrace.sql.access.Identity;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import java.io.IOException;
 import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,13 +50,6 @@ public final class IssuedTokens {
         this.config = config;
         this.pages = pages;
         this.clock = clock;
-    }
-
-    /** As a node without that section. */
-    public static IssuedTokens none() {
-        return new IssuedTokens(Optional::empty, address -> {
-            throw new IOException("no issuer at " + address);
-        }, InstantSource.system());
     }
 
     /** @throws UserException AUTHENTICATION_FAILED (516) with the reason, which quotes nothing of the token */
