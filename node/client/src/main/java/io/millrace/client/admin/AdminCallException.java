@@ -11,9 +11,15 @@ public final class AdminCallException extends RuntimeException {
     /** Why the call failed. */
     public enum Kind {
         /** The node refused the request. */
-        REFUSED,
+        REFUSED(AdminCli.REFUSED),
         /** No node was reached, or it did not answer in time. */
-        UNREACHABLE
+        UNREACHABLE(AdminCli.UNREACHABLE);
+
+        final int exitStatus;
+
+        Kind(int exitStatus) {
+            this.exitStatus = exitStatus;
+        }
     }
 
     AdminCallException(Kind kind, String message, @Nullable Throwable cause) {

@@ -6,7 +6,6 @@ import io.millrace.api.rpc.proto.ArmFailpointRequest;
 import io.millrace.api.rpc.proto.DisarmFailpointRequest;
 import io.millrace.api.rpc.proto.ListConsumersRequest;
 import io.millrace.api.rpc.proto.ListFailpointsRequest;
-import io.millrace.api.rpc.proto.ListMembersRequest;
 import io.millrace.api.rpc.proto.ListPartsRequest;
 import io.millrace.api.rpc.proto.ListQueueRequest;
 import io.millrace.api.rpc.proto.ListReplicasRequest;
@@ -32,7 +31,7 @@ public final class AdminCli {
 
     private final AdminOptions options;
     private final PrintStream out;
-    private final PrintStream err;
+    private final AdminOutput output;
     private final AnswerTables tables;
     private final Pause pause;
 
@@ -47,7 +46,7 @@ public final class AdminCli {
         this.pause = pause;
         this.options = options;
         this.out = out;
-        this.err = err;
+        this.output = new AdminOutput(options, out, err, isTerminal());
         this.tables = new AnswerTables(out, options.isAll);
     }
 
@@ -147,70 +146,64 @@ public final class AdminCli {
             out.flush();
             return status;
         } catch (AdminCallException e) {
-            err.println("millrace admin: " + TextTable.oneLine(String.valueOf(e.getMessage())));
-            return switch (e.kind()) {
-                case REFUSED -> REFUSED;
-                case UNREACHABLE -> UNREACHABLE;
-            };
+            output.complain(TextTable.oneLine(String.valueOf(e.getMessage())));
+            return e.kind().exitStatus;
         }
     }
 
     private int execute(Nodes nodes) {
         return switch (options.command()) {
-            case MEMBERS -> show(nodes.ask(client -> client.members(ListMembersRequest.getDefaultInstance())),
-                    tables::members);
+            case MEMBERS -> show(nodes.ask(AdminClient::members), tables::members);
             case CONSUMERS -> {
                 ListConsumersRequest request = ListConsumersRequest.newBuilder()
                         .setDatabase(database())
                         .setTable(table())
                         .build();
-                yield show(nodes.ask(client -> client.consumers(request)), tables::consumers);
+                yield show(nodes.askAdmin(stub -> stub.listConsumers(request)), tables::consumers);
             }
             case TABLES -> {
                 ListTablesRequest request = ListTablesRequest.newBuilder()
                         .setDatabase(database())
                         .setTable(table())
                         .build();
-                yield show(nodes.ask(client -> client.tables(request)), tables::tables);
+                yield show(nodes.askAdmin(stub -> stub.listTables(request)), tables::tables);
             }
             case REPLICAS -> {
-                TableName table = options.requiredTable();
                 ListReplicasRequest request = ListReplicasRequest.newBuilder()
-                        .setDatabase(table.database())
-                        .setTable(table.table())
+                        .setDatabase(database())
+                        .setTable(table())
                         .build();
-                yield show(nodes.ask(client -> client.replicas(request)), new ReplicaTable(out)::print);
+                yield show(nodes.askAdmin(stub -> stub.listReplicas(request)), new ReplicaTable(out)::print);
             }
             case PARTS -> {
-                TableName table = options.requiredTable();
                 ListPartsRequest request = ListPartsRequest.newBuilder()
-                        .setDatabase(table.database())
-                        .setTable(table.table())
+                        .setDatabase(database())
+                        .setTable(table())
                         .setLimit(options.limit)
                         .build();
-                yield show(nodes.ask(client -> client.parts(request)), tables::parts);
+                yield show(nodes.askAdmin(stub -> stub.listParts(request)), tables::parts);
             }
             case QUEUE -> {
                 ListQueueRequest request = ListQueueRequest.newBuilder()
                         .setDatabase(database())
                         .setTable(table())
                         .build();
-                yield show(nodes.ask(client -> client.queue(request)), tables::queue);
+                yield show(nodes.askAdmin(stub -> stub.listQueue(request)), tables::queue);
             }
-            case REBALANCE -> new RebalanceCommand(options, nodes, out, err, isTerminal()).run(pause);
-            case BACKUP -> new BackupCommand(options, nodes, out, err, isTerminal(), pause).run();
+            case REBALANCE -> new RebalanceCommand(options, nodes, output).run(pause);
+            case BACKUP -> new BackupCommand(options, nodes, output, pause).run();
             case FAILPOINT -> {
                 String word = options.arguments().getFirst();
-                yield show(nodes.ask(client -> switch (word) {
-                    case "arm" -> client.armFailpoint(
+                yield show(nodes.ask(client -> client.failpoints(stub -> switch (word) {
+                    case "arm" -> stub.armFailpoint(
                             ArmFailpointRequest.newBuilder().setRule(options.arguments().get(1)).build());
-                    case "disarm" -> client.disarmFailpoint(
+                    case "disarm" -> stub.disarmFailpoint(
                             DisarmFailpointRequest.newBuilder().setName(options.arguments().get(1)).build());
-                    default -> client.failpoints(ListFailpointsRequest.getDefaultInstance());
-                }), tables::failpoints);
+                    default -> stub.listFailpoints(ListFailpointsRequest.getDefaultInstance());
+                })), tables::failpoints);
             }
-            case RECOVER -> new RecoverCommand(options, nodes.first(), out, err).run(pause);
-            case DRAIN -> new DrainCommand(options, nodes, out, err).run(pause);
+            case RECOVER -> new RecoverCommand(options, nodes.first(), output).run(pause);
+            case DRAIN -> new DrainCommand(options, nodes, output).run(pause);
             case PAUSE -> {
                 ConsumptionChange change = new ConsumptionChange(options, nodes, out);
                 yield show(change.pause(), change::describePaused);
@@ -233,7 +226,7 @@ public final class AdminCli {
             asText.accept(round.answers());
         }
         for (Round.Failure failure : round.failures()) {
-            err.println("millrace admin: " + failure.node() + ": " + TextTable.oneLine(failure.error()));
+            output.complain(failure.node() + ": " + TextTable.oneLine(failure.error()));
         }
         return round.status();
     }

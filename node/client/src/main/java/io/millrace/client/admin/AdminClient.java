@@ -16,48 +16,22 @@ import io.millrace.api.rpc.CurrentSslContext;
 import io.millrace.api.rpc.ErrorTrailers;
 import io.millrace.api.rpc.proto.AdminGrpc;
 import io.millrace.api.rpc.proto.AdminGrpc.AdminBlockingStub;
-import io.millrace.api.rpc.proto.ArmFailpointRequest;
 import io.millrace.api.rpc.proto.BackupsGrpc;
 import io.millrace.api.rpc.proto.BackupsGrpc.BackupsBlockingStub;
-import io.millrace.api.rpc.proto.DisarmFailpointRequest;
 import io.millrace.api.rpc.proto.DrainStatus;
 import io.millrace.api.rpc.proto.DrainerGrpc;
 import io.millrace.api.rpc.proto.DrainerGrpc.DrainerBlockingStub;
 import io.millrace.api.rpc.proto.FailpointControlGrpc;
 import io.millrace.api.rpc.proto.FailpointControlGrpc.FailpointControlBlockingStub;
-import io.millrace.api.rpc.proto.ListConsumersRequest;
-import io.millrace.api.rpc.proto.ListConsumersResponse;
-import io.millrace.api.rpc.proto.ListFailpointsRequest;
-import io.millrace.api.rpc.proto.ListFailpointsResponse;
 import io.millrace.api.rpc.proto.ListMembersRequest;
 import io.millrace.api.rpc.proto.ListMembersResponse;
-import io.millrace.api.rpc.proto.ListPartsRequest;
-import io.millrace.api.rpc.proto.ListPartsResponse;
-import io.millrace.api.rpc.proto.ListQueueRequest;
-import io.millrace.api.rpc.proto.ListQueueResponse;
-import io.millrace.api.rpc.proto.ListRebalancePlanRequest;
-import io.millrace.api.rpc.proto.ListRebalancePlanResponse;
-import io.millrace.api.rpc.proto.ListRebalanceStatusRequest;
 import io.millrace.api.rpc.proto.ListRecoveryStatusRequest;
-import io.millrace.api.rpc.proto.ListReplicasRequest;
-import io.millrace.api.rpc.proto.ListReplicasResponse;
-import io.millrace.api.rpc.proto.ListTablesRequest;
-import io.millrace.api.rpc.proto.ListTablesResponse;
-import io.millrace.api.rpc.proto.PauseConsumptionRequest;
-import io.millrace.api.rpc.proto.PauseConsumptionResponse;
-import io.millrace.api.rpc.proto.RebalanceStatus;
 import io.millrace.api.rpc.proto.RebalancerGrpc;
 import io.millrace.api.rpc.proto.RebalancerGrpc.RebalancerBlockingStub;
 import io.millrace.api.rpc.proto.RecoverEvent;
 import io.millrace.api.rpc.proto.RecoverRequest;
 import io.millrace.api.rpc.proto.RecovererGrpc;
 import io.millrace.api.rpc.proto.RecoveryStatus;
-import io.millrace.api.rpc.proto.ResumeConsumptionRequest;
-import io.millrace.api.rpc.proto.ResumeConsumptionResponse;
-import io.millrace.api.rpc.proto.SeekConsumptionRequest;
-import io.millrace.api.rpc.proto.SeekConsumptionResponse;
-import io.millrace.api.rpc.proto.StartRebalanceRequest;
-import io.millrace.api.rpc.proto.StopRebalanceRequest;
 import io.millrace.client.admin.AdminCallException.Kind;
 import io.millrace.client.login.TlsOptions;
 import io.millrace.coordination.tls.TlsFiles;
@@ -120,56 +94,12 @@ public final class AdminClient implements AutoCloseable {
         return new AdminClient(host, host + ":" + port, timeout, tls.isPresent(), builder.build());
     }
 
-    public ListMembersResponse members(ListMembersRequest request) {
-        return call(stub -> stub.listMembers(request));
+    <T> T admin(Function<AdminBlockingStub, T> body) {
+        return callChannel(() -> body.apply(timed(AdminGrpc.newBlockingStub(channel))));
     }
 
-    public ListConsumersResponse consumers(ListConsumersRequest request) {
-        return call(stub -> stub.listConsumers(request));
-    }
-
-    public PauseConsumptionResponse pause(PauseConsumptionRequest request) {
-        return call(stub -> stub.pauseConsumption(request));
-    }
-
-    public ResumeConsumptionResponse resume(ResumeConsumptionRequest request) {
-        return call(stub -> stub.resumeConsumption(request));
-    }
-
-    public SeekConsumptionResponse seek(SeekConsumptionRequest request) {
-        return call(stub -> stub.seekConsumption(request));
-    }
-
-    public ListTablesResponse tables(ListTablesRequest request) {
-        return call(stub -> stub.listTables(request));
-    }
-
-    public ListReplicasResponse replicas(ListReplicasRequest request) {
-        return call(stub -> stub.listReplicas(request));
-    }
-
-    public ListPartsResponse parts(ListPartsRequest request) {
-        return call(stub -> stub.listParts(request));
-    }
-
-    public ListQueueResponse queue(ListQueueRequest request) {
-        return call(stub -> stub.listQueue(request));
-    }
-
-    public ListRebalancePlanResponse rebalancePlan(ListRebalancePlanRequest request) {
-        return callRebalancer(stub -> stub.listRebalancePlan(request));
-    }
-
-    public RebalanceStatus rebalanceStatus() {
-        return callRebalancer(stub -> stub.listRebalanceStatus(ListRebalanceStatusRequest.getDefaultInstance()));
-    }
-
-    public RebalanceStatus startRebalance(StartRebalanceRequest request) {
-        return callRebalancer(stub -> stub.startRebalance(request));
-    }
-
-    public RebalanceStatus stopRebalance() {
-        return callRebalancer(stub -> stub.stopRebalance(StopRebalanceRequest.getDefaultInstance()));
+    ListMembersResponse members() {
+        return admin(stub -> stub.listMembers(ListMembersRequest.getDefaultInstance()));
     }
 
     <T> T backups(Function<BackupsBlockingStub, T> body) {
@@ -198,24 +128,12 @@ public final class AdminClient implements AutoCloseable {
                         .listRecoveryStatus(ListRecoveryStatusRequest.getDefaultInstance()));
     }
 
-    private <T> T callRebalancer(Function<RebalancerBlockingStub, T> body) {
+    <T> T rebalancer(Function<RebalancerBlockingStub, T> body) {
         return callOptional("cannot rebalance; upgrade it",
                 () -> body.apply(timed(RebalancerGrpc.newBlockingStub(channel))));
     }
 
-    public ListFailpointsResponse failpoints(ListFailpointsRequest request) {
-        return callFailpoints(stub -> stub.listFailpoints(request));
-    }
-
-    public ListFailpointsResponse armFailpoint(ArmFailpointRequest request) {
-        return callFailpoints(stub -> stub.armFailpoint(request));
-    }
-
-    public ListFailpointsResponse disarmFailpoint(DisarmFailpointRequest request) {
-        return callFailpoints(stub -> stub.disarmFailpoint(request));
-    }
-
-    private <T> T callFailpoints(Function<FailpointControlBlockingStub, T> body) {
+    <T> T failpoints(Function<FailpointControlBlockingStub, T> body) {
         return callOptional(
                 "has no failpoints; they are for tests, and need test.failpoints: true in its configuration",
                 () -> body.apply(timed(FailpointControlGrpc.newBlockingStub(channel))));
@@ -238,10 +156,6 @@ public final class AdminClient implements AutoCloseable {
     private static boolean isAnswered(StatusRuntimeException e) {
         Metadata trailers = e.getTrailers();
         return trailers != null && trailers.containsKey(ErrorTrailers.ANSWERED);
-    }
-
-    private <T> T call(Function<AdminBlockingStub, T> body) {
-        return callChannel(() -> body.apply(timed(AdminGrpc.newBlockingStub(channel))));
     }
 
     private <S extends AbstractStub<S>> S timed(S stub) {

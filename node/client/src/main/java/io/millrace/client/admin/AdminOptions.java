@@ -4,6 +4,7 @@ import io.millrace.api.rpc.proto.BackupRequest;
 import io.millrace.api.rpc.proto.LogEdge;
 import io.millrace.api.rpc.proto.RecoverRequest;
 import io.millrace.api.rpc.proto.SeekConsumptionRequest;
+import io.millrace.api.rpc.proto.TopicPartition;
 import io.millrace.api.terminal.Arguments;
 import io.millrace.api.terminal.UsageException;
 import io.millrace.api.terminal.Within;
@@ -241,18 +242,12 @@ public final class AdminOptions {
     }
 
     /** The second and third argument, a topic partition. */
-    Optional<TopicAndPartition> topicPartition() {
-        return arguments().size() < 3 ? Optional.empty()
-                : Optional.of(new TopicAndPartition(arguments().get(1),
-                        (int) Arguments.number("the partition", arguments().get(2), 0, Integer.MAX_VALUE)));
-    }
-
-    /** Names a topic partition. */
-    record TopicAndPartition(String topic, int partition) {
-        @Override
-        public String toString() {
-            return topic + "-" + partition;
+    Optional<TopicPartition> topicPartition() {
+        if (arguments().size() < 3) {
+            return Optional.empty();
         }
+        int partition = (int) Arguments.number("the partition", arguments().get(2), 0, Integer.MAX_VALUE);
+        return Optional.of(TopicPartition.newBuilder().setTopic(arguments().get(1)).setPartition(partition).build());
     }
 
     /** A request that has only its position: the last argument of a seek. */

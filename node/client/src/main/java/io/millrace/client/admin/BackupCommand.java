@@ -11,21 +11,18 @@ import io.millrace.api.rpc.proto.ListBackupsResponse;
 import io.millrace.api.rpc.proto.PlanRestoreResponse;
 import io.millrace.api.rpc.proto.VerifyBackupResponse;
 import io.millrace.api.terminal.TextTable;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** One run of {@code millrace admin backup}, on the caller's thread. */
-record BackupCommand(AdminOptions options, Nodes nodes, PrintStream out, PrintStream err, boolean isTerminal,
-        AdminCli.Pause pause) {
+record BackupCommand(AdminOptions options, Nodes nodes, AdminOutput output, AdminCli.Pause pause) {
     private static final Duration LOOK_EVERY = Duration.ofMillis(500);
     /** Without a terminal, the bar is printed once in this many polls. */
     private static final int LINE_LOOKS = 20;
     /** Failures in a row after which the command gives up; enough for the asked node to restart. */
     private static final int MOST_FAILURES = 120;
-    private static final String CLEAR_LINE = "\r\u001B[K";
 
     /** @return the exit status */
     int run() {
@@ -41,7 +38,7 @@ record BackupCommand(AdminOptions options, Nodes nodes, PrintStream out, PrintSt
                 yield print(list, BackupLines.list(list), true);
             }
             case VERIFY -> {
-                tell("Reading the whole backup. Ctrl-C ends the check.");
+                output.hint("Reading the whole backup. Ctrl-C ends the check.");
                 VerifyBackupResponse found = ask(stub -> stub.verifyBackup(withPassword()));
                 yield print(found, BackupLines.faults(found), found.getFaultsCount() == 0);
             }
@@ -90,7 +87,8 @@ record BackupCommand(AdminOptions options, Nodes nodes, PrintStream out, PrintSt
         if (options.isDetached()) {
             return show(started);
         }
-        tell("Ctrl-C ends only this command; 'millrace admin backup cancel " + started.getId() + "' ends the job.");
+        output.hint(
+                "Ctrl-C ends only this command; 'millrace admin backup cancel " + started.getId() + "' ends the job.");
         BackupJobInfo last = awaitEnd(started);
         return print(last, BackupLines.job(last), !last.getRunning() && last.getError().isEmpty());
     }
@@ -105,22 +103,19 @@ record BackupCommand(AdminOptions options, Nodes nodes, PrintStream out, PrintSt
                 failures = 0;
             } catch (AdminCallException e) {
                 if (++failures == MOST_FAILURES) {
-                    err.println("millrace admin: 'millrace admin backup status " + first.getId()
+                    output.complain("'millrace admin backup status " + first.getId()
                             + "' on any node tells what became of the job");
                     throw e;
                 }
             }
-            if (!options.isJson && job.getRunning() && (isTerminal || look % LINE_LOOKS == 0)) {
+            if (job.getRunning()) {
                 double speed = (double) (job.getCopiedBytes() - first.getCopiedBytes()) * 1e9
                         / (double) (System.nanoTime() - startNs);
-                String bar = TextTable.oneLine(BackupLines.progress(job, speed));
-                out.print(isTerminal ? CLEAR_LINE + bar : bar + System.lineSeparator());
-                out.flush();
+                output.clearBar();
+                output.drawBar(TextTable.oneLine(BackupLines.progress(job, speed)), look % LINE_LOOKS == 0);
             }
         }
-        if (isTerminal && !options.isJson) {
-            out.print(CLEAR_LINE);
-        }
+        output.clearBar();
         return job;
     }
 
@@ -128,19 +123,8 @@ record BackupCommand(AdminOptions options, Nodes nodes, PrintStream out, PrintSt
         return print(job, BackupLines.job(job), job.getError().isEmpty());
     }
 
-    private void tell(String line) {
-        if (!options.isJson) {
-            err.println(line);
-            err.flush();
-        }
-    }
-
     private int print(Message answer, List<String> lines, boolean isGood) {
-        if (options.isJson) {
-            out.println(Json.document(answer, options.watch().isPresent()));
-        } else {
-            lines.forEach(line -> out.println(TextTable.oneLine(line)));
-        }
+        output.print(answer, lines);
         return isGood ? AdminCli.DONE : AdminCli.REFUSED;
     }
 }

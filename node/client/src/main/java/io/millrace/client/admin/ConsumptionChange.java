@@ -11,9 +11,9 @@ import io.millrace.api.rpc.proto.SeekConsumptionRequest;
 import io.millrace.api.rpc.proto.SeekConsumptionResponse;
 import io.millrace.api.rpc.proto.TopicPartition;
 import io.millrace.client.admin.AdminOptions.TableName;
-import io.millrace.client.admin.AdminOptions.TopicAndPartition;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.function.Function;
 
 /** The commands that change something, and what they say. */
 final class ConsumptionChange {
@@ -33,52 +33,53 @@ final class ConsumptionChange {
         PauseConsumptionRequest.Builder request = PauseConsumptionRequest.newBuilder()
                 .setDatabase(table.database())
                 .setTable(table.table());
-        options.topicPartition().ifPresent(each -> request.setTopicPartition(message(each)));
-        return nodes.ask(client -> client.pause(request.build()));
+        options.topicPartition().ifPresent(request::setTopicPartition);
+        return nodes.askAdmin(stub -> stub.pauseConsumption(request.build()));
     }
 
     Round<ResumeConsumptionResponse> resume() {
         ResumeConsumptionRequest.Builder request = ResumeConsumptionRequest.newBuilder()
                 .setDatabase(table.database())
                 .setTable(table.table());
-        options.topicPartition().ifPresent(each -> request.setTopicPartition(message(each)));
-        return nodes.ask(client -> client.resume(request.build()));
+        options.topicPartition().ifPresent(request::setTopicPartition);
+        return nodes.askAdmin(stub -> stub.resumeConsumption(request.build()));
     }
 
     Round<SeekConsumptionResponse> seek() {
         SeekConsumptionRequest request = seekRequest();
+        Function<AdminClient, SeekConsumptionResponse> seek =
+                client -> client.admin(stub -> stub.seekConsumption(request));
         if (!options.isAll || !request.hasOffset()) {
-            return nodes.askFirst(client -> client.seek(request));
+            return nodes.askFirst(seek);
         }
         // A seek is sent once. With --all the topic partition's owner is preferred, since an older release can seek only there.
-        TopicAndPartition partition = options.topicPartition().orElseThrow();
-        Round<ListConsumersResponse> found = nodes.ask(client -> client.consumers(ListConsumersRequest.newBuilder()
+        TopicPartition partition = options.topicPartition().orElseThrow();
+        Round<ListConsumersResponse> found = nodes.askAdmin(stub -> stub.listConsumers(ListConsumersRequest.newBuilder()
                 .setDatabase(table.database())
                 .setTable(table.table())
                 .build()));
         for (ListConsumersResponse answer : found.answers()) {
             if (has(answer, partition)) {
-                SeekConsumptionResponse moved = nodes.askNamed(answer.getNode(), client -> client.seek(request));
-                return new Round<>(List.of(moved), List.of());
+                return new Round<>(List.of(nodes.askNamed(answer.getNode(), seek)), List.of());
             }
         }
-        return nodes.askFirst(client -> client.seek(request));
+        return nodes.askFirst(seek);
     }
 
     private SeekConsumptionRequest seekRequest() {
         SeekConsumptionRequest.Builder request = options.seekTarget()
                 .setDatabase(table.database())
                 .setTable(table.table());
-        options.topicPartition().ifPresent(each -> request.setTopicPartition(message(each)));
+        options.topicPartition().ifPresent(request::setTopicPartition);
         return request.build();
     }
 
-    private static boolean has(ListConsumersResponse answer, TopicAndPartition partition) {
+    private static boolean has(ListConsumersResponse answer, TopicPartition partition) {
         return answer.getConsumersList()
                 .stream()
                 .flatMap(consumer -> consumer.getAssignmentsList().stream())
-                .anyMatch(each -> each.getTopic().equals(partition.topic())
-                        && each.getPartition() == partition.partition());
+                .anyMatch(each -> each.getTopic().equals(partition.getTopic())
+                        && each.getPartition() == partition.getPartition());
     }
 
     void describePaused(List<PauseConsumptionResponse> answers) {
@@ -102,8 +103,8 @@ final class ConsumptionChange {
     void describeSeek(List<SeekConsumptionResponse> answers) {
         for (SeekConsumptionResponse answer : answers) {
             for (MovedPartition moved : moved(answer)) {
-                out.println(answer.getNode() + ": " + table + " continues with " + moved.getTopicPartition().getTopic()
-                        + "-" + moved.getTopicPartition().getPartition() + " at offset " + moved.getOffset()
+                out.println(answer.getNode() + ": " + table + " continues with " + text(moved.getTopicPartition())
+                        + " at offset " + moved.getOffset()
                         + (moved.hasCommittedBefore() ? ", was at " + moved.getCommittedBefore() : ""));
             }
         }
@@ -125,7 +126,7 @@ final class ConsumptionChange {
     }
 
     private String scope() {
-        return table + ", " + options.topicPartition().map(TopicAndPartition::toString).orElse("all topic partitions");
+        return table + ", " + options.topicPartition().map(ConsumptionChange::text).orElse("all topic partitions");
     }
 
     private static String assigned(int count) {
@@ -142,7 +143,7 @@ final class ConsumptionChange {
         }
     }
 
-    private static TopicPartition message(TopicAndPartition partition) {
-        return TopicPartition.newBuilder().setTopic(partition.topic()).setPartition(partition.partition()).build();
+    private static String text(TopicPartition partition) {
+        return partition.getTopic() + "-" + partition.getPartition();
     }
 }

@@ -12,10 +12,10 @@ import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -27,16 +27,14 @@ final class DrainCommand {
 
     private final AdminOptions options;
     private final Nodes nodes;
-    private final PrintStream out;
-    private final PrintStream err;
+    private final AdminOutput output;
     /** By goal, what was printed last. */
     private final Map<String, String> told = new HashMap<>();
 
-    DrainCommand(AdminOptions options, Nodes nodes, PrintStream out, PrintStream err) {
+    DrainCommand(AdminOptions options, Nodes nodes, AdminOutput output) {
         this.nodes = nodes;
         this.options = options;
-        this.out = out;
-        this.err = err;
+        this.output = output;
     }
 
     /** Of the node that runs on a data directory of this machine. */
@@ -72,22 +70,20 @@ final class DrainCommand {
             status = node.drain(stub -> stub.listDrainStatus(ListDrainStatusRequest.getDefaultInstance()));
             status.getStepsList().forEach(this::tell);
         }
-        if (options.isJson) {
-            out.println(Json.document(status, false));
-        }
+        output.print(status, List.of());
         return conclude(status);
     }
 
     private void tell(DrainStep step) {
         if (!step.getWaitsFor().equals(told.put(step.getGoal(), step.getWaitsFor()))) {
-            say(step.getWaitsFor().isEmpty() ? "Done: " + step.getGoal() : "Waiting for " + step.getWaitsFor());
+            output.say(step.getWaitsFor().isEmpty() ? "Done: " + step.getGoal() : "Waiting for " + step.getWaitsFor());
         }
     }
 
     private int conclude(DrainStatus status) {
         String node = "Node " + status.getNode();
         if (status.getState() == DrainState.DRAIN_STATE_RUNNING) {
-            err.println("millrace admin: " + node + " is not done after " + options.drainTimeout().toSeconds()
+            output.complain(node + " is not done after " + options.drainTimeout().toSeconds()
                     + " s, and goes on"
                     + status.getStepsList()
                             .stream()
@@ -98,22 +94,15 @@ final class DrainCommand {
             return TIMED_OUT;
         }
         if (options.isUndo != (status.getState() == DrainState.DRAIN_STATE_NONE)) {
-            err.println("millrace admin: " + node + " was "
+            output.complain(node + " was "
                     + (options.isUndo ? "drained again" : "restarted or put back to work") + " meanwhile");
             return AdminCli.REFUSED;
         }
         if (status.getState() == DrainState.DRAIN_STATE_LAST_REPLICA) {
-            say(status.getWarning());
+            output.say(status.getWarning());
             return LAST_REPLICA;
         }
-        say(options.isUndo ? node + " is at work again." : node + " is drained. It is safe to stop it.");
+        output.say(options.isUndo ? node + " is at work again." : node + " is drained. It is safe to stop it.");
         return AdminCli.DONE;
-    }
-
-    private void say(String line) {
-        if (!options.isJson) {
-            out.println(line);
-            out.flush();
-        }
     }
 }

@@ -1,7 +1,7 @@
 package io.millrace.client.admin;
 
 import com.google.protobuf.Message;
-import io.millrace.api.rpc.proto.ListMembersRequest;
+import io.millrace.api.rpc.proto.AdminGrpc.AdminBlockingStub;
 import io.millrace.api.rpc.proto.Member;
 import io.millrace.client.admin.AdminCallException.Kind;
 import io.millrace.client.admin.Round.Failure;
@@ -44,7 +44,7 @@ final class Nodes implements AutoCloseable {
         if (!isAll) {
             return askFirst(question);
         }
-        List<Member> members = first.members(ListMembersRequest.getDefaultInstance()).getMembersList();
+        List<Member> members = first.members().getMembersList();
         Map<Member, Future<T>> running = new LinkedHashMap<>();
         // in parallel, so that one node that hangs costs one timeout
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -71,6 +71,10 @@ final class Nodes implements AutoCloseable {
         return new Round<>(answers, failures);
     }
 
+    <T extends Message> Round<T> askAdmin(Function<AdminBlockingStub, T> question) {
+        return ask(client -> client.admin(question));
+    }
+
     /** The node on the command line. */
     AdminClient first() {
         return first;
@@ -83,7 +87,7 @@ final class Nodes implements AutoCloseable {
 
     /** Asks the member of that name alone. */
     <T> T askNamed(String node, Function<AdminClient, T> question) {
-        for (Member member : first.members(ListMembersRequest.getDefaultInstance()).getMembersList()) {
+        for (Member member : first.members().getMembersList()) {
             if (member.getName().equals(node)) {
                 return askMember(member, question);
             }

@@ -5,7 +5,6 @@ import io.millrace.api.rpc.proto.RecoveryStatus;
 import io.millrace.api.terminal.TextTable;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -47,15 +46,13 @@ final class RecoverCommand {
 
     private final AdminOptions options;
     private final AdminClient node;
-    private final PrintStream out;
-    private final PrintStream err;
+    private final AdminOutput output;
     private final RecoverEvent.Builder all = RecoverEvent.newBuilder();
 
-    RecoverCommand(AdminOptions options, AdminClient node, PrintStream out, PrintStream err) {
+    RecoverCommand(AdminOptions options, AdminClient node, AdminOutput output) {
         this.options = options;
         this.node = node;
-        this.out = out;
-        this.err = err;
+        this.output = output;
     }
 
     /** Returns the exit status. */
@@ -69,9 +66,7 @@ final class RecoverCommand {
             case RECOVER_OUTCOME_NONE, UNRECOGNIZED ->
                 throw AdminCallException.unreachable("the node has not told how the recovery ended");
         };
-        if (options.isJson) {
-            out.println(Json.document(all.build(), false));
-        }
+        output.print(all.build(), List.of());
         return status;
     }
 
@@ -87,8 +82,7 @@ final class RecoverCommand {
                     throw e;
                 }
                 if (all.getNodesCount() > 0) {
-                    err.println(
-                            "millrace admin: the node was lost during the recovery. Start it, and run the same command again");
+                    output.complain("the node was lost during the recovery. Start it, and run the same command again");
                     throw e;
                 }
                 if (deadline.isPassed() || !pause.await(POLL)) {
@@ -100,19 +94,19 @@ final class RecoverCommand {
 
     private void tell(RecoverEvent event) {
         all.mergeFrom(event);
-        if (event.getNodesCount() > 0 && !options.isJson) {
+        if (event.getNodesCount() > 0) {
             TextTable table = TextTable.plain(List.of("node", "shard", "state"));
             event.getNodesList().forEach(each -> table.row(List.of(each.getName(), each.getShard(), each.getState())));
-            table.print(out);
-            out.println();
+            table.lines().forEach(output::say);
+            output.say("");
         }
-        event.getLinesList().forEach(this::say);
-        event.getWarningsList().forEach(warning -> say("Warning: " + warning));
-        event.getStepsList().forEach(this::say);
+        event.getLinesList().forEach(output::say);
+        event.getWarningsList().forEach(warning -> output.say("Warning: " + warning));
+        event.getStepsList().forEach(output::say);
     }
 
     private int awaitNodes(String outcome, AdminCli.Pause pause) {
-        say(outcome);
+        output.say(outcome);
         Deadline deadline = Deadline.after(Ticker.SYSTEM, options.recoveryWait);
         Deadline nextProgress = Deadline.after(Ticker.SYSTEM, PROGRESS_INTERVAL);
         Set<String> ready = new HashSet<>();
@@ -142,24 +136,17 @@ final class RecoverCommand {
                         AdminCli.DONE);
             }
             if (nextProgress.isPassed()) {
-                say("Waiting for " + waiting);
+                output.say("Waiting for " + waiting);
                 nextProgress = Deadline.after(Ticker.SYSTEM, PROGRESS_INTERVAL);
             }
         } while (!deadline.isPassed() && pause.await(POLL));
-        err.println("millrace admin: after " + options.recoveryWait.toSeconds() + " s the cluster still waits for "
+        output.complain("after " + options.recoveryWait.toSeconds() + " s the cluster still waits for "
                 + waiting);
         return NOT_READY;
     }
 
     private int conclude(String line, int status) {
-        say(line);
+        output.say(line);
         return status;
-    }
-
-    private void say(String line) {
-        if (!options.isJson) {
-            out.println(line);
-            out.flush();
-        }
     }
 }

@@ -24,13 +24,10 @@ record Round<T extends Message>(List<T> answers, List<Failure> failures) {
 
     /** The exit status: the worst. A stopped node is named, but the command has done all that it can. */
     int status() {
-        int status = AdminCli.DONE;
-        for (Failure failure : failures.stream().filter(Failure::isAlive).toList()) {
-            status = Math.max(status, switch (failure.kind()) {
-                case REFUSED -> AdminCli.REFUSED;
-                case UNREACHABLE -> AdminCli.UNREACHABLE;
-            });
-        }
-        return status;
+        return failures.stream()
+                .filter(Failure::isAlive)
+                .mapToInt(failure -> failure.kind().exitStatus)
+                .max()
+                .orElse(AdminCli.DONE);
     }
 }

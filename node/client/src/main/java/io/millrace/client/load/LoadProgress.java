@@ -3,34 +3,26 @@ package io.millrace.client.load;
 import io.millrace.api.terminal.TextTable;
 import io.millrace.client.sql.ClientFailure;
 import io.millrace.client.sql.NodeSession;
+import io.millrace.client.sql.ProgressLine;
 import io.millrace.sql.syntax.SqlText;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.Locale;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * Shows how much of a file is sent, and then how many rows are written. The thread {@code load-progress} draws; it holds the lock
- * meanwhile, so that nothing is drawn after {@link #close}.
- */
+/** Shows how much of a file is sent, and then how many rows are written. The thread {@code load-progress} draws. */
 final class LoadProgress implements AutoCloseable {
-    private static final long INTERVAL_MS = 300;
-    private static final String CLEAR = "\r\033[K";
-
-    private final PrintStream screen;
+    private final ProgressLine line;
     private final String file;
     private final long sizeBytes;
     private final long startNs = System.nanoTime();
     private final AtomicLong sentBytes = new AtomicLong();
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private boolean isDrawn;
 
     LoadProgress(PrintStream screen, String file, long sizeBytes) {
-        this.screen = screen;
+        this.line = new ProgressLine(screen);
         this.file = file;
         this.sizeBytes = sizeBytes;
     }
@@ -48,14 +40,9 @@ final class LoadProgress implements AutoCloseable {
     }
 
     void follow(NodeSession node, String queryId) {
-        Thread.ofVirtual().name("load-progress").start(() -> {
-            try {
-                while (!closed.await(INTERVAL_MS, TimeUnit.MILLISECONDS)) {
-                    draw(state(node, queryId));
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+        line.follow("load-progress", () -> {
+            String state = state(node, queryId);
+            line.draw(file + ": " + state + " (" + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs) + " s)");
         });
     }
 
@@ -76,22 +63,8 @@ final class LoadProgress implements AutoCloseable {
         }
     }
 
-    private synchronized void draw(String state) {
-        if (closed.getCount() > 0) {
-            // With wrapping off, since a line that wraps could not be cleared.
-            screen.print(CLEAR + String.format(Locale.ROOT, "\033[?7l%s: %s (%d s)\033[?7h", file, state,
-                    TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs)));
-            screen.flush();
-            isDrawn = true;
-        }
-    }
-
     @Override
-    public synchronized void close() {
-        closed.countDown();
-        if (isDrawn) {
-            screen.print(CLEAR);
-            screen.flush();
-        }
+    public void close() {
+        line.close();
     }
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
  * Passes an answer on and keeps back the text of a failure that came after rows: {@code \r\n__exception__\r\nTAG\r\n…}. Owned
  * by one thread.
  */
-final class ExceptionTail extends OutputStream {
+final class ExceptionTail extends ResultSink {
     private static final String MARK = "\r\n__exception__\r\n";
 
     private final OutputStream out;
@@ -25,11 +25,6 @@ final class ExceptionTail extends OutputStream {
         this.out = out;
         this.tag = tag;
         this.marker = (MARK + tag + "\r\n").getBytes(StandardCharsets.UTF_8);
-    }
-
-    @Override
-    public void write(int b) throws IOException {
-        write(new byte[] {(byte) b}, 0, 1);
     }
 
     @Override

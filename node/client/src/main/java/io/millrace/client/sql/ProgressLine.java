@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * Shows how far a statement is. Java's client gives headers only all at once, so the thread {@code sql-progress} asks system.processes.
  * The lock is held while drawing, so that nothing is drawn after {@link #close}.
  */
-final class ProgressLine implements AutoCloseable {
+public final class ProgressLine implements AutoCloseable {
     private static final long INTERVAL_MS = 300;
     private static final String CLEAR = "\r\033[K";
     /** A line that wraps could not be cleared. */
@@ -21,15 +21,25 @@ final class ProgressLine implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private boolean isDrawn;
 
-    ProgressLine(PrintStream screen) {
+    /** Finds out how far the work is, and draws that. */
+    public interface Update {
+        void run() throws InterruptedException;
+    }
+
+    public ProgressLine(PrintStream screen) {
         this.screen = screen;
     }
 
     void follow(NodeLookup node, String queryId) {
-        Thread.ofVirtual().name("sql-progress").start(() -> {
+        follow("sql-progress", () -> update(node, queryId));
+    }
+
+    /** Repeats the update on a thread of that name, until the line is closed. */
+    public void follow(String threadName, Update update) {
+        Thread.ofVirtual().name(threadName).start(() -> {
             try {
                 while (!closed.await(INTERVAL_MS, TimeUnit.MILLISECONDS)) {
-                    update(node, queryId);
+                    update.run();
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -51,7 +61,7 @@ final class ProgressLine implements AutoCloseable {
         }
     }
 
-    private synchronized void draw(String text) {
+    public synchronized void draw(String text) {
         if (closed.getCount() > 0) {
             screen.print(CLEAR + WRAP_OFF + text + WRAP_ON);
             screen.flush();

@@ -291,9 +291,7 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
         add(query, "default_format", format);
         add(query, "query_id", queryId);
         addSession(query);
-        for (Map.Entry<String, String> parameter : options.parameters().entrySet()) {
-            add(query, parameter.getKey(), parameter.getValue());
-        }
+        options.parameters().forEach((name, value) -> add(query, name, value));
         return URI.create(server() + "/?" + query);
     }
 
@@ -321,7 +319,7 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
         IOException cut = null;
         byte[] buffer = new byte[1 << 16];
         try {
-            for (int n = read(in, buffer); n >= 0; n = read(in, buffer)) {
+            for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
                 tail.write(buffer, 0, n);
             }
         } catch (IOException e) {
@@ -343,10 +341,6 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
                 .parse(answer.headers().firstValue("X-ClickHouse-Summary").orElse(""), isFinal);
         return new Outcome(answer.headers().firstValue("X-ClickHouse-Format").isPresent(), summary,
                 (System.nanoTime() - startNs) / 1e9);
-    }
-
-    private static int read(InputStream in, byte[] buffer) throws IOException {
-        return in.read(buffer, 0, buffer.length);
     }
 
     /** Keeps failures of our own output apart from those of the connection. */

@@ -36,11 +36,6 @@ record SqlOptions(String host, int port, String user, PasswordSource password, T
         parameters = Map.copyOf(parameters);
     }
 
-    /** Without an environment. */
-    static SqlOptions parse(List<String> arguments) {
-        return parse(arguments, Map.of());
-    }
-
     /** @throws UsageException naming the option at fault */
     static SqlOptions parse(List<String> arguments, Map<String, String> environment) {
         SqlArguments line = SqlArguments.read(arguments);

@@ -90,14 +90,10 @@ final class SqlShell {
             } catch (UserInterruptException e) {
                 continue; // Ctrl-C at the prompt drops the line
             } catch (EndOfFileException e) {
-                text.println("Bye.");
-                text.flush();
-                return 0;
+                break;
             }
             if (TypedStatement.isExit(input)) {
-                text.println("Bye.");
-                text.flush();
-                return 0;
+                break;
             }
             boolean vertical = TypedStatement.isVertical(input);
             for (String statement : SqlScript.split(TypedStatement.withoutVertical(input))) {
@@ -106,6 +102,9 @@ final class SqlShell {
                 }
             }
         }
+        text.println("Bye.");
+        text.flush();
+        return 0;
     }
 
     /** @return false if it failed, so that the statements after it are not run */

@@ -17,7 +17,7 @@ final class SqlOptionsTest {
 
     @Test
     void hasTheDefaultsOfALocalNode() {
-        SqlOptions options = SqlOptions.parse(List.of());
+        SqlOptions options = parse(List.of());
         assertThat(options.host()).isEqualTo("127.0.0.1");
         assertThat(options.port()).isEqualTo(8123);
         assertThat(options.user()).isEqualTo("default");
@@ -26,8 +26,8 @@ final class SqlOptionsTest {
 
     @Test
     void takesBothSpellingsOfAnOption() {
-        SqlOptions options = SqlOptions
-                .parse(List.of("-h", "n1", "--port=9", "-u", "me", "--format", "CSV", "-q", "SELECT 1", "-n"));
+        SqlOptions options =
+                parse(List.of("-h", "n1", "--port=9", "-u", "me", "--format", "CSV", "-q", "SELECT 1", "-n"));
         assertThat(options.host()).isEqualTo("n1");
         assertThat(options.port()).isEqualTo(9);
         assertThat(options.user()).isEqualTo("me");
@@ -37,7 +37,7 @@ final class SqlOptionsTest {
 
     @Test
     void takesTheFlagsOfClickHouseClient() {
-        SqlOptions options = SqlOptions.parse(List.of("-mn", "--progress", "-s", "-E", "-A", "--echo=0", "--stacktrace",
+        SqlOptions options = parse(List.of("-mn", "--progress", "-s", "-E", "-A", "--echo=0", "--stacktrace",
                 "--queries-file=a", "--file", "b"));
         assertThat(options.port()).isEqualTo(8443);
         assertThat(options.format()).isEqualTo("Vertical");
@@ -53,17 +53,17 @@ final class SqlOptionsTest {
         for (String value : List.of("", "-", "--", "-5", "-q", "a=b", "-- comment", "--secure", "--max_threads",
                 "@pom.xml",
                 "\"quoted\"", "${sys:user.name}")) {
-            SqlOptions options = SqlOptions.parse(List.of("-q", value, "--query=" + value, "--param_a", value,
+            SqlOptions options = parse(List.of("-q", value, "--query=" + value, "--param_a", value,
                     "--param_b=" + value));
             assertThat(options.statements()).containsExactly(value, value);
             assertThat(options.parameters()).isEqualTo(Map.of("param_a", value, "param_b", value));
         }
-        assertThat(SqlOptions.parse(List.of("--echo", "@pom.xml")).statements()).containsExactly("@pom.xml");
+        assertThat(parse(List.of("--echo", "@pom.xml")).statements()).containsExactly("@pom.xml");
     }
 
     @Test
     void settingsHaveTheirCanonicalValue() {
-        assertThat(SqlOptions.parse(List.of("--wait_end_of_query=true", "--param_a=1")).parameters())
+        assertThat(parse(List.of("--wait_end_of_query=true", "--param_a=1")).parameters())
                 .isEqualTo(Map.of("wait_end_of_query", "1", "param_a", "1"));
     }
 
@@ -88,21 +88,21 @@ final class SqlOptionsTest {
 
     @Test
     void aSwitchThatIsGivenAsOffIsOff() {
-        SqlOptions plain = SqlOptions.parse(List.of("--secure=0", "--ask-password=0"));
-        assertThat(plain).isEqualTo(SqlOptions.parse(List.of()));
-        assertThat(SqlOptions.parse(List.of("--secure", "--accept-invalid-certificate=0")))
-                .isEqualTo(SqlOptions.parse(List.of("--secure")));
+        SqlOptions plain = parse(List.of("--secure=0", "--ask-password=0"));
+        assertThat(plain).isEqualTo(parse(List.of()));
+        assertThat(parse(List.of("--secure", "--accept-invalid-certificate=0")))
+                .isEqualTo(parse(List.of("--secure")));
     }
 
     @Test
     void neverPrintsThePassword() {
-        assertThat(SqlOptions.parse(List.of("--password=s3cret")).toString()).doesNotContain("s3cret");
+        assertThat(parse(List.of("--password=s3cret")).toString()).doesNotContain("s3cret");
         for (String left : List.of("--password", "--password --user bob", "--password -d db", "--ask-password")) {
-            assertThat(SqlOptions.parse(List.of(left.split(" "))).password().isAsked()).as(left).isTrue();
+            assertThat(parse(List.of(left.split(" "))).password().isAsked()).as(left).isTrue();
         }
-        assertThat(SqlOptions.parse(List.of("--password", "-x")).password().text()).hasValue("-x");
-        assertThat(SqlOptions.parse(List.of("--password", "-secret")).password().text()).hasValue("-secret");
-        assertThatThrownBy(() -> SqlOptions.parse(List.of("--pasword=s3cret"))).hasMessageNotContaining("s3cret");
+        assertThat(parse(List.of("--password", "-x")).password().text()).hasValue("-x");
+        assertThat(parse(List.of("--password", "-secret")).password().text()).hasValue("-secret");
+        assertThatThrownBy(() -> parse(List.of("--pasword=s3cret"))).hasMessageNotContaining("s3cret");
     }
 
     @Test
@@ -115,14 +115,19 @@ final class SqlOptionsTest {
                 .mapToObj(count -> SqlOptions.parse(all.subList(0, count), environment))
                 .map(o -> o.user() + "@" + o.host() + ":" + o.port()))
                 .containsExactly("eve@e:8123", "eve@f:8443", "ann@::1:9", "ann@o:9");
-        assertThat(SqlOptions.parse(all).password().text()).hasValue("a+@");
-        assertThat(SqlOptions.parse(all).parameters()).containsEntry("max_threads", "3");
-        assertThat(SqlOptions.parse(List.of(all.getFirst(), "--no-secure")).tls().isSecure()).isFalse();
+        assertThat(parse(all).password().text()).hasValue("a+@");
+        assertThat(parse(all).parameters()).containsEntry("max_threads", "3");
+        assertThat(parse(List.of(all.getFirst(), "--no-secure")).tls().isSecure()).isFalse();
         refused("The key hots", "-C", Files.writeString(dir.resolve("c.yaml"), "hots: a").toString());
     }
 
     private static void refused(String message, String... arguments) {
-        assertThatThrownBy(() -> SqlOptions.parse(List.of(arguments))).isInstanceOf(UsageException.class)
+        assertThatThrownBy(() -> parse(List.of(arguments))).isInstanceOf(UsageException.class)
                 .hasMessageContaining(message);
+    }
+
+    /** Without an environment. */
+    private static SqlOptions parse(List<String> arguments) {
+        return SqlOptions.parse(arguments, Map.of());
     }
 }

@@ -35,8 +35,8 @@ final class SqlShellIT {
     }
 
     private String type(String keys) throws Exception {
-        SqlOptions options = SqlOptions
-                .parse(List.of("--port", Integer.toString(fixture.server.port()), "-f", "CSV", "--progress=off"));
+        SqlOptions options = SqlOptions.parse(
+                List.of("--port", Integer.toString(fixture.server.port()), "-f", "CSV", "--progress=off"), Map.of());
         try (Terminal terminal = new DumbTerminal("test", terminalType,
                 new ByteArrayInputStream(keys.getBytes(StandardCharsets.UTF_8)), screen, StandardCharsets.UTF_8);
                 SqlConnection connection = new SqlConnection(options, "")) {
