@@ -40,6 +40,11 @@ public record ConfigNode(String name, String text, List<ConfigNode> children, La
         return children.stream().filter(c -> c.name().equals(childName)).findFirst();
     }
 
+    /** The same, or an empty element if there is none. */
+    public ConfigNode section(String childName) {
+        return child(childName).orElse(empty(childName));
+    }
+
     public List<ConfigNode> all(String childName) {
         return children.stream().filter(c -> c.name().equals(childName)).toList();
     }

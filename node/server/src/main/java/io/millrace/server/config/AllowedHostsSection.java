@@ -15,7 +15,7 @@ final class AllowedHostsSection {
     private AllowedHostsSection() {}
 
     static AllowedHosts parse(ConfigNode root) {
-        ConfigNode section = root.child(NAME).orElse(ConfigNode.empty(NAME));
+        ConfigNode section = root.section(NAME);
         ConfigKeys.refuseUnknown(NAME + ".", section, Set.of("host", "host_regexp"));
         if (!section.text().isBlank()) {
             throw new ConfigException(

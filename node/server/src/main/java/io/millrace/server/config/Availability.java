@@ -12,12 +12,9 @@ import java.time.Duration;
  */
 public record Availability(int toleratedParts, Duration handover, Duration unfinished) {
     static Availability parse(ConfigNode root) {
-        return new Availability((int) number(root, "ready_missing_parts", 0, Integer.MAX_VALUE),
-                Duration.ofSeconds(number(root, "shutdown_handover", 0, 3600)),
-                Duration.ofSeconds(number(root, "shutdown_wait_unfinished", 5, 3600)));
-    }
-
-    private static long number(ConfigNode root, String key, long usual, long max) {
-        return root.value(key).map(text -> NodeConfigParser.number(key, text, 0, max)).orElse(usual);
+        return new Availability(
+                (int) NodeConfigParser.number(root, "ready_missing_parts", 0, 0, Integer.MAX_VALUE),
+                Duration.ofSeconds(NodeConfigParser.number(root, "shutdown_handover", 0, 0, 3600)),
+                Duration.ofSeconds(NodeConfigParser.number(root, "shutdown_wait_unfinished", 5, 0, 3600)));
     }
 }

@@ -25,7 +25,7 @@ record BackupSection(BackupConfig config, Set<String> keysInForce) {
 
     static BackupSection parse(ConfigNode root) {
         Path data = NodeConfigParser.dataPath(root);
-        ConfigNode section = child(root, "backups");
+        ConfigNode section = root.section("backups");
         Set<String> inForce = new HashSet<>();
         OWN_KEYS.forEach(key -> inForce.add("backups." + key));
 
@@ -38,7 +38,7 @@ record BackupSection(BackupConfig config, Set<String> keysInForce) {
                     .flatMap(keys -> keys)
                     .forEach(key -> inForce.add(DiskSection.KEY + name + "." + key));
         }
-        DiskSection s3 = DiskSection.of(child(root, "s3"), root);
+        DiskSection s3 = DiskSection.of(root.section("s3"), root);
         S3Options options = s3.options(S3Options.USUAL);
         s3.optionKeys().filter(key -> s3.node().child(key).isPresent()).forEach(key -> inForce.add("s3." + key));
         List<S3Endpoint> buckets = new ArrayList<>();
@@ -76,9 +76,5 @@ record BackupSection(BackupConfig config, Set<String> keysInForce) {
             case "s3", "s3_plain", "s3_plain_rewritable" -> disk.bucket(S3Options.USUAL);
             default -> new BackupConfig.UnusableDisk("its type is '" + disk.type() + "', but must be local or s3");
         };
-    }
-
-    private static ConfigNode child(ConfigNode node, String name) {
-        return node.child(name).orElse(ConfigNode.empty(name));
     }
 }

@@ -47,7 +47,7 @@ final class ColdSectionReader {
 
     ColdSectionReader(ConfigNode root) {
         this.root = root;
-        this.section = root.child(SECTION).orElse(ConfigNode.empty(SECTION));
+        this.section = root.section(SECTION);
         this.defined = DiskSection.allIn(root);
     }
 
@@ -59,7 +59,7 @@ final class ColdSectionReader {
             }
         });
         Map<String, StoragePolicy> policies = new HashMap<>();
-        for (ConfigNode policy : section.child("policies").map(ConfigNode::children).orElse(List.of())) {
+        for (ConfigNode policy : section.section("policies").children()) {
             String key = SECTION + ".policies." + policy.name();
             attempt(key, () -> policies.putIfAbsent(policy.name(), policy(key, policy)));
         }
@@ -135,7 +135,7 @@ final class ColdSectionReader {
     }
 
     private StoragePolicy policy(String key, ConfigNode policy) {
-        List<ConfigNode> written = policy.child("volumes").map(ConfigNode::children).orElse(List.of());
+        List<ConfigNode> written = policy.section("volumes").children();
         if (written.isEmpty()) {
             throw new ConfigException("it has no volumes");
         }

@@ -39,14 +39,14 @@ record DiskSection(ConfigNode node, ConfigNode macros, Egress egress) {
     /** By name, in the order of the file. */
     static Map<String, DiskSection> allIn(ConfigNode root) {
         Map<String, DiskSection> disks = new LinkedHashMap<>();
-        root.child("storage_configuration")
-                .flatMap(section -> section.child("disks"))
-                .ifPresent(all -> all.children().forEach(disk -> disks.putIfAbsent(disk.name(), of(disk, root))));
+        for (ConfigNode disk : root.section("storage_configuration").section("disks").children()) {
+            disks.putIfAbsent(disk.name(), of(disk, root));
+        }
         return disks;
     }
 
     static DiskSection of(ConfigNode disk, ConfigNode root) {
-        return new DiskSection(disk, root.child("macros").orElse(ConfigNode.empty("macros")),
+        return new DiskSection(disk, root.section("macros"),
                 new Egress(ProxyRules.OF_PROCESS, Optional.of(TlsSection.parse(root).client())));
     }
 

@@ -46,7 +46,7 @@ public record HttpLimits(int maxConnections, int maxStatements, Duration keepAli
 
     /** As in ClickHouse, 0 is no limit. */
     private static long key(ConfigNode root, String key, long usual, long max) {
-        return root.value(key).map(text -> unlimited(NodeConfigParser.number(key, text, 0, max), max)).orElse(usual);
+        return unlimited(NodeConfigParser.number(root, key, usual, 0, max), max);
     }
 
     private static Duration seconds(SettingValues profile, SettingKey<?> setting) {

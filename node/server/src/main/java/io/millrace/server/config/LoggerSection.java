@@ -25,7 +25,7 @@ final class LoggerSection {
 
     /** @throws ConfigException naming the key at fault and what it may be */
     static NodeConfig.Logger parse(ConfigNode root) {
-        ConfigNode section = root.child("logger").orElse(ConfigNode.empty("logger"));
+        ConfigNode section = root.section("logger");
         ConfigKeys.refuseUnknown("logger.", section, KEYS);
         Optional<Path> file = path(section, "log");
         return new NodeConfig.Logger(level(section.value("level").orElse("information")), file.orElse(null),

@@ -40,7 +40,7 @@ public record MergeSection(Optional<Integer> threadCount, Map<String, String> ta
             root.value(POOL).ifPresent(text -> passedOver.add(POOL + " ('" + text + "' is not from 1 to 999)"));
         }
         Map<String, String> defaults = new HashMap<>();
-        for (ConfigNode setting : root.child("merge_tree").map(ConfigNode::children).orElse(List.of())) {
+        for (ConfigNode setting : root.section("merge_tree").children()) {
             String text = setting.text().strip();
             if (setting.name().equals(POLICY) && !text.isEmpty()) {
                 defaults.put(POLICY, text);

@@ -78,7 +78,7 @@ public final class NodeConfigParser {
     public static NodeConfig parse(ConfigNode root) {
         ConfigKeys.refuseUnknown("", root, KEYS);
         Map<String, String> macros = new LinkedHashMap<>();
-        root.child("macros").ifPresent(m -> m.children().forEach(c -> macros.put(c.name(), c.text())));
+        root.section("macros").children().forEach(macro -> macros.put(macro.name(), macro.text()));
         String name = nodeName(root, macros);
         macros.putIfAbsent("shard", "01");
         macros.putIfAbsent("replica", name);
@@ -106,7 +106,7 @@ public final class NodeConfigParser {
                 TlsSection.parse(root),
                 macros,
                 shardWeight(root),
-                root.child("kafka").orElse(ConfigNode.empty("kafka")),
+                root.section("kafka"),
                 CollectionsSection.parse(root),
                 availabilityZone(root),
                 RegistryLogin.parse(root),
@@ -119,7 +119,7 @@ public final class NodeConfigParser {
                 HttpLimits.parse(root, users.defaultProfile()),
                 flag("enable_console", root.value("enable_console").orElse("true")),
                 Availability.parse(root),
-                bytes(root, "block_cache_size", 64L << 20),
+                number(root, "block_cache_size", 64L << 20, 1 << 20, 1L << 40),
                 StorageSection.keepFreeBytes(root),
                 StorageSection.maxTemporaryBytes(root),
                 ddlTimeout(root),
@@ -201,54 +201,43 @@ public final class NodeConfigParser {
     }
 
     private static Duration ddlTimeout(ConfigNode root) {
-        Optional<ConfigNode> section = root.child("distributed_ddl");
-        section.ifPresent(s -> ConfigKeys.refuseUnknown("distributed_ddl.", s, Set.of("task_timeout")));
-        return Duration.ofSeconds(number("distributed_ddl.task_timeout",
-                section.flatMap(s -> s.value("task_timeout")).orElse("180"), 1, 86_400));
+        ConfigKeys.refuseUnknown("distributed_ddl.", root.section("distributed_ddl"), Set.of("task_timeout"));
+        return Duration.ofSeconds(number(root, "distributed_ddl.task_timeout", 180, 1, 86_400));
     }
 
     private static NodeConfig.Test test(ConfigNode root) {
-        Optional<ConfigNode> section = root.child("test");
-        if (section.isEmpty()) {
-            return NodeConfig.Test.NONE;
-        }
-        ConfigKeys.refuseUnknown("test.", section.get(), Set.of("failpoints", "arm", "chore_interval_ms",
+        ConfigNode section = root.section("test");
+        ConfigKeys.refuseUnknown("test.", section, Set.of("failpoints", "arm", "chore_interval_ms",
                 "kept_entries", "max_hashes", "store_quota_bytes"));
-        String text = section.get().value("failpoints").orElse("false");
+        String text = section.value("failpoints").orElse("false");
         boolean isOn = switch (text) {
             case "true" -> true;
             case "false" -> false;
             default ->
                 throw new ConfigException("test.failpoints is '" + text + "', but must be true or false");
         };
-        List<String> armed = section.get().all("arm").stream().map(ConfigNode::text).toList();
+        List<String> armed = section.all("arm").stream().map(ConfigNode::text).toList();
         if (!isOn && !armed.isEmpty()) {
             throw new ConfigException("test.arm needs test.failpoints to be true; on a node that is not for tests,"
                     + " remove the section test");
         }
         MaintenanceLimits usual = MaintenanceLimits.DEFAULT;
-        ConfigNode test = section.get();
-        return new NodeConfig.Test(isOn, armed, new MaintenanceLimits(
-                Duration.ofMillis(test.value("chore_interval_ms")
-                        .map(t -> number("test.chore_interval_ms", t, 10, 3_600_000))
-                        .orElse(usual.interval().toMillis())),
-                (int) (long) test.value("kept_entries")
-                        .map(t -> number("test.kept_entries", t, 0, 1_000_000))
-                        .orElse((long) usual.keptEntries()),
-                (int) (long) test.value("max_hashes")
-                        .map(t -> number("test.max_hashes", t, 1, 1_000_000))
-                        .orElse((long) usual.maxHashes())),
-                test.value("store_quota_bytes")
-                        .map(t -> number("test.store_quota_bytes", t, 1 << 20, Long.MAX_VALUE))
-                        .orElse(Long.MAX_VALUE));
+        MaintenanceLimits maintenance = new MaintenanceLimits(
+                Duration.ofMillis(number(root, "test.chore_interval_ms", usual.interval().toMillis(), 10, 3_600_000)),
+                (int) number(root, "test.kept_entries", usual.keptEntries(), 0, 1_000_000),
+                (int) number(root, "test.max_hashes", usual.maxHashes(), 1, 1_000_000));
+        long quotaBytes = number(root, "test.store_quota_bytes", Long.MAX_VALUE, 1 << 20, Long.MAX_VALUE);
+        return new NodeConfig.Test(isOn, armed, maintenance, quotaBytes);
     }
 
     private static int port(ConfigNode root, String key, int defaultPort) {
-        return root.value(key).map(text -> (int) number(key, text, 0, 65535)).orElse(defaultPort);
+        return (int) number(root, key, defaultPort, 0, 65535);
     }
 
-    private static long bytes(ConfigNode root, String key, long defaultBytes) {
-        return root.value(key).map(text -> number(key, text, 1 << 20, 1L << 40)).orElse(defaultBytes);
+    /** The number at a key such as {@code test.max_hashes}, or the usual one if the key is missing. */
+    static long number(ConfigNode root, String key, long usual, long min, long max) {
+        String text = root.at(key);
+        return text == null ? usual : number(key, text, min, max);
     }
 
     /** @throws ConfigException unless it is one of ClickHouse's words for yes and no */
@@ -275,7 +264,7 @@ public final class NodeConfigParser {
     }
 
     private static Optional<String> availabilityZone(ConfigNode root) {
-        ConfigNode placement = root.child("placement").orElse(ConfigNode.empty("placement"));
+        ConfigNode placement = root.section("placement");
         ConfigKeys.refuseUnknown("placement.", placement, Set.of("availability_zone"));
         return placement.value("availability_zone").filter(zone -> !zone.isEmpty());
     }

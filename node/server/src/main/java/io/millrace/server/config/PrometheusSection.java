@@ -22,10 +22,9 @@ public record PrometheusSection(String endpoint, int port, boolean metrics, bool
      * @throws ConfigException naming the key at fault and what it may be
      */
     public static Optional<PrometheusSection> parse(ConfigNode root) {
-        return root.child("prometheus").flatMap(section -> {
-            ConfigKeys.refuseUnknown("prometheus.", section, KEYS);
-            return section.value("port").map(port -> of(section, port.strip()));
-        });
+        ConfigNode section = root.section("prometheus");
+        ConfigKeys.refuseUnknown("prometheus.", section, KEYS);
+        return section.value("port").map(port -> of(section, port.strip()));
     }
 
     private static PrometheusSection of(ConfigNode section, String port) {

@@ -26,8 +26,8 @@ final class ScheduleSection {
 
     /** @throws ConfigException naming the key at fault and what it may be */
     static Optional<BackupSchedule> parse(ConfigNode root) {
-        return root.child("backups")
-                .flatMap(backups -> backups.child("schedule"))
+        return root.section("backups")
+                .child("schedule")
                 .filter(section -> !section.children().isEmpty() || !section.text().isBlank())
                 .map(ScheduleSection::schedule);
     }

@@ -43,10 +43,7 @@ public record SecurePorts(OptionalInt https, OptionalInt transfer, Optional<Stri
     }
 
     private static boolean hasCertificate(ConfigNode root) {
-        return root.child("openSSL")
-                .flatMap(section -> section.child("server"))
-                .flatMap(server -> server.value("certificateFile"))
-                .isPresent();
+        return root.at("openSSL.server.certificateFile") != null;
     }
 
     private static boolean isUnopened(ConfigNode root, String port) {

@@ -29,13 +29,13 @@ public record TlsSection(TlsSettings server, TlsSettings client) {
             "extendedVerification", "nodes are verified by their certificate authority, not by name");
 
     static TlsSection parse(ConfigNode root) {
-        ConfigNode section = root.child("openSSL").orElse(ConfigNode.empty("openSSL"));
+        ConfigNode section = root.section("openSSL");
         ConfigKeys.refuseUnknown("openSSL.", section, Set.of("server", "client"));
         return new TlsSection(side(section, "server", "none"), side(section, "client", "relaxed"));
     }
 
     private static TlsSettings side(ConfigNode section, String side, String usualMode) {
-        ConfigNode node = section.child(side).orElse(ConfigNode.empty(side));
+        ConfigNode node = section.section(side);
         String prefix = "openSSL." + side + ".";
         ConfigKeys.refuseUnknown(prefix, node, KEYS);
         UNSUPPORTED.forEach((key, why) -> refuseIfOn(prefix + key, node.value(key).orElse(""), why));
@@ -49,10 +49,7 @@ public record TlsSection(TlsSettings server, TlsSettings client) {
         return new TlsSettings(
                 new Names(prefix + "certificateFile", prefix + "privateKeyFile", prefix + "caConfig"),
                 text(node, "certificateFile").or(() -> key).orElse(null), key.orElse(null),
-                node.child("privateKeyPassphraseHandler")
-                        .flatMap(handler -> handler.child("options"))
-                        .flatMap(options -> text(options, "password"))
-                        .orElse(null),
+                text(node.section("privateKeyPassphraseHandler").section("options"), "password").orElse(null),
                 text(node, "caConfig").orElse(null), acceptsAll ? Check.NONE : check,
                 node.value("disableProtocols").map(list -> protocols(prefix, list)).orElse(List.of()));
     }
@@ -64,7 +61,7 @@ public record TlsSection(TlsSettings server, TlsSettings client) {
     }
 
     private static Optional<String> handler(String prefix, ConfigNode node, String key, Set<String> known) {
-        Optional<String> name = node.child(key).flatMap(handler -> handler.value("name"));
+        Optional<String> name = node.section(key).value("name");
         if (name.isPresent() && !known.contains(name.get())) {
             throw new ConfigException(prefix + key + ".name is '" + name.get() + "', but may be "
                     + String.join(" or ", known.stream().sorted().toList())

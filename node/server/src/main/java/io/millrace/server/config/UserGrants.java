@@ -71,7 +71,7 @@ public record UserGrants(boolean isUnrestricted, Optional<Boolean> managesAccess
             }
         }
         for (String role : all.roles) {
-            if (root.child("roles").flatMap(section -> section.child(role)).isPresent()) {
+            if (root.section("roles").child(role).isPresent()) {
                 throw new ConfigException(path + "grants names the role " + role + " of the section roles, which is"
                         + " not supported; remove roles." + role + ", and make the role with CREATE ROLE");
             }
@@ -80,10 +80,8 @@ public record UserGrants(boolean isUnrestricted, Optional<Boolean> managesAccess
     }
 
     static boolean readsWithoutPolicy(ConfigNode root) {
-        return root.child("access_control_improvements")
-                .flatMap(section -> section.value("users_without_row_policies_can_read_rows"))
-                .filter(UserGrants::isOn)
-                .isPresent();
+        String text = root.at("access_control_improvements.users_without_row_policies_can_read_rows");
+        return text != null && isOn(text);
     }
 
     /** Any value loads, as it did while these keys had no effect. */

@@ -45,7 +45,7 @@ final class UsersSection {
     /** @throws ConfigException naming the key at fault */
     static UsersSection parse(ConfigNode root) {
         UsersSection section = new UsersSection(new ProfilesSection(root));
-        root.child("users").ifPresent(all -> all.children().forEach(u -> section.user(root, u)));
+        root.section("users").children().forEach(user -> section.user(root, user));
         if (section.users.isEmpty()) {
             section.users.put(DEFAULT,
                     new User(Password.NONE, Networks.THIS_MACHINE,
