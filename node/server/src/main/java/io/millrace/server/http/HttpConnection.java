@@ -23,6 +23,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -193,22 +194,23 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /** From the worker: it took enough of the body. */
     void roomAgain() {
-        ChannelHandlerContext ctx = context;
-        if (ctx != null) {
-            ctx.executor().execute(() -> {
-                if (paused) {
-                    paused = false;
-                    read(ctx);
-                }
-            });
-        }
+        onEventLoop(ctx -> {
+            if (paused) {
+                paused = false;
+                read(ctx);
+            }
+        });
     }
 
     /** From the worker: the answer is sent. */
     void finish(boolean keepAlive) {
+        onEventLoop(ctx -> answered(ctx, keepAlive));
+    }
+
+    private void onEventLoop(Consumer<ChannelHandlerContext> task) {
         ChannelHandlerContext ctx = context;
         if (ctx != null) {
-            ctx.executor().execute(() -> answered(ctx, keepAlive));
+            ctx.executor().execute(() -> task.accept(ctx));
         }
     }
 
@@ -306,15 +308,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /** The server is closing: no further request on this connection. */
     void closeWhenIdle() {
-        ChannelHandlerContext ctx = context;
-        if (ctx != null) {
-            ctx.executor().execute(() -> {
-                closing = true;
-                if (current == null) {
-                    closeAfterWrites(ctx);
-                }
-            });
-        }
+        onEventLoop(ctx -> {
+            closing = true;
+            if (current == null) {
+                closeAfterWrites(ctx);
+            }
+        });
     }
 
     @Override
@@ -343,10 +342,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /** Called periodically by {@code http-upkeep}: disconnects a client that takes too long. */
     void checkPace() {
-        ChannelHandlerContext ctx = context;
-        if (ctx != null) {
-            ctx.executor().execute(() -> checkPace(ctx));
-        }
+        onEventLoop(this::checkPace);
     }
 
     private void checkPace(ChannelHandlerContext ctx) {

@@ -62,8 +62,7 @@ final class HttpExchange {
 
     /** A header's value, or empty text. */
     String header(CharSequence name) {
-        String value = headers.get(name);
-        return value == null ? "" : value;
+        return headers.get(name, "");
     }
 
     boolean chunkedAllowed() {

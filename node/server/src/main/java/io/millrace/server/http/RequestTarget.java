@@ -38,25 +38,17 @@ record RequestTarget(String path, String queryString, boolean hasQuery) {
         if (method.equals(HttpMethod.OPTIONS)) {
             return Route.OPTIONS;
         }
-        if (reading && path.equals("/ping")) {
-            return Route.PING;
+        if (!reading && !method.equals(HttpMethod.POST)) {
+            return Route.UNKNOWN;
         }
-        if (reading && path.equals("/ready")) {
-            return Route.READY;
-        }
-        if (reading && path.equals("/replicas_status")) {
-            return Route.REPLICAS_STATUS;
-        }
-        if (reading && path.equals("/metrics")) {
-            return Route.METRICS;
-        }
-        boolean statementPath = path.equals("/") || path.isEmpty() || path.equals("/query");
-        if (reading && path.equals("/") && !hasQuery) {
-            return Route.GREETING;
-        }
-        if (statementPath && (method.equals(HttpMethod.POST) || reading && hasQuery)) {
-            return Route.STATEMENT;
-        }
-        return Route.UNKNOWN;
+        return switch (path) {
+            case "/ping" -> reading ? Route.PING : Route.UNKNOWN;
+            case "/ready" -> reading ? Route.READY : Route.UNKNOWN;
+            case "/replicas_status" -> reading ? Route.REPLICAS_STATUS : Route.UNKNOWN;
+            case "/metrics" -> reading ? Route.METRICS : Route.UNKNOWN;
+            case "/" -> reading && !hasQuery ? Route.GREETING : Route.STATEMENT;
+            case "", "/query" -> reading && !hasQuery ? Route.UNKNOWN : Route.STATEMENT;
+            default -> Route.UNKNOWN;
+        };
     }
 }

@@ -370,11 +370,7 @@ final class StatementExchange implements ClientLink {
             answer.complete();
             return exchange.chunkedAllowed() || !answer.isStreaming();
         }
-        if (ErrorReport.isExpected(failure)) {
-            LOG.debug("query {} failed", headers.queryId(), failure);
-        } else {
-            LOG.error("query {} failed with an internal error", headers.queryId(), failure);
-        }
+        ErrorReport.log(LOG, headers.queryId(), failure);
         ErrorReport report = ErrorReport.of(failure, "1".equals(reserved.get("stacktrace")));
         boolean keep = false;
         if (answer.isStreaming()) {

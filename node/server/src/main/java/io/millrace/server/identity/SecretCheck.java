@@ -1,7 +1,7 @@
 package io.millrace.server.identity;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.KnownWriter;
 import io.millrace.coordination.member.Members;
@@ -30,26 +30,16 @@ import java.util.UUID;
  */
 public record SecretCheck(Znodes znodes, String nodeName, String installationId, ClientGuard guard) {
     private static final String PATH = "/cluster/secret";
-    private static final ValueFormat FORMAT = new ValueFormat("secret", 1);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final String WAYS = ". If this node is meant for another cluster, give it its own zookeeper.root. Otherwise give it"
             + " the cluster's interserver_http_credentials, as the current ones or in 'old'";
 
     /** The fingerprints of a node's secrets, as ZooKeeper keeps them. */
-    private record Fingerprints(String salt, List<String> values, boolean allowsNone) {
+    private record Fingerprints(String salt, @Stored("fingerprints") List<String> values, boolean allowsNone) {
+        static final JsonCodec<Fingerprints> CODEC = JsonCodec.of("secret", 1, Fingerprints.class);
+
         static Fingerprints of(ClusterSecret secret, String salt) {
             return new Fingerprints(salt, secret.fingerprints(salt), secret.allowsNone());
-        }
-
-        static Fingerprints decode(String text) {
-            Fields fields = FORMAT.decode(text, PATH);
-            return new Fingerprints(fields.string("salt"), fields.strings("fingerprints"),
-                    fields.booleanValue("allowsNone"));
-        }
-
-        String encode() {
-            return FORMAT.encode(
-                    new Fields().with("salt", salt).withStrings("fingerprints", values).with("allowsNone", allowsNone));
         }
 
         /** Whether two nodes with these would accept each other. */
@@ -62,7 +52,7 @@ public record SecretCheck(Znodes znodes, String nodeName, String installationId,
     /** @throws RetriableException the node must not join as long as the configurations stay as they are */
     public void run() {
         Optional<Znode> found = znodes.read(PATH);
-        Optional<Fingerprints> last = found.map(znode -> Fingerprints.decode(znode.text()));
+        Optional<Fingerprints> last = found.map(znode -> Fingerprints.CODEC.parse(znode.text(), PATH));
         Fingerprints own = Fingerprints.of(guard.secretNow().get(),
                 last.map(Fingerprints::salt).orElseGet(() -> UUID.randomUUID().toString()));
         List<NodeInfo> others = Members.live(znodes)
@@ -104,10 +94,11 @@ public record SecretCheck(Znodes znodes, String nodeName, String installationId,
 
     /** If two nodes create a cluster at once, the second is checked again. */
     private void write(Fingerprints own, Optional<Znode> found) {
+        String text = Fingerprints.CODEC.text(own);
         znodes.ensurePath("/cluster");
         try {
-            znodes.multi(List.of(found.isEmpty() ? new ZnodeOp.Create(PATH, own.encode(), ZnodeOp.CreateMode.PERSISTENT)
-                    : new ZnodeOp.SetData(PATH, own.encode(), found.get().version())));
+            znodes.multi(List.of(found.isEmpty() ? new ZnodeOp.Create(PATH, text, ZnodeOp.CreateMode.PERSISTENT)
+                    : new ZnodeOp.SetData(PATH, text, found.get().version())));
         } catch (ZnodeConflictException e) {
             run();
         }

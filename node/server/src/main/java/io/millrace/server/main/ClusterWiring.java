@@ -60,6 +60,7 @@ final class ClusterWiring {
         this.patient = start.patiently();
         this.servers = servers;
         NodeConfig config = start.config();
+        Macros macros = new Macros(config.macros());
         start.readiness().waitingFor("there is no connection to ZooKeeper at " + servers + " yet");
         rescue.whenEntered(() -> rescue.message().ifPresent(start.readiness()::inRescueMode));
         connection = ZooKeeperConnection.of(config, servers, OPERATION_TIMEOUT);
@@ -74,24 +75,22 @@ final class ClusterWiring {
 
         stored = new StoredCatalog(start.store().space("catalog"));
         known = new ClusterMemory(start.store().space(ClusterMemory.SPACE));
-        adopted = unlessRescued(new Adoption(znodes, start.store(), known, stored, config.nodeName(),
-                new Macros(config.macros()), start.failpoints())::run).flatMap(warnings -> warnings);
+        Adoption adoption =
+                new Adoption(znodes, start.store(), known, stored, config.nodeName(), macros, start.failpoints());
+        adopted = unlessRescued(adoption::run).flatMap(warnings -> warnings);
         onDisk = stored.load().orElse(Catalog.EMPTY);
         Journal journal = new Journal(start.store());
-        check = new ClusterCheck(znodes, fence, known, new RollbackDetector(journal, znodes), onDisk,
-                new Macros(config.macros()),
+        check = new ClusterCheck(znodes, fence, known, new RollbackDetector(journal, znodes), onDisk, macros,
                 (config.zooKeeper() == null ? "the embedded ZooKeeper" : "ZooKeeper at " + servers)
                         + " (root " + connection.basePath() + ")");
         session.checkConnectionsWith(check);
-        SecretCheck secret = new SecretCheck(znodes, config.nodeName(), installationId,
-                TransferPorts.guard(start.inForce(), start.certificates()));
+        SecretCheck secret = new SecretCheck(znodes, config.nodeName(), installationId, start.peerGuard());
         var _ = patient.unlessRescued(rescue, "this node cannot join the cluster at " + servers + " (root "
                 + connection.basePath() + ") yet", () -> {
                     secret.run();
                     return secret;
                 });
-        ShardIdentity shard = new ShardIdentity(znodes, fence, known, start.store(), onDisk,
-                new Macros(config.macros()));
+        ShardIdentity shard = new ShardIdentity(znodes, fence, known, start.store(), onDisk, macros);
         Runnable settleShard = unlessRescued(shard::check).orElse(() -> {});
         start.failpoints().reach(StartFailpoints.BEFORE_FENCE);
         var _ = unlessRescued(() -> {
@@ -106,9 +105,8 @@ final class ClusterWiring {
         // In rescue mode the node belongs to no cluster, and exchanges parts with nobody.
         clusterId = unlessRescued(() -> check.join(members)).orElseGet(() -> UUID.randomUUID().toString());
         if (!rescue.isOn()) {
-            String ownShard = new Macros(config.macros()).shard();
             start.keep(new JournalKeeper(journal, znodes, fence, clusterId, InstantSource.system(),
-                    JournalLimits.DEFAULT, () -> Outbox.senderIdPaths(start.store(), ownShard)))
+                    JournalLimits.DEFAULT, () -> Outbox.senderIdPaths(start.store(), macros.shard())))
                     .start(start.loops());
         }
     }

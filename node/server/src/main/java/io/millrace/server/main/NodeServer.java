@@ -100,13 +100,11 @@ final class NodeServer implements AutoCloseable {
             RocksMedium medium = RocksMedium.open(path.resolve("store"),
                     new StoreOptions(config.blockCacheBytes(), 4L << 20, 512, config.test().storeQuotaBytes()));
             Failpoints failpoints = armed.<Failpoints> map(f -> f).orElse(Failpoints.NONE);
-            PartStore store = PartStore.open(medium, failpoints, InstantSource.system());
-            started.keep(store);
+            PartStore store = started.keep(PartStore.open(medium, failpoints, InstantSource.system()));
             store.room().keepFree(config.keepFreeBytes());
             Loops loops = new Loops(Threads.PLATFORM, InstantSource.system(), end);
             MeterList meters = new MeterList();
-            ColdDisks coldDisks = config.cold().openDisks(meters);
-            started.keep(coldDisks);
+            ColdDisks coldDisks = started.keep(config.cold().openDisks(meters));
             store.coldParts().use(coldDisks);
             coldDisks.showIn(meters);
             AuditTrail audit = AuditTrail.in(path.resolve("audit"), InstantSource.system(), meters);
@@ -123,8 +121,7 @@ final class NodeServer implements AutoCloseable {
             Authentication authentication = new Authentication(inForce::users,
                     () -> currentDirectory(queries.principals()), tokens::verify,
                     () -> inForce.get().takesClientsForNodes(), audit, InstantSource.system(), Ticker.SYSTEM, meters);
-            NodeCertificates certificates = NodeCertificates.load(inForce, loops, meters);
-            started.keep(certificates);
+            NodeCertificates certificates = started.keep(NodeCertificates.load(inForce, loops, meters));
             NodeSchemas schemas = new NodeSchemas(inForce);
             HttpServer http = HttpServer.start(HttpServerOptions.of(inForce, authentication), queries,
                     new FormatEncodings(config.zone(), schemas), readiness, meters,
@@ -137,8 +134,7 @@ final class NodeServer implements AutoCloseable {
             String servers;
             BooleanSupplier hasZooKeeperFailed = () -> false;
             if (configured == null) {
-                EmbeddedZooKeeper embedded = embeddedZooKeeper(path);
-                started.keep(embedded);
+                EmbeddedZooKeeper embedded = started.keep(embeddedZooKeeper(path));
                 servers = embedded.connectString();
                 hasZooKeeperFailed = () -> !embedded.isRunning();
             } else {
@@ -258,5 +254,4 @@ final class NodeServer implements AutoCloseable {
         started.closeAll();
         LOG.info("Stopped");
     }
-
 }

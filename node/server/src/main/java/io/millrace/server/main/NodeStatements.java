@@ -159,7 +159,10 @@ final class NodeStatements {
                 new DropReplica(catalog::catalog, storage));
         tasks.add(Set.of(SystemAction.RELOAD_CONFIG, SystemAction.RELOAD_USERS), new ReloadConfig(config));
         tasks.add(Set.of(SystemAction.DROP_FORMAT_SCHEMA_CACHE, SystemAction.DROP_FORMAT_SCHEMA_CACHE_FOR_PROTOBUF,
-                SystemAction.CLEAR_FORMAT_SCHEMA_CACHE), new DropSchemaCache(schemas));
+                SystemAction.CLEAR_FORMAT_SCHEMA_CACHE), (_, call) -> {
+                    schemas.dropCache();
+                    return call.done();
+                });
         tasks.add(Set.of(SystemAction.DROP_FILESYSTEM_CACHE, SystemAction.CLEAR_FILESYSTEM_CACHE), (_, call) -> {
             storage.context().store().coldParts().dropCaches();
             return call.done();

@@ -23,8 +23,8 @@ import io.millrace.ingest.consume.KafkaTableConsumer;
 import io.millrace.ingest.seek.SeekCommand;
 import io.millrace.ingest.seek.TableSeek;
 import io.millrace.server.rpc.AdminSource;
-import io.millrace.server.rpc.DrainService;
 import io.millrace.server.rpc.Answers;
+import io.millrace.server.rpc.DrainService;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.TableSource;
 import io.millrace.storage.replica.Fetch;
@@ -170,7 +170,9 @@ record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker,
         long logEnd = own.log().lastIndex().orElse(-1);
         return all.stream()
                 .map(status -> Answers.replica(
-                        status, logEnd, status.replica().equals(own.replica()) ? Optional.of(own.view()) : Optional.empty()))
+                        status,
+                        logEnd,
+                        status.replica().equals(own.replica()) ? Optional.of(own.view()) : Optional.empty()))
                 .toList();
     }
 

@@ -14,14 +14,15 @@ final class StartedComponents {
     private volatile boolean isStopping;
 
     /** Closes the component at once if the node is stopping already. */
-    void keep(AutoCloseable piece) {
+    <T extends AutoCloseable> T keep(T piece) {
         synchronized (this) {
             if (!isStopping) {
                 pieces.push(piece);
-                return;
+                return piece;
             }
         }
         close(piece);
+        return piece;
     }
 
     void beginStop() {

@@ -3,13 +3,17 @@ package io.millrace.server.main;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.loop.Loops;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.tls.TlsFiles;
 import io.millrace.database.audit.AuditTrail;
 import io.millrace.database.meter.MeterList;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.config.SecurePorts;
 import io.millrace.server.health.ProcessEnd;
 import io.millrace.server.health.Readiness;
 import io.millrace.storage.store.PartStore;
+import io.millrace.storage.transfer.ClientGuard;
+import java.util.Optional;
 
 /**
  * What all steps of a node's start share.
@@ -22,8 +26,7 @@ record Startup(ConfigInForce inForce, NodeConfig config, PartStore store, NodeCe
 
     /** The component is closed when the node stops, before those that were kept earlier. */
     <T extends AutoCloseable> T keep(T piece) {
-        started.keep(piece);
-        return piece;
+        return started.keep(piece);
     }
 
     void restart() {
@@ -36,5 +39,12 @@ record Startup(ConfigInForce inForce, NodeConfig config, PartStore store, NodeCe
 
     StartRetry patiently() {
         return new StartRetry(Ticker.SYSTEM, this::isStopping, readiness::waitingFor);
+    }
+
+    /** What this node requires of the peers that it fetches parts from, or calls. */
+    ClientGuard peerGuard() {
+        SecurePorts ports = config.securePorts();
+        Optional<TlsFiles> tls = ports.transfer().isPresent() ? certificates.client() : Optional.empty();
+        return new ClientGuard(() -> inForce.get().secret(), tls, ports.isTransferPlain());
     }
 }

@@ -32,8 +32,8 @@ record StorageWiring(ReplicaContext context, Replicas replicas, TransferPorts tr
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     static StorageWiring open(Startup start, ClusterWiring cluster) {
-        TransferClient client = new TransferClient(cluster.clusterId, CONNECT_TIMEOUT, STALL_TIMEOUT,
-                TransferPorts.guard(start.inForce(), start.certificates()));
+        TransferClient client =
+                new TransferClient(cluster.clusterId, CONNECT_TIMEOUT, STALL_TIMEOUT, start.peerGuard());
         Committer committer = new Committer(cluster.znodes, cluster.fence, ClusterWiring.OPERATION_TIMEOUT,
                 start.failpoints());
         ReplicaContext context = new ReplicaContext(start.store(), cluster.znodes, cluster.fence, committer,
@@ -41,15 +41,8 @@ record StorageWiring(ReplicaContext context, Replicas replicas, TransferPorts tr
                 TableStorage.randomPartIds(), start.failpoints(), start.end(), new ReplicaMeters(start.meters()),
                 start.loops());
         Replicas replicas = start.keep(new Replicas(context));
-        NodeCalls calls = new NodeCalls(cluster.fence.node(),
-                start.keep(
-                        new CallClient(cluster.clusterId, TransferPorts.guard(start.inForce(), start.certificates()))),
-                Threads.PLATFORM, Ticker.SYSTEM);
-        NodeCalls rescueCalls = new NodeCalls(cluster.fence.node(),
-                start.keep(
-                        new CallClient(RescueAcceptor.CLUSTER,
-                                TransferPorts.guard(start.inForce(), start.certificates()))),
-                Threads.PLATFORM, Ticker.SYSTEM);
+        NodeCalls calls = calls(start, cluster, cluster.clusterId);
+        NodeCalls rescueCalls = calls(start, cluster, RescueAcceptor.CLUSTER);
         RescueAcceptor rescue = new RescueAcceptor(
                 key -> key.equals(cluster.fence.installationId()) || cluster.check.hasTable(key), rescueCalls);
         TransferPorts transfer = start
@@ -63,5 +56,10 @@ record StorageWiring(ReplicaContext context, Replicas replicas, TransferPorts tr
         MergeMeters.showIn(start.meters(), merges);
         return new StorageWiring(context, replicas, transfer, memory, ingestMemory, mergeLimits, merges, calls,
                 rescueCalls);
+    }
+
+    private static NodeCalls calls(Startup start, ClusterWiring cluster, String clusterId) {
+        CallClient client = start.keep(new CallClient(clusterId, start.peerGuard()));
+        return new NodeCalls(cluster.fence.node(), client, Threads.PLATFORM, Ticker.SYSTEM);
     }
 }

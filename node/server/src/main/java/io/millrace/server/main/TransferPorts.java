@@ -6,7 +6,6 @@ import io.millrace.coordination.tls.TlsSettings;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.storage.transfer.CallAcceptor;
-import io.millrace.storage.transfer.ClientGuard;
 import io.millrace.storage.transfer.PeerAddress;
 import io.millrace.storage.transfer.TransferGuard;
 import io.millrace.storage.transfer.TransferServer;
@@ -33,13 +32,6 @@ final class TransferPorts implements AutoCloseable {
 
     private TransferPorts(NodeRuns runs) {
         this.runs = runs;
-    }
-
-    /** What this node requires of the peers that it fetches parts from. */
-    static ClientGuard guard(ConfigInForce inForce, NodeCertificates certificates) {
-        return new ClientGuard(() -> inForce.get().secret(),
-                inForce.get().securePorts().transfer().isPresent() ? certificates.client() : Optional.empty(),
-                inForce.get().securePorts().isTransferPlain());
     }
 
     /** @throws ConfigException when a port cannot be bound; says which key to change */

@@ -117,7 +117,8 @@ final class AdminService extends AdminGrpc.AdminImplBase {
             LOG.info("consumption of {} sent to another offset by the admin RPC: {} from {} to {}", table, partition,
                     committed, request.getOffset());
             return SeekMessages.response(source.nodeName(), List.of(
-                    new TableSeek.Moved(partition.topic(), partition.topicPartition(), committed, request.getOffset())));
+                    new TableSeek.Moved(
+                            partition.topic(), partition.topicPartition(), committed, request.getOffset())));
         });
     }
 

@@ -74,7 +74,7 @@ final class TcpSocket extends ChannelInboundHandlerAdapter {
 
     /** Whether a byte can be read without waiting. */
     boolean hasInput() {
-        return input.feed().available() > 0 || received.hasQueued();
+        return input.feed().available() > 0 || received.available() > 0;
     }
 
     void limitWaits(Duration receiveTimeout, Duration sendTimeout) {

@@ -117,11 +117,7 @@ final class TcpStatement implements ClientLink {
         } catch (ClientGoneException e) {
             throw e;
         } catch (RuntimeException | StackOverflowError e) {
-            if (ErrorReport.isExpected(e)) {
-                LOG.debug("query {} failed", queryId, e);
-            } else {
-                LOG.error("query {} failed with an internal error", queryId, e);
-            }
+            ErrorReport.log(LOG, queryId, e);
             output.stopProgress();
             output.send(ServerPackets.exception(e));
             input.skipData(services.queries());

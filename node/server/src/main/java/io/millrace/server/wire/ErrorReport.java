@@ -7,6 +7,7 @@ import io.millrace.sql.settings.ServerVersion;
 import io.millrace.values.error.UserException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import org.slf4j.Logger;
 
 /** A failure as the client sees it: {@code Code: N. DB::Exception: … (NAME) (version …)}, one line and a newline. */
 public record ErrorReport(int code, String text) {
@@ -24,10 +25,16 @@ public record ErrorReport(int code, String text) {
         return new ErrorReport(user.code().number(), text.append('\n').toString());
     }
 
-    /** Whether the failure is the user's or the system's state, rather than a bug. */
-    public static boolean isExpected(Throwable failure) {
-        return failure instanceof UserException || failure instanceof StackOverflowError
-                || failure instanceof RetriableException || failure instanceof UnknownOutcomeException;
+    /** Logs a failed statement. Only a bug is an error: the other failures are the user's, or the state of the system. */
+    public static void log(Logger log, String queryId, Throwable failure) {
+        if (failure instanceof UserException
+                || failure instanceof StackOverflowError
+                || failure instanceof RetriableException
+                || failure instanceof UnknownOutcomeException) {
+            log.debug("query {} failed", queryId, failure);
+        } else {
+            log.error("query {} failed with an internal error", queryId, failure);
+        }
     }
 
 }

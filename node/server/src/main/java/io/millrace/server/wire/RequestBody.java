@@ -69,16 +69,6 @@ public final class RequestBody extends InputStream {
         waitLimitNs = waitLimit.toNanos();
     }
 
-    /** Whether a read would get bytes without waiting. */
-    public boolean hasQueued() {
-        lock.lock();
-        try {
-            return queuedBytes > 0;
-        } finally {
-            lock.unlock();
-        }
-    }
-
     /** The last chunk was offered. Event loop. */
     public void complete() {
         lock.lock();
