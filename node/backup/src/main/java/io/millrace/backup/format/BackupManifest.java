@@ -36,6 +36,10 @@ public record BackupManifest(Instant time, boolean isStructureOnly, BackupDefini
         return definitions.withFeeders();
     }
 
+    public List<String> shardNames() {
+        return shards.stream().map(BackupShard::name).toList();
+    }
+
     /** @throws IllegalArgumentException the UUID is not of {@link #catalog} */
     public BackupTable table(UUID uuid) {
         BackupTable table = tables.get(uuid);

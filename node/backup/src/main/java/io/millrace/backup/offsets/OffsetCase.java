@@ -2,7 +2,6 @@ package io.millrace.backup.offsets;
 
 import io.millrace.backup.format.BackupLedger;
 import io.millrace.backup.format.BackupManifest;
-import io.millrace.backup.format.BackupShard;
 import io.millrace.backup.job.RestoreSettings;
 import io.millrace.backup.plan.PlanLine;
 import io.millrace.backup.plan.RestorePlan;
@@ -25,67 +24,33 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** All inputs of the rules about offsets. */
-final class OffsetCase {
+/**
+ * All inputs of the rules about offsets.
+ *
+ * @param shards of this cluster
+ * @param ledgers those of the backup, by their Kafka table
+ */
+record OffsetCase(BackupManifest backup, RestorePlan plan, RestoreSettings settings, PresentPositions present,
+        List<String> shards, KafkaFeeds saved, KafkaFeeds before, KafkaFeeds after,
+        Map<QualifiedName, RestoredTable> stagedByName, Map<UUID, List<BackupLedger>> ledgers) {
     private static final String KIND = "offsets";
     private static final int MAX_NAMED = 20;
-
-    private final BackupManifest backup;
-    private final RestorePlan plan;
-    private final RestoreSettings settings;
-    private final PresentPositions present;
-    private final KafkaFeeds saved;
-    private final KafkaFeeds before;
-    private final KafkaFeeds after;
-    private final List<String> shards;
-    private final Map<QualifiedName, RestoredTable> staged;
-    private final Map<UUID, List<BackupLedger>> ledgers;
 
     /** Reads the definitions of Kafka tables. */
     interface Reader {
         KafkaFeeds read(Catalog catalog, List<String> shards);
     }
 
-    /** @param shards of this cluster */
-    OffsetCase(BackupManifest backup, RestorePlan plan, RestoreSettings settings, PresentPositions present,
+    static OffsetCase of(BackupManifest backup, RestorePlan plan, RestoreSettings settings, PresentPositions present,
             List<String> shards, Reader reader) {
-        this.backup = backup;
-        this.plan = plan;
-        this.settings = settings;
-        this.present = present;
-        this.shards = List.copyOf(shards);
-        this.saved = reader.read(backup.withFeeders(), savedShards());
-        this.before = reader.read(plan.before(), shards);
-        this.after = reader.read(plan.after(), shards);
-        this.staged = plan.tables()
-                .stream()
-                .filter(RestoredTable::isStaged)
-                .collect(Collectors.toMap(RestoredTable::name, table -> table));
-        this.ledgers = backup.ledgers().stream().collect(Collectors.groupingBy(BackupLedger::kafkaTable));
-    }
-
-    BackupManifest backup() {
-        return backup;
-    }
-
-    RestorePlan plan() {
-        return plan;
-    }
-
-    RestoreSettings settings() {
-        return settings;
-    }
-
-    PresentPositions present() {
-        return present;
-    }
-
-    List<String> shards() {
-        return shards;
-    }
-
-    List<String> savedShards() {
-        return backup.shards().stream().map(BackupShard::name).toList();
+        return new OffsetCase(backup, plan, settings, present, List.copyOf(shards),
+                reader.read(backup.withFeeders(), backup.shardNames()),
+                reader.read(plan.before(), shards),
+                reader.read(plan.after(), shards),
+                plan.tables().stream()
+                        .filter(RestoredTable::isStaged)
+                        .collect(Collectors.toMap(RestoredTable::name, table -> table)),
+                backup.ledgers().stream().collect(Collectors.groupingBy(BackupLedger::kafkaTable)));
     }
 
     boolean isStructureOnly() {
@@ -97,21 +62,9 @@ final class OffsetCase {
         return backup.tables().containsKey(inBackup.uuid()) && backup.table(inBackup.uuid()).partitions().isEmpty();
     }
 
-    KafkaFeeds saved() {
-        return saved;
-    }
-
-    KafkaFeeds before() {
-        return before;
-    }
-
-    KafkaFeeds after() {
-        return after;
-    }
-
     /** By its final name. */
     Optional<RestoredTable> staged(QualifiedName name) {
-        return Optional.ofNullable(staged.get(name));
+        return Optional.ofNullable(stagedByName.get(name));
     }
 
     /** The same, if it gets rows from the backup. */

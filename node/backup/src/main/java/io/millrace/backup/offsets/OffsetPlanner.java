@@ -53,7 +53,7 @@ public final class OffsetPlanner {
             PresentPositions present = new AskedPositions(services.under(plan.after()), silentBrokers,
                     watch::checkCancelled);
             OffsetDecision decision = OffsetDecision.of(
-                    new OffsetCase(backup, plan, settings, present, shards(), this::read), held,
+                    OffsetCase.of(backup, plan, settings, present, shards(), this::read), held,
                     services.storage().context().clock().instant());
             if (decision.hasStrangers() && !settings.isDryRun() && !deadline.isPassed()) {
                 watch.phase("waiting for the members of a consumer group to time out");

@@ -171,7 +171,7 @@ final class RewindLedgers {
     /** A cluster of one shard records no home, and the new owner's name tells none. */
     private String homeOf(LedgerState then, boolean isPinned) {
         boolean needsHome = isPinned && then.hasHadMessages() && facts.shards().size() > 1;
-        String home = then.shard().isEmpty() && needsHome ? facts.savedShards().getFirst() : then.shard();
+        String home = then.shard().isEmpty() && needsHome ? facts.backup().shardNames().getFirst() : then.shard();
         return facts.plan().shards().getOrDefault(home, "");
     }
 }

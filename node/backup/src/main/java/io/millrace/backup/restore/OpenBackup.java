@@ -4,7 +4,6 @@ import io.millrace.backup.format.BackupManifest;
 import io.millrace.backup.format.BackupPart;
 import io.millrace.backup.format.BackupReader;
 import io.millrace.backup.format.BackupRows;
-import io.millrace.backup.format.BackupShard;
 import io.millrace.backup.format.BackupTable;
 import io.millrace.backup.offsets.RestoredGroups;
 import io.millrace.backup.place.BackupPlace;
@@ -78,7 +77,7 @@ final class OpenBackup implements RestoreSource {
 
     @Override
     public List<String> shards() {
-        return manifest.shards().stream().map(BackupShard::name).toList();
+        return manifest.shardNames();
     }
 
     @Override

@@ -197,7 +197,7 @@ final class RestoreScene implements PresentPositions {
                         wanted.action(), before.entry(named(wanted.name())), !settings.isStructureOnly(),
                         wanted.partitions(), false))
                 .toList();
-        OffsetCase facts = new OffsetCase(manifest(),
+        OffsetCase facts = OffsetCase.of(manifest(),
                 new RestorePlan(new UUID(0, 0), tables, shardMap, Catalog.NOTHING, before, after, List.of(), List.of()),
                 settings,
                 this, shards, (catalog, names) -> new KafkaFeeds(catalog, table -> KafkaFeed.of(table,
