@@ -1,5 +1,6 @@
 package io.millrace.deploy.events;
 
+import io.millrace.values.calendar.CivilDate;
 import java.nio.charset.StandardCharsets;
 
 /** Numbers, dates and hexadecimal digits as ASCII, without allocation. */
@@ -55,24 +56,14 @@ final class Text {
 
     /** {@code YYYY-MM-DD hh:mm:ss} in UTC, for years 1970 to 9999. */
     static int dateTime(long epochSecond, byte[] into, int at) {
-        int days = (int) (epochSecond / 86_400);
+        int date = CivilDate.yyyymmdd((int) (epochSecond / 86_400));
         int second = (int) (epochSecond % 86_400);
-        // Hinnant, chrono-compatible low-level date algorithms: the year begins in March, so that the leap day is its last
-        int shifted = days + 719_468;
-        int era = shifted / 146_097;
-        int dayOfEra = shifted - era * 146_097;
-        int yearOfEra = (dayOfEra - dayOfEra / 1460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365;
-        int dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100);
-        int monthFromMarch = (5 * dayOfYear + 2) / 153;
-        int day = dayOfYear - (153 * monthFromMarch + 2) / 5 + 1;
-        int month = monthFromMarch < 10 ? monthFromMarch + 3 : monthFromMarch - 9;
-        int year = yearOfEra + era * 400 + (month <= 2 ? 1 : 0);
-        pair(year / 100, into, at);
-        pair(year % 100, into, at + 2);
+        pair(date / 1_000_000, into, at);
+        pair(date / 10_000 % 100, into, at + 2);
         into[at + 4] = '-';
-        pair(month, into, at + 5);
+        pair(date / 100 % 100, into, at + 5);
         into[at + 7] = '-';
-        pair(day, into, at + 8);
+        pair(date % 100, into, at + 8);
         into[at + 10] = ' ';
         pair(second / 3600, into, at + 11);
         into[at + 13] = ':';

@@ -99,30 +99,6 @@ public final class LocalProcess {
         }
     }
 
-    /** Suspends the process (SIGSTOP). */
-    public void suspend() throws IOException, InterruptedException {
-        signal("STOP");
-    }
-
-    /** Resumes the process (SIGCONT). */
-    public void resume() throws IOException, InterruptedException {
-        signal("CONT");
-    }
-
-    private void signal(String signal) throws IOException, InterruptedException {
-        Process running = started();
-        if (!running.isAlive()) {
-            throw new IllegalStateException(name + " has ended, status " + running.exitValue());
-        }
-        // Java cannot send these two; kill is in every POSIX system
-        int status = new ProcessBuilder("kill", "-" + signal, Long.toString(running.pid())).inheritIO()
-                .start()
-                .waitFor();
-        if (status != 0) {
-            throw new IOException("kill -" + signal + " " + running.pid() + " ended with status " + status);
-        }
-    }
-
     /** Its last lines of output. */
     public List<String> outputTail(int lines) throws IOException {
         return tail(output, lines);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.events.Expected;
-import io.millrace.deploy.events.ExpectedFile;
+import io.millrace.deploy.events.ExpectedLines;
 import io.millrace.deploy.events.GithubEvents;
 import io.millrace.deploy.produce.EventProducer;
 import io.millrace.deploy.produce.Topics;
@@ -76,7 +76,7 @@ class BrokerIT {
                     .run(count -> {
                     });
             Set<Expected> expected = new HashSet<>();
-            ExpectedFile.read(file, expected::add);
+            ExpectedLines.read(file, expected::add);
             assertThat(expected).hasSize(EVENTS).isEqualTo(consume(broker.bootstrap()));
         }
         for (Expected each : readExpected(file)) {
@@ -88,7 +88,7 @@ class BrokerIT {
 
     private static Set<Expected> readExpected(Path file) throws IOException {
         Set<Expected> expected = new HashSet<>();
-        ExpectedFile.read(file, expected::add);
+        ExpectedLines.read(file, expected::add);
         return expected;
     }
 

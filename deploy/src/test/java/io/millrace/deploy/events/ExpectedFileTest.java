@@ -30,7 +30,7 @@ class ExpectedFileTest {
                 "4\t17\t89\tffffffff",
                 "2\t9223372036854775807\t3\t000000ab");
         List<Expected> read = new ArrayList<>();
-        ExpectedFile.read(file, read::add);
+        ExpectedLines.read(file, read::add);
         assertThat(read).isEqualTo(written);
     }
 
@@ -38,11 +38,11 @@ class ExpectedFileTest {
     void namesTheLineThatIsDamaged() throws IOException {
         Path cut = directory.resolve("cut.tsv");
         Files.writeString(cut, ExpectedFile.HEADING + "\n0\t0\t0\t00000000\n1\t7\t3\t00f");
-        assertThatThrownBy(() -> ExpectedFile.read(cut, expected -> {
+        assertThatThrownBy(() -> ExpectedLines.read(cut, expected -> {
         })).isInstanceOf(IOException.class).hasMessageContaining("line 3 is damaged");
         Path negative = directory.resolve("negative.tsv");
         Files.writeString(negative, ExpectedFile.HEADING + "\n0\t-1\t0\t00000000\n");
-        assertThatThrownBy(() -> ExpectedFile.read(negative, expected -> {
+        assertThatThrownBy(() -> ExpectedLines.read(negative, expected -> {
         })).isInstanceOf(IOException.class).hasMessageContaining("line 2 is damaged");
     }
 
@@ -50,10 +50,10 @@ class ExpectedFileTest {
     void refusesAnotherKindOfFile() throws IOException {
         Path other = directory.resolve("other.tsv");
         Files.writeString(other, "partition\toffset\n");
-        assertThatThrownBy(() -> ExpectedFile.read(other, expected -> {
+        assertThatThrownBy(() -> ExpectedLines.read(other, expected -> {
         })).isInstanceOf(IOException.class).hasMessageContaining("not a producer's record");
         Path empty = Files.createFile(directory.resolve("empty.tsv"));
-        assertThatThrownBy(() -> ExpectedFile.read(empty, expected -> {
+        assertThatThrownBy(() -> ExpectedLines.read(empty, expected -> {
         })).isInstanceOf(IOException.class).hasMessageContaining("is empty");
     }
 

@@ -48,10 +48,16 @@ class LocalClusterIT {
     }
 
     private static void suspendedItStandsStill(LocalProcess process) throws IOException, InterruptedException {
-        process.suspend();
+        signal(process, "STOP");
         awaitState(process, true);
-        process.resume();
+        signal(process, "CONT");
         awaitState(process, false);
+    }
+
+    /** Java cannot send SIGSTOP and SIGCONT; kill is in every POSIX system. */
+    private static void signal(LocalProcess process, String signal) throws IOException, InterruptedException {
+        Process kill = new ProcessBuilder("kill", "-" + signal, Long.toString(process.pid())).inheritIO().start();
+        assertThat(kill.waitFor()).as("status of kill -%s", signal).isZero();
     }
 
     /** A signal is sent when kill has returned; its threads stand still when each of them was scheduled. */
@@ -78,7 +84,7 @@ class LocalClusterIT {
             cluster.startServices(line -> {
             });
             pid = cluster.zooKeeper().pid();
-            cluster.zooKeeper().suspend();
+            signal(cluster.zooKeeper(), "STOP");
         }
         assertThat(ProcessHandle.of(pid)).isEmpty();
     }
