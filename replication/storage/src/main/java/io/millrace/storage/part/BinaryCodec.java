@@ -151,7 +151,9 @@ public final class BinaryCodec<T> implements Codec<T> {
         };
     }
 
+    /** One variant may go without a tag if all others have one; it is written as 0. */
     private static boolean hasTags(TypeShape.OneOf oneOf) {
-        return oneOf.variants().stream().allMatch(variant -> variant.tag() > 0);
+        long tagCount = oneOf.variants().stream().filter(variant -> variant.tag() > 0).count();
+        return tagCount > 0 && tagCount >= oneOf.variants().size() - 1;
     }
 }

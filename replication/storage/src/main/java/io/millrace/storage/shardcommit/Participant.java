@@ -81,7 +81,7 @@ final class Participant {
             try {
                 isSending = true;
                 PeerCall to = call != null ? call : open();
-                to.send(ShardCommitCodec.encode(new ShardCommitMessage.Prepare(token)));
+                to.send(ShardCommitMessage.CODEC.encode(new ShardCommitMessage.Prepare(token)));
                 rows.messages().accept(to::send);
                 isSending = false;
                 return;
@@ -214,7 +214,7 @@ final class Participant {
     }
 
     private void tell(ShardCommitMessage message) {
-        Objects.requireNonNull(call).send(ShardCommitCodec.encode(message));
+        Objects.requireNonNull(call).send(ShardCommitMessage.CODEC.encode(message));
         isAsked = true;
     }
 
@@ -233,7 +233,7 @@ final class Participant {
         while (!deadline.isPassed()) {
             Optional<byte[]> message = from.poll(Deadline.after(context.ticker(), CANCEL_CHECK));
             if (message.isPresent()) {
-                return ShardCommitCodec.decode(message.get());
+                return ShardCommitMessage.CODEC.decode(message.get());
             }
             meanwhile.run();
         }
@@ -252,7 +252,7 @@ final class Participant {
         try (ended) {
             // While rows are being sent, the participant would take this message for rows.
             if (isAbsent && !isCommitted && !isSending) {
-                ended.send(ShardCommitCodec.encode(new ShardCommitMessage.Discard()));
+                ended.send(ShardCommitMessage.CODEC.encode(new ShardCommitMessage.Discard()));
             }
         } catch (PeerLostException | RetriableException | UserException e) {
             LOG.debug("Shard {} finds out by itself that insert {} is not committed: {}", shard, token, e.getMessage());

@@ -56,10 +56,10 @@ public final class ParticipantCall {
 
     private void run() {
         try {
-            ShardCommitMessage asked = ShardCommitCodec.decode(receive());
+            ShardCommitMessage asked = ShardCommitMessage.CODEC.decode(receive());
             while (!(asked instanceof ShardCommitMessage.Discard)) {
-                call.send(ShardCommitCodec.encode(answer(asked)));
-                asked = ShardCommitCodec.decode(receive());
+                call.send(ShardCommitMessage.CODEC.encode(answer(asked)));
+                asked = ShardCommitMessage.CODEC.decode(receive());
             }
             batches.forEach(batch -> batch.parts().notCommitted());
             isDecided = true;

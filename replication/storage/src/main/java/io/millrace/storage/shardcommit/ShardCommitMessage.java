@@ -1,10 +1,17 @@
 package io.millrace.storage.shardcommit;
 
+import io.millrace.coordination.codec.Stored;
+import io.millrace.coordination.codec.StoredAs;
 import io.millrace.coordination.commit.TargetCommit;
 import io.millrace.coordination.commit.TargetResult;
+import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.FenceToken;
+import io.millrace.coordination.log.LogEntry;
+import io.millrace.coordination.log.LogEntryCodec;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.storage.part.BinaryCodec;
 import io.millrace.storage.quorum.Quorum;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -15,10 +22,16 @@ import java.util.UUID;
 
 /** The messages of writer and participant. The participant answers each message of the writer with one, except {@link Discard}. */
 sealed interface ShardCommitMessage {
+    BinaryCodec<ShardCommitMessage> CODEC = BinaryCodec.of(ShardCommitMessage.class,
+            new StoredAs<>(TargetCommit.class, SentTarget.class, SentTarget::of, SentTarget::target),
+            new StoredAs<>(TargetResult.class, SentResult.class, SentResult::of, SentResult::result)).withVersion(1);
+
     /** Step 1. The rows follow. It may come again with more rows for the same commit. */
+    @Stored(tag = 'P')
     record Prepare(String token) implements ShardCommitMessage {}
 
     /** Step 2. */
+    @Stored(tag = 'p')
     record Prepared(FenceToken fenceToken, List<Held> targets) implements ShardCommitMessage {}
 
     /**
@@ -29,22 +42,29 @@ sealed interface ShardCommitMessage {
     record Held(TargetCommit target, UUID tableId, long appliedIndex) {}
 
     /** Asks for a new fence token. The answer is a {@link Prepared} without targets. */
+    @Stored(tag = 'R')
     record Renew() implements ShardCommitMessage {}
 
     /** @param epochs of the commit's ledgers, by path */
+    @Stored(tag = 'Q')
     record BeginQuorum(Quorum quorum, SortedMap<String, Long> epochs) implements ShardCommitMessage {}
 
     /** Step 4, for all targets that the participant has named, in that order. */
+    @Stored(tag = 'A')
     record Apply(List<TargetResult> results) implements ShardCommitMessage {}
 
+    @Stored(tag = 'C')
     record AwaitCopies(Quorum quorum, Duration maxWait) implements ShardCommitMessage {}
 
     /** The commit is not applied, and never will be. */
+    @Stored(tag = 'X')
     record Discard() implements ShardCommitMessage {}
 
+    @Stored(tag = 'd')
     record Done() implements ShardCommitMessage {}
 
     /** The call goes on after it. */
+    @Stored(tag = 'f')
     record Failed(Kind kind, ErrorCode code, String text) implements ShardCommitMessage {
         enum Kind {
             USER, RETRIABLE, UNKNOWN_OUTCOME
@@ -55,6 +75,41 @@ sealed interface ShardCommitMessage {
                 case USER -> new UserException(code, text + " (on shard " + shard + ")");
                 case RETRIABLE -> new RetriableException("shard " + shard + ": " + text);
                 case UNKNOWN_OUTCOME -> new UnknownOutcomeException("shard " + shard + ": " + text);
+            };
+        }
+    }
+
+    record SentTarget(TablePath table, String entry) {
+        static SentTarget of(TargetCommit target) {
+            return new SentTarget(target.table(), LogEntryCodec.encode(target.entry()));
+        }
+
+        TargetCommit target() {
+            if (!(LogEntryCodec.decode(entry, table.log()) instanceof LogEntry.PartsAdded added)) {
+                throw new CorruptionException("a holder's entry for " + table + " adds no parts");
+            }
+            return new TargetCommit(table, added);
+        }
+    }
+
+    /** The participant has no use for the table partitions that were dropped. */
+    sealed interface SentResult {
+        record Logged(long logIndex) implements SentResult {}
+
+        @Stored(tag = 1)
+        record AlreadyThere(String existingToken) implements SentResult {}
+
+        static SentResult of(TargetResult result) {
+            return switch (result) {
+                case TargetResult.Logged(long logIndex) -> new Logged(logIndex);
+                case TargetResult.AlreadyThere there -> new AlreadyThere(there.existingToken());
+            };
+        }
+
+        default TargetResult result() {
+            return switch (this) {
+                case Logged(long logIndex) -> new TargetResult.Logged(logIndex);
+                case AlreadyThere(String existingToken) -> new TargetResult.AlreadyThere(existingToken);
             };
         }
     }

@@ -46,8 +46,8 @@ final class ShardCommitCodecTest {
                 new ShardCommitMessage.Done(),
                 new ShardCommitMessage.Failed(ShardCommitMessage.Failed.Kind.USER, ErrorCode.TOO_FEW_LIVE_REPLICAS,
                         "why"))) {
-            byte[] bytes = ShardCommitCodec.encode(message);
-            assertThat(ShardCommitCodec.decode(bytes)).isEqualTo(message);
+            byte[] bytes = ShardCommitMessage.CODEC.encode(message);
+            assertThat(ShardCommitMessage.CODEC.decode(bytes)).isEqualTo(message);
             all.sized(bytes);
         }
         GoldenFile.check("hold-messages-1.bin", all.copyBytes());
@@ -55,7 +55,8 @@ final class ShardCommitCodecTest {
 
     @Test
     void anotherVersionIsRefused() {
-        assertThatThrownBy(() -> ShardCommitCodec.decode(new byte[] {2, 'd'})).isInstanceOf(CorruptionException.class)
+        assertThatThrownBy(() -> ShardCommitMessage.CODEC.decode(new byte[] {2, 'd'}))
+                .isInstanceOf(CorruptionException.class)
                 .hasMessageContaining("version 2");
     }
 }
