@@ -1,7 +1,6 @@
 package io.millrace.storage.rocks;
 
 import io.millrace.storage.medium.IncomingFile;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -9,64 +8,42 @@ import java.nio.file.StandardOpenOption;
 
 /** A received file in a directory of the file system. */
 final class ChannelIncomingFile implements IncomingFile {
-    private final Path path;
+    private final String action;
     private final StoreFailures failures;
     private final StoreQuota quota;
     private final FileChannel channel;
 
     ChannelIncomingFile(Path path, StoreFailures failures, StoreQuota quota) {
-        this.path = path;
+        this.action = "receiving " + path.getFileName();
         this.failures = failures;
         this.quota = quota;
-        try {
-            this.channel = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
-                    StandardOpenOption.APPEND);
-        } catch (IOException e) {
-            throw failure(e);
-        }
+        this.channel = failures.call(action, () -> FileChannel.open(path, StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE, StandardOpenOption.APPEND));
     }
 
     @Override
     public long sizeBytes() {
-        try {
-            return channel.size();
-        } catch (IOException e) {
-            throw failure(e);
-        }
+        return failures.call(action, channel::size);
     }
 
     @Override
     public void append(byte[] bytes, int from, int count) {
-        try {
+        failures.run(action, () -> {
             quota.take(count);
             ByteBuffer left = ByteBuffer.wrap(bytes, from, count);
             while (left.hasRemaining()) {
                 channel.write(left);
             }
-        } catch (IOException e) {
-            throw failure(e);
-        }
+        });
     }
 
     @Override
     public void force() {
-        try {
-            channel.force(true);
-        } catch (IOException e) {
-            throw failure(e);
-        }
+        failures.run(action, () -> channel.force(true));
     }
 
     @Override
     public void close() {
-        try {
-            channel.close();
-        } catch (IOException e) {
-            throw failure(e);
-        }
-    }
-
-    private RuntimeException failure(IOException e) {
-        return failures.of(e, "receiving " + path.getFileName());
+        failures.run(action, channel::close);
     }
 }

@@ -9,44 +9,28 @@ import java.nio.file.StandardOpenOption;
 
 /** A part's file in a directory of the file system. */
 final class ChannelPartFile implements PartFile {
-    private final Path path;
+    private final String action;
     private final StoreFailures failures;
     private final FileChannel channel;
 
     ChannelPartFile(Path path, StoreFailures failures) throws IOException {
-        this.path = path;
+        this.action = "reading " + path.getFileName();
         this.failures = failures;
         this.channel = FileChannel.open(path, StandardOpenOption.READ);
     }
 
     @Override
     public long sizeBytes() {
-        try {
-            return channel.size();
-        } catch (IOException e) {
-            throw failure(e);
-        }
+        return failures.call(action, channel::size);
     }
 
     @Override
     public int read(long fromOffset, byte[] into, int at, int count) {
-        try {
-            return channel.read(ByteBuffer.wrap(into, at, count), fromOffset);
-        } catch (IOException e) {
-            throw failure(e);
-        }
+        return failures.call(action, () -> channel.read(ByteBuffer.wrap(into, at, count), fromOffset));
     }
 
     @Override
     public void close() {
-        try {
-            channel.close();
-        } catch (IOException e) {
-            throw failure(e);
-        }
-    }
-
-    private RuntimeException failure(IOException e) {
-        return failures.of(e, "reading " + path.getFileName());
+        failures.run(action, channel::close);
     }
 }

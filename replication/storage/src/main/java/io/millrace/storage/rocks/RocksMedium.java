@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -30,12 +31,15 @@ import java.util.function.DoubleSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A directory with one RocksDB and hard links of its files. It opens and closes them, and passes the work on to {@link RocksRecords},
- * {@link PartFiles} and {@link IngestedFiles}. Safe for use by many threads until closed.
+ * A directory with one RocksDB and hard links of its files. It opens and closes them, keeps the small records in a column family of their
+ * own, and passes the work on parts to {@link PartFiles} and {@link IngestedFiles}. Safe for use by many threads until closed.
  */
 public final class RocksMedium implements Medium {
     private static final Logger LOG = LoggerFactory.getLogger(RocksMedium.class);
@@ -50,7 +54,6 @@ public final class RocksMedium implements Medium {
     private final Database database;
     private final IngestedFiles ingested;
     private final WriteStop writeStop;
-    private final RocksRecords records;
     private final Queue<SstOutput.WriteBuffers> spareBuffers = new ConcurrentLinkedQueue<>();
 
     private RocksMedium(Path directory, StoreFailures failures, DirectoryLock lock, PartFiles files,
@@ -63,7 +66,6 @@ public final class RocksMedium implements Medium {
         this.database = database;
         this.ingested = new IngestedFiles(database, files, failures);
         this.writeStop = new WriteStop(database, failures);
-        this.records = new RocksRecords(database, quota, writeStop, failures);
     }
 
     /**
@@ -116,20 +118,12 @@ public final class RocksMedium implements Medium {
 
     @Override
     public long totalBytes() {
-        try {
-            return quota.totalBytes();
-        } catch (IOException e) {
-            throw failures.of(e, "asking for the size of the disk");
-        }
+        return failures.call("asking for the size of the disk", quota::totalBytes);
     }
 
     @Override
     public long freeBytes() {
-        try {
-            return quota.freeBytes();
-        } catch (IOException e) {
-            throw failures.of(e, "asking for free space");
-        }
+        return failures.call("asking for free space", quota::freeBytes);
     }
 
     @Override
@@ -164,22 +158,62 @@ public final class RocksMedium implements Medium {
 
     @Override
     public byte @Nullable [] get(byte[] key) {
-        return records.get(key);
+        try {
+            return database.db().get(database.meta(), key);
+        } catch (RocksDBException e) {
+            throw failures.of(e, "reading a record");
+        }
     }
 
     @Override
     public void scan(byte[] prefix, BiConsumer<byte[], byte[]> each) {
-        records.scan(prefix, each);
+        try (RocksIterator iterator = database.db().newIterator(database.meta())) {
+            for (iterator.seek(prefix); iterator.isValid(); iterator.next()) {
+                byte[] key = iterator.key();
+                if (!startsWith(key, prefix)) {
+                    break;
+                }
+                each.accept(key, iterator.value());
+            }
+            iterator.status();
+        } catch (RocksDBException e) {
+            throw failures.of(e, "reading records");
+        }
+    }
+
+    private static boolean startsWith(byte[] key, byte[] prefix) {
+        return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
 
     @Override
     public void write(List<RecordChange> changes) {
-        records.write(changes);
+        write(changes, database.synced());
     }
 
     @Override
     public void writeUnsynced(List<RecordChange> changes) {
-        records.writeUnsynced(changes);
+        write(changes, database.unsynced());
+    }
+
+    private void write(List<RecordChange> changes, WriteOptions options) {
+        try (WriteBatch write = new WriteBatch()) {
+            long sizeBytes = 0;
+            for (RecordChange change : changes) {
+                byte[] value = change.value();
+                sizeBytes += change.key().length + (value == null ? 0 : value.length);
+                if (value == null) {
+                    write.delete(database.meta(), change.key());
+                } else {
+                    write.put(database.meta(), change.key(), value);
+                }
+            }
+            quota.take(sizeBytes);
+            writeStop.write(write, options);
+        } catch (RocksDBException e) {
+            throw failures.of(e, "recording changes");
+        } catch (IOException e) {
+            throw failures.of(e, "recording changes");
+        }
     }
 
     // ---- part files by name
@@ -218,57 +252,35 @@ public final class RocksMedium implements Medium {
 
     @Override
     public Set<PartId> list(PartDirectory in) {
-        try {
-            return files.list(in);
-        } catch (IOException e) {
-            throw failures.of(e, "listing " + in.directoryName());
-        }
+        return failures.call("listing " + in.directoryName(), () -> files.list(in));
     }
 
     @Override
     public void delete(PartDirectory in, PartId part) {
-        try {
-            files.delete(in, part);
-        } catch (IOException e) {
-            throw failures.of(e, "deleting the file of part " + part);
-        }
+        failures.run("deleting the file of part " + part, () -> files.delete(in, part));
     }
 
     @Override
     public void clear(PartDirectory in) {
-        try {
-            files.clear(in);
-        } catch (IOException e) {
-            throw failures.of(e, "emptying " + in.directoryName());
-        }
+        failures.run("emptying " + in.directoryName(), () -> files.clear(in));
     }
 
     @Override
     public void move(PartId part, PartDirectory from, PartDirectory to) {
-        try {
-            files.move(part, from, to);
-        } catch (IOException e) {
-            throw failures.of(e, "moving part " + part + " to " + to.directoryName());
-        }
+        failures.run("moving part " + part + " to " + to.directoryName(), () -> files.move(part, from, to));
     }
 
     @Override
     public void addName(PartId part, PartDirectory from, PartDirectory to) {
-        try {
-            files.addName(part, from, to);
-        } catch (IOException e) {
-            throw failures.of(e, "linking part " + part + " to " + to.directoryName());
-        }
+        failures.run("linking part " + part + " to " + to.directoryName(), () -> files.addName(part, from, to));
     }
 
     @Override
     public void link(List<PartId> parts) {
-        try {
+        failures.run("linking part files", () -> {
             quota.take(0);
             files.link(parts);
-        } catch (IOException e) {
-            throw failures.of(e, "linking part files");
-        }
+        });
     }
 
     @Override
@@ -285,12 +297,8 @@ public final class RocksMedium implements Medium {
 
     @Override
     public void ingest(List<PartId> parts) {
-        try {
-            quota.take(0);
-            ingested.add(parts);
-        } catch (IOException e) {
-            throw failures.of(e, "ingesting part files");
-        }
+        failures.run("ingesting part files", () -> quota.take(0));
+        ingested.add(parts);
     }
 
     @Override
@@ -342,21 +350,13 @@ public final class RocksMedium implements Medium {
         if (file == null || !Files.exists(file)) {
             return false;
         }
-        try {
-            files.link(part, file);
-            return true;
-        } catch (IOException e) {
-            throw failures.of(e, "linking part " + part);
-        }
+        failures.run("linking part " + part, () -> files.link(part, file));
+        return true;
     }
 
     @Override
     public void matchNames() {
-        try {
-            files.match(ingested.paths());
-        } catch (IOException e) {
-            throw failures.of(e, "comparing part files with the database");
-        }
+        failures.run("comparing part files with the database", () -> files.match(ingested.paths()));
     }
 
     @Override

@@ -32,12 +32,8 @@ final class SstOutput implements PartOutput {
         this.quota = quota;
         this.path = path;
         this.spareBuffers = spareBuffers;
-        try {
-            this.channel = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
-                    StandardOpenOption.TRUNCATE_EXISTING);
-        } catch (IOException e) {
-            throw failures.of(e, "opening " + path.getFileName());
-        }
+        this.channel = failures.call("opening " + path.getFileName(), () -> FileChannel.open(path,
+                StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING));
         WriteBuffers spare = spareBuffers.poll();
         this.buffers = spare == null ? new WriteBuffers() : spare;
         buffers.table.reset();
@@ -77,11 +73,7 @@ final class SstOutput implements PartOutput {
     @Override
     public Finished finish() {
         buffers.table.finish(this::append);
-        try {
-            channel.force(false);
-        } catch (IOException e) {
-            throw failures.of(e, "finishing " + path.getFileName());
-        }
+        failures.run("finishing " + path.getFileName(), () -> channel.force(false));
         return new Finished(sizeBytes, hash.finish());
     }
 
@@ -93,11 +85,7 @@ final class SstOutput implements PartOutput {
             if (spareBuffers.size() < BUFFERS_KEPT) {
                 spareBuffers.add(buffers);
             }
-            try {
-                channel.close();
-            } catch (IOException e) {
-                throw failures.of(e, "closing " + path.getFileName());
-            }
+            failures.run("closing " + path.getFileName(), channel::close);
         }
     }
 

@@ -24,6 +24,16 @@ public final class StoreFailures {
         long get() throws IOException;
     }
 
+    @FunctionalInterface
+    interface FileCall<T> {
+        T call() throws IOException;
+    }
+
+    @FunctionalInterface
+    interface FileStep {
+        void run() throws IOException;
+    }
+
     /** @param place as {@link Medium#place} says it */
     public StoreFailures(String place, FreeBytes free) {
         this.place = place;
@@ -32,6 +42,23 @@ public final class StoreFailures {
 
     StoreFailures(Path directory) {
         this(directory.toString(), () -> Files.getFileStore(directory).getUsableSpace());
+    }
+
+    /** @param action for the message if it fails */
+    <T> T call(String action, FileCall<T> call) {
+        try {
+            return call.call();
+        } catch (IOException e) {
+            throw of(e, action);
+        }
+    }
+
+    void run(String action, FileStep step) {
+        try {
+            step.run();
+        } catch (IOException e) {
+            throw of(e, action);
+        }
     }
 
     RuntimeException of(RocksDBException e, String action) {

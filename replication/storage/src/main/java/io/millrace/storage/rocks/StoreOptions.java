@@ -30,8 +30,4 @@ public record StoreOptions(long cacheBytes, long metaBufferBytes, int maxOpenFil
     public StoreOptions(long cacheBytes, long metaBufferBytes, int maxOpenFiles) {
         this(cacheBytes, metaBufferBytes, maxOpenFiles, Long.MAX_VALUE);
     }
-
-    public StoreOptions withQuotaBytes(long bytes) {
-        return new StoreOptions(cacheBytes, metaBufferBytes, maxOpenFiles, bytes);
-    }
 }

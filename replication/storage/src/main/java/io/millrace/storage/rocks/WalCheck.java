@@ -1,6 +1,7 @@
 package io.millrace.storage.rocks;
 
 import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.storage.sst.SstTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -20,7 +21,6 @@ import java.util.zip.CRC32C;
 final class WalCheck {
     private static final int BLOCK_BYTES = 32 << 10;
     private static final int HEADER_BYTES = 7;
-    private static final int MASK = 0xA282EAD8;
 
     private WalCheck() {}
 
@@ -56,8 +56,7 @@ final class WalCheck {
             }
             CRC32C crc = new CRC32C();
             crc.update(file, at + 6, end - at - 6);
-            int rotated = bytes.getInt(at) - MASK;
-            if ((rotated >>> 17 | rotated << 15) != (int) crc.getValue()) {
+            if (bytes.getInt(at) != SstTable.masked(crc)) {
                 throw new CorruptionException("the write-ahead log " + log + " is damaged at byte " + at);
             }
             at = end;

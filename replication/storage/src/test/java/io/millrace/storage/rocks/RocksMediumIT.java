@@ -24,7 +24,7 @@ final class RocksMediumIT extends MediumContract {
 
             @Override
             public Medium open() {
-                RocksMedium medium = RocksMedium.open(directory, StoreOptions.DEFAULT.withQuotaBytes(QUOTA));
+                RocksMedium medium = RocksMedium.open(directory, new StoreOptions(64L << 20, 4L << 20, 512, QUOTA));
                 quota = medium.quota();
                 return medium;
             }

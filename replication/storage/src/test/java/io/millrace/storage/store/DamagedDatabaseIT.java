@@ -167,7 +167,7 @@ final class DamagedDatabaseIT {
 
     @Test
     void aQuotaThatIsReachedIsAFullDisk() throws IOException {
-        StoreOptions options = StoreOptions.DEFAULT.withQuotaBytes(64L << 20);
+        StoreOptions options = new StoreOptions(64L << 20, 4L << 20, 512, 64L << 20);
         try (PartStore store = PartStore.open(directory, options)) {
             try (RandomAccessFile ballast = new RandomAccessFile(directory.resolve("ballast").toFile(), "rw")) {
                 ballast.setLength(64L << 20);
