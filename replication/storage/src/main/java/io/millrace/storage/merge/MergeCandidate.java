@@ -11,10 +11,6 @@ import io.millrace.storage.table.VisiblePart;
  * @param widestGranuleBytes the largest granule that an earlier merge met, in memory; 0 if none has read the part
  */
 public record MergeCandidate(long rowCount, long fileBytes, long memoryBytes, long sinceMs, long widestGranuleBytes) {
-    MergeCandidate(long rowCount, long fileBytes, long memoryBytes, long sinceMs) {
-        this(rowCount, fileBytes, memoryBytes, sinceMs, 0);
-    }
-
     public static MergeCandidate of(VisiblePart part) {
         return new MergeCandidate(part.fact().rowCount(), part.fact().sizeBytes(), part.stored().valueBytes(),
                 part.changedAtMs(), part.stored().mergeNotes().widestGranuleBytes());

@@ -28,38 +28,12 @@ public interface MergeRecipe {
 
     /** The same rows, written with other indexes or codecs. */
     default MergeRecipe withLayout(TableLayout other) {
-        MergeRecipe base = this;
-        return new MergeRecipe() {
-            @Override
-            public TableLayout layout() {
-                return other;
-            }
+        return new DerivedRecipe(this, other, MergeRule.KEEP_ALL);
+    }
 
-            @Override
-            public SortedRows read(VisiblePart part) {
-                return base.read(part);
-            }
-
-            @Override
-            public MergeRule rule() {
-                return base.rule();
-            }
-
-            @Override
-            public MergeSettings settings() {
-                return base.settings();
-            }
-
-            @Override
-            public void confirm() {
-                base.confirm();
-            }
-
-            @Override
-            public Mutator mutator() {
-                return base.mutator();
-            }
-        };
+    /** The same, with a rule that follows the {@link #rule}. */
+    default MergeRecipe followedBy(MergeRule extraRule) {
+        return new DerivedRecipe(this, layout(), extraRule);
     }
 
     /** Throws if the rule no longer holds. Called before each try to commit the result, after the structure version was read. */

@@ -50,17 +50,13 @@ public final class PartMerger {
      * Merges and records the result as prepared under {@code token}. Its fact has its level and block numbers. A failure leaves
      * nothing behind.
      *
+     * @param place   where to upload the result; an object that a failure leaves there is needed by nobody
      * @param sources neighbours in block order, at least one; the caller holds a reference to each
      * @return one reference to the result; empty when the rule left no row
      * @throws RetriableException  when the disk is full or fails, the store closes, or a source is newer than the recipe
      * @throws CorruptionException when a source is damaged
      * @throws UserException       when the allowance is exceeded or cancelled, or an expression of the table fails
      */
-    public Optional<StoredPart> merge(PartStore store, String token, PartId resultId, List<VisiblePart> sources) {
-        return merge(store, token, resultId, Optional.empty(), sources);
-    }
-
-    /** @param place where to upload the result; an object that a failure leaves there is needed by nobody */
     public Optional<StoredPart> merge(PartStore store, String token, PartId resultId, Optional<ColdPlace> place,
             List<VisiblePart> sources) {
         try (Preparation preparation = store.begin(token, place)) {

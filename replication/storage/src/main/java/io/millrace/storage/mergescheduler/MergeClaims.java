@@ -2,6 +2,7 @@ package io.millrace.storage.mergescheduler;
 
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
@@ -77,6 +78,12 @@ final class MergeClaims {
         if (isClosed) {
             throw new UserException(ErrorCode.ABORTED, "The table was detached or dropped, or the node is stopping");
         }
+    }
+
+    /** As {@link #requireOpen}, and throws if the statement of the calling thread is over. */
+    void requireWanted() {
+        requireOpen();
+        Allowance.checkCurrent();
     }
 
     void requireRunning() {

@@ -1,6 +1,5 @@
 package io.millrace.storage.mergescheduler;
 
-import io.millrace.coordination.log.PartFact;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -12,14 +11,10 @@ public final class MergeHistory {
     /** Bounds the memory: old merges are forgotten when together they name more sources than this. */
     private static final int KEPT_SOURCES = 10_000;
 
-    /** Sums since the node started. Rows and bytes are those of committed merges; bytes are file sizes. */
-    public record Totals(long committed, long failed, long sourceRows, long resultBytes, long elapsedNs) {}
-
     private final List<RunningMerge> running = new ArrayList<>();
     private final Deque<FinishedMerge> recent = new ArrayDeque<>();
     private volatile Consumer<FinishedMerge> listener = _ -> {};
     private int recentSources;
-    private Totals totals = new Totals(0, 0, 0, 0, 0);
 
     MergeHistory() {}
 
@@ -44,11 +39,6 @@ public final class MergeHistory {
         while (recentSources > KEPT_SOURCES) {
             recentSources -= recent.removeFirst().merge().sources().size();
         }
-        int committed = end.failure().isEmpty() ? 1 : 0;
-        totals = new Totals(totals.committed() + committed, totals.failed() + 1 - committed,
-                totals.sourceRows() + committed * end.merge().sourceRows(),
-                totals.resultBytes() + end.result().map(PartFact::sizeBytes).orElse(0L),
-                totals.elapsedNs() + end.duration().toNanos());
     }
 
     /** Oldest first. */
@@ -59,9 +49,5 @@ public final class MergeHistory {
     /** Oldest first. */
     public synchronized List<FinishedMerge> recent() {
         return List.copyOf(recent);
-    }
-
-    public synchronized Totals totals() {
-        return totals;
     }
 }

@@ -7,11 +7,7 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.storage.merge.MergeProgress;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.MergeRule;
-import io.millrace.storage.merge.MergeSettings;
-import io.millrace.storage.merge.Mutator;
 import io.millrace.storage.merge.PartMerger;
-import io.millrace.storage.merge.SortedRows;
-import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.StoredPart;
@@ -43,38 +39,6 @@ final class MergeRunner {
         OVERTAKEN
     }
 
-    private record ExtendedRecipe(MergeRecipe base, MergeRule extraRule) implements MergeRecipe {
-        @Override
-        public TableLayout layout() {
-            return base.layout();
-        }
-
-        @Override
-        public SortedRows read(VisiblePart part) {
-            return base.read(part);
-        }
-
-        @Override
-        public MergeRule rule() {
-            return base.rule().andThen(extraRule);
-        }
-
-        @Override
-        public MergeSettings settings() {
-            return base.settings();
-        }
-
-        @Override
-        public Mutator mutator() {
-            return base.mutator();
-        }
-
-        @Override
-        public void confirm() {
-            base.confirm();
-        }
-    }
-
     private final MergeContext context;
     private final TableReplica replica;
     private final PartIndex index;
@@ -103,7 +67,7 @@ final class MergeRunner {
 
     /** @param sources neighbours in the part set; for a repair, the one missing part */
     Outcome run(RunningMerge.Reason reason, List<PartId> sources, MergeRule extraRule, Allowance allowance) {
-        return run(reason, sources, new ExtendedRecipe(recipes.get(), extraRule), allowance);
+        return run(reason, sources, recipes.get().followedBy(extraRule), allowance);
     }
 
     Outcome run(RunningMerge.Reason reason, List<PartId> sources, MergeRecipe recipe, Allowance allowance) {

@@ -11,7 +11,6 @@ import io.millrace.storage.store.Preparation;
 import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.table.PartIndex;
 import io.millrace.storage.table.PartSnapshot;
-import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
@@ -68,7 +67,7 @@ public final class Relocation {
             return Outcome.NOT_NOW;
         }
         try {
-            if (disk.isEmpty() && !runner.awaitSecondCopy(List.of(part), this::requireWanted)) {
+            if (disk.isEmpty() && !runner.awaitSecondCopy(List.of(part), claims::requireWanted)) {
                 return Outcome.NOT_NOW;
             }
             String token = PartRecord.RELOCATION_TOKEN_PREFIX + context.replicas().partIds().get();
@@ -76,7 +75,7 @@ public final class Relocation {
             if (copy.isEmpty()) {
                 return Outcome.NOT_NOW;
             }
-            new MergePublisher(context, replica, PUBLISH_TIMEOUT, this::requireWanted).replace(token, List.of(source),
+            new MergePublisher(context, replica, PUBLISH_TIMEOUT, claims::requireWanted).replace(token, List.of(source),
                     copy, false, () -> {}, STOPS); // steps 2 to 4
             return Outcome.MOVED;
         } catch (SourcesGoneException e) {
@@ -101,7 +100,7 @@ public final class Relocation {
             context.reach(RelocationFailpoints.BEFORE_COPY);
             try (Preparation preparation = context.replicas().store().begin(token, place)) {
                 preparation.copy(spec, source, held.parts().getFirst().stored(), copiedBytes -> {
-                    requireWanted();
+                    claims.requireWanted();
                     if (index.find(source.partId()).isEmpty()) {
                         throw new SourcesGoneException(); // only to give up early
                     }
@@ -112,11 +111,6 @@ public final class Relocation {
                 return Optional.of(copy.fact());
             }
         }
-    }
-
-    private void requireWanted() {
-        claims.requireOpen();
-        Allowance.checkCurrent();
     }
 
     private void requireRoom(PartFact source) {

@@ -144,7 +144,7 @@ public final class TableMerges implements AutoCloseable {
     }
 
     private MergePublisher publisher(Duration timeout) {
-        return new MergePublisher(context, replica, timeout, () -> { claims.requireOpen(); Allowance.checkCurrent(); });
+        return new MergePublisher(context, replica, timeout, claims::requireWanted);
     }
 
     /** Whether this replica is the first choice for background work in the table partition. May ask ZooKeeper. */

@@ -9,7 +9,6 @@ import io.millrace.coordination.time.Retry;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.table.PartIndex;
-import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
@@ -104,7 +103,7 @@ public final class TableMutations {
     public void await(long id, long sync) {
         Retry pauses = Retry.doubling(Duration.ofMillis(2), LONGEST_POLL);
         for (long round = 0; replica.view().appliedIndex() < id || (sync > 0 && !isPurged(id, sync)); round++) {
-            checkpoint();
+            claims.requireWanted();
             context.sleep(pauses.pauseAfter(round / 4));
         }
     }
@@ -169,11 +168,6 @@ public final class TableMutations {
     }
 
     private MergePublisher publisher(Duration timeout) {
-        return new MergePublisher(context, replica, timeout, this::checkpoint);
-    }
-
-    private void checkpoint() {
-        claims.requireOpen();
-        Allowance.checkCurrent();
+        return new MergePublisher(context, replica, timeout, claims::requireWanted);
     }
 }

@@ -26,7 +26,7 @@ class MergePolicyTest {
 
     private void insert(int count, long fileBytes) {
         for (int i = 0; i < count; i++) {
-            parts.add(new MergeCandidate(1 + fileBytes / 50, fileBytes, fileBytes * 4, nowMs));
+            parts.add(new MergeCandidate(1 + fileBytes / 50, fileBytes, fileBytes * 4, nowMs, 0));
             insertedBytes += fileBytes;
         }
     }
@@ -42,7 +42,7 @@ class MergePolicyTest {
             assertThat(chosen.size()).isEqualTo(sources.size()).isBetween(2, policy.settings().maxSourceCount());
             MergeCandidate result = new MergeCandidate(sources.stream().mapToLong(MergeCandidate::rowCount).sum(),
                     sources.stream().mapToLong(MergeCandidate::fileBytes).sum() - fixedBytes * (sources.size() - 1),
-                    sources.stream().mapToLong(MergeCandidate::memoryBytes).sum(), nowMs);
+                    sources.stream().mapToLong(MergeCandidate::memoryBytes).sum(), nowMs, 0);
             sources.clear();
             sources.add(result);
             mergedBytes += result.fileBytes();
@@ -79,7 +79,7 @@ class MergePolicyTest {
         fixedBytes = 1500;
         for (int i = 0; i < insertCount; i++) {
             nowMs += 10;
-            parts.add(new MergeCandidate(1, fixedBytes + 5, 16, nowMs));
+            parts.add(new MergeCandidate(1, fixedBytes + 5, 16, nowMs, 0));
             mergeAll();
             assertThat(parts.size()).isLessThan(40);
         }
@@ -136,7 +136,7 @@ class MergePolicyTest {
         policy = new MergePolicy(MergeSettings.DEFAULT, 10 * MIB, 256 * MIB);
         insert(200, MIB);
         assertThat(select()).hasSize(10);
-        parts.replaceAll(part -> new MergeCandidate(16, MIB, 16 * MIB, 0));
+        parts.replaceAll(part -> new MergeCandidate(16, MIB, 16 * MIB, 0, 0));
         assertThat(select()).hasSize(3);
     }
 

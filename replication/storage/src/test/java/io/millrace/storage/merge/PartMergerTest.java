@@ -136,7 +136,8 @@ class PartMergerTest {
     }
 
     private Optional<StoredPart> merge(Recipe recipe, List<VisiblePart> sources, Runnable checkpoint) {
-        return new PartMerger(recipe, allowance, progress, checkpoint).merge(store, "merge", RESULT, sources);
+        return new PartMerger(recipe, allowance, progress, checkpoint)
+                .merge(store, "merge", RESULT, Optional.empty(), sources);
     }
 
     private void assertMergesAsInserted(Recipe recipe, Block rows, int sourceCount) {

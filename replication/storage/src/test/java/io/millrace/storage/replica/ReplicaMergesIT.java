@@ -190,7 +190,7 @@ final class ReplicaMergesIT {
                     () -> b.table.drop(part -> part.minBlock() == 1, "test", TIMEOUT));
             a.optimize(MergeRule.KEEP_ALL);
             assertThat(a.replica.storage().rowCount()).isEqualTo(2);
-            assertThat(a.merges.history().totals().failed()).isOne();
+            assertThat(a.merges.history().recent()).filteredOn(end -> end.failure().isPresent()).hasSize(1);
             await(() -> a.fileCount("parts") == 1);
         }
     }
