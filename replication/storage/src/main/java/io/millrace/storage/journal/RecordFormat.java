@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.zip.CRC32C;
 
 /**
  * The frame around each of the journal's records: four letters, a version, the body, and a CRC-32C of all that.
@@ -29,14 +28,14 @@ record RecordFormat(String magic, int version) {
         out.raw(magic.getBytes(StandardCharsets.US_ASCII), 0, magic.length());
         out.u8(version);
         body.accept(out);
-        out.i32(crc(out.bytes(), out.length()));
+        out.appendChecksum();
         return out.copyBytes();
     }
 
     /** @throws CorruptionException the bytes are damaged, or of a later release */
     <T> T decode(byte[] bytes, Function<ByteReader, T> body) {
         int end = bytes.length - Integer.BYTES;
-        if (end < HEAD_BYTES || new ByteReader(bytes, end, Integer.BYTES).i32() != crc(bytes, end)
+        if (end < HEAD_BYTES || new ByteReader(bytes, end, Integer.BYTES).i32() != ByteWriter.checksum(bytes, end)
                 || !new String(bytes, 0, magic.length(), StandardCharsets.US_ASCII).equals(magic)) {
             throw new CorruptionException(
                     "a record of the journal is damaged: type=" + magic + " bytes=" + bytes.length);
@@ -50,12 +49,6 @@ record RecordFormat(String magic, int version) {
         T value = body.apply(in);
         in.expectEnd();
         return value;
-    }
-
-    private static int crc(byte[] bytes, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
     }
 
     static <T> void writeAll(ByteWriter out, Collection<T> items, Consumer<T> each) {

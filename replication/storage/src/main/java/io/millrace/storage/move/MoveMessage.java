@@ -7,6 +7,7 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.storage.part.BinaryCodec;
 import io.millrace.storage.part.BlockCompression;
+import io.millrace.storage.part.ByteWriter;
 import io.millrace.storage.part.ColumnCodec;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.values.allowance.Allowance;
@@ -16,7 +17,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 
 /** The messages between a mover and a receiver. */
 sealed interface MoveMessage {
@@ -78,9 +78,7 @@ sealed interface MoveMessage {
         }
 
         private static int checksumOf(int plainLength, byte[] packed) {
-            CRC32C crc = new CRC32C();
-            crc.update(packed);
-            return (int) crc.getValue() ^ plainLength;
+            return ByteWriter.checksum(packed, packed.length) ^ plainLength;
         }
     }
 

@@ -5,6 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.zip.CRC32C;
 
 /** A growing byte array, little-endian. Owned by one thread; made to be reused after {@link #reset()}. */
 public final class ByteWriter {
@@ -95,6 +96,34 @@ public final class ByteWriter {
         }
     }
 
+    /** The same for each of the first {@code count} values. */
+    void bits(long[] values, int count, int width) {
+        int at = reserve(Math.multiplyExact(count, width));
+        byte[] to = bytes;
+        switch (width) {
+            case 1 -> {
+                for (int i = 0; i < count; i++) {
+                    to[at + i] = (byte) values[i];
+                }
+            }
+            case 2 -> {
+                for (int i = 0; i < count; i++) {
+                    SHORT.set(to, at + 2 * i, (short) values[i]);
+                }
+            }
+            case 4 -> {
+                for (int i = 0; i < count; i++) {
+                    INT.set(to, at + 4 * i, (int) values[i]);
+                }
+            }
+            default -> {
+                for (int i = 0; i < count; i++) {
+                    LONG.set(to, at + 8 * i, values[i]);
+                }
+            }
+        }
+    }
+
     public void raw(byte[] source, int from, int count) {
         int at = reserve(count);
         System.arraycopy(source, from, bytes, at, count);
@@ -109,5 +138,17 @@ public final class ByteWriter {
     /** UTF-8, with its length before it. */
     public void text(String value) {
         sized(value.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Writes the {@link #checksum} of all that was written. */
+    public void appendChecksum() {
+        i32(checksum(bytes, length));
+    }
+
+    /** The CRC-32C of the first {@code length} bytes. */
+    public static int checksum(byte[] bytes, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, 0, length);
+        return (int) crc.getValue();
     }
 }

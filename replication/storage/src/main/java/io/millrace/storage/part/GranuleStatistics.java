@@ -50,7 +50,8 @@ final class GranuleStatistics {
 
     void add(Column granule) {
         if (granule instanceof ConstColumn c) {
-            addConstant(c.single());
+            // A constant is neither a float nor nullable, except in a dictionary.
+            addBounds(c.single(), c.single().isNull(0) ? -1 : 0, 0);
         } else if (OrderedCodes.isSupported(plain)) {
             addCodes(granule);
         } else {
@@ -58,14 +59,14 @@ final class GranuleStatistics {
         }
     }
 
-    /** Neither a float nor nullable, except in a dictionary. */
-    private void addConstant(Column single) {
-        if (single.isNull(0)) {
+    /** Takes the values of two rows. {@code low} is negative if the granule has only NULLs, and then both bounds are NULL. */
+    private void addBounds(Column granule, int low, int high) {
+        if (low < 0) {
             min.appendDefault();
             max.appendDefault();
         } else {
-            min.appendFrom(single, 0);
-            max.appendFrom(single, 0);
+            min.appendFrom(granule, low);
+            max.appendFrom(granule, high);
         }
     }
 
@@ -81,15 +82,11 @@ final class GranuleStatistics {
         } else {
             findExtremes(codes, rowCount);
         }
-        if (lowRow < 0) {
-            min.appendDefault(); // NULL: only a nullable column can have no value
-            max.appendDefault();
-        } else if (codes[highRow] == OrderedCodes.NAN && isFloat()) {
+        if (lowRow >= 0 && codes[highRow] == OrderedCodes.NAN && isFloat()) {
             appendInfinity(min, Double.NEGATIVE_INFINITY);
             appendInfinity(max, Double.POSITIVE_INFINITY);
         } else {
-            min.appendFrom(granule, lowRow);
-            max.appendFrom(granule, highRow);
+            addBounds(granule, lowRow, highRow);
         }
     }
 
@@ -182,13 +179,7 @@ final class GranuleStatistics {
                 low = i;
             }
         }
-        if (low < 0) {
-            min.appendDefault();
-            max.appendDefault();
-        } else {
-            min.appendFrom(granule, low);
-            max.appendFrom(granule, high);
-        }
+        addBounds(granule, low, high);
     }
 
     Column min() {

@@ -59,7 +59,7 @@ final class IntCodec {
         if (best + (plainBytes >>> 4) >= plainBytes) {
             // Byte-aligned values compress better in the file's blocks than packed ones.
             out.u8(PLAIN);
-            plain(values, count, width, out);
+            out.bits(values, count, width);
         } else if (runBytes == best && runCount * 2L <= count) {
             runs(values, count, out);
         } else if (packedBytes <= deltaBytes) {
@@ -168,11 +168,6 @@ final class IntCodec {
         runValues[run] = values[start];
         lengths[run++] = (long) count - start;
         return run;
-    }
-
-    private static void plain(long[] values, int count, int width, ByteWriter out) {
-        int at = out.reserve(Math.multiplyExact(count, width));
-        PlainInts.write(values, count, width, out.bytes(), at);
     }
 
     /** Whether {@link IntDecoder} may give a value with the same low {@code width} bytes. Only plain and packed values are searched. */

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** The manifest's bytes; the layout is in the package's documentation. */
@@ -58,9 +57,7 @@ public final class ManifestCodec {
             chunks.encode(m.marks().get(i), out);
         }
         sourceRanges(m.sourceRanges(), out);
-        CRC32C crc = new CRC32C();
-        crc.update(out.bytes(), 0, out.length());
-        out.i32((int) crc.getValue());
+        out.appendChecksum();
         return out.copyBytes();
     }
 
@@ -69,13 +66,12 @@ public final class ManifestCodec {
         if (bytes.length < 10) {
             throw new CorruptionException("part manifest of " + bytes.length + " bytes; fetch or restore the part");
         }
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, bytes.length - 4);
+        int actual = ByteWriter.checksum(bytes, bytes.length - 4);
         int expected = new ByteReader(bytes, bytes.length - 4, 4).i32();
-        if ((int) crc.getValue() != expected) {
+        if (actual != expected) {
             throw new CorruptionException(
                     "part manifest checksum: expected=" + Integer.toHexString(expected) + " actual="
-                            + Integer.toHexString((int) crc.getValue()) + "; fetch or restore the part");
+                            + Integer.toHexString(actual) + "; fetch or restore the part");
         }
         ByteReader in = new ByteReader(bytes, 0, bytes.length - 4);
         int magic = in.i32();

@@ -4,11 +4,8 @@ import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.log.ContentChecksum;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.Shape;
-import io.millrace.values.type.Columns;
 import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.dynamic.PathSource;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
@@ -36,11 +33,6 @@ public final class PartReader {
 
     public PartManifest manifest() {
         return manifest;
-    }
-
-    /** Whether the part has the column; when not, its values are the default, which the caller knows. */
-    public boolean hasColumn(int columnId) {
-        return manifest.column(columnId) != null;
     }
 
     /**
@@ -122,15 +114,6 @@ public final class PartReader {
                             + e.getMessage(),
                     e));
         }
-    }
-
-    /** Granules {@code [fromGranule, endGranuleExclusive)} of a column as one. */
-    public Column read(int columnId, int fromGranule, int endGranuleExclusive) {
-        List<Column> granules = new ArrayList<>();
-        for (int granule = fromGranule; granule < endGranuleExclusive; granule++) {
-            granules.add(read(columnId, granule));
-        }
-        return Columns.concat(require(columnId).type(), granules);
     }
 
     private ManifestColumn require(int columnId) {

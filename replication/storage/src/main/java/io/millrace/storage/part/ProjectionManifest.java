@@ -1,6 +1,5 @@
 package io.millrace.storage.part;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -16,6 +15,7 @@ public record ProjectionManifest(String failure, List<Integer> pieceRows, List<S
 
     private static final int MAGIC = 0x4A50524D; // "MRPJ"
     private static final int VERSION = 1;
+    private static final BinaryCodec<ProjectionManifest> BODY = BinaryCodec.of(ProjectionManifest.class);
 
     /** @param sizeBytes of the values in memory, roughly */
     public record Stored(String name, long sizeBytes, boolean hasBounds) {}
@@ -41,15 +41,7 @@ public record ProjectionManifest(String failure, List<Integer> pieceRows, List<S
         ByteWriter out = new ByteWriter(256);
         out.i32(MAGIC);
         out.u16(VERSION);
-        out.text(failure);
-        out.i32(pieceRows.size());
-        pieceRows.forEach(out::i32);
-        out.i32(columns.size());
-        for (Stored column : columns) {
-            out.text(column.name());
-            out.i64(column.sizeBytes());
-            out.u8(column.hasBounds() ? 1 : 0);
-        }
+        BODY.write(this, out);
         return out.copyBytes();
     }
 
@@ -59,16 +51,8 @@ public record ProjectionManifest(String failure, List<Integer> pieceRows, List<S
         if (bytes.length < 6 || in.i32() != MAGIC || in.u16() != VERSION) {
             return failed("It was written by a later release");
         }
-        String failure = in.text();
-        List<Integer> pieceRows = new ArrayList<>();
-        for (int left = in.count(); left > 0; left--) {
-            pieceRows.add(in.i32());
-        }
-        List<Stored> columns = new ArrayList<>();
-        for (int left = in.count(); left > 0; left--) {
-            columns.add(new Stored(in.text(), in.i64(), in.u8() != 0));
-        }
+        ProjectionManifest manifest = BODY.read(in);
         in.expectEnd();
-        return new ProjectionManifest(failure, pieceRows, columns);
+        return manifest;
     }
 }

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 
 /**
  * Keeps chunks that come granule by granule until they can be written column by column: the last few megabytes in memory, the
@@ -49,7 +48,7 @@ final class ChunkSpool implements GranuleWriter.ChunksAndStreams, AutoCloseable 
     @Override
     public void addStream(int columnId, int stream, byte[] bytes, int length) {
         columns.computeIfAbsent(columnId, id -> new ArrayList<>())
-                .add(new Place(stream, fileBytes + tail.length(), length, checksum(bytes, length)));
+                .add(new Place(stream, fileBytes + tail.length(), length, ByteWriter.checksum(bytes, length)));
         if (length <= MEMORY_BYTES - tail.length()) {
             tail.raw(bytes, 0, length);
             return;
@@ -111,16 +110,10 @@ final class ChunkSpool implements GranuleWriter.ChunksAndStreams, AutoCloseable 
             }
             at += count;
         }
-        if (at < place.length() || checksum(into, at) != place.checksum()) {
+        if (at < place.length() || ByteWriter.checksum(into, at) != place.checksum()) {
             throw new RetriableException(
                     "the scratch file of part " + part + " is damaged at offset " + place.offset());
         }
-    }
-
-    private static int checksum(byte[] bytes, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.part.ByteReader;
 import io.millrace.storage.part.ByteWriter;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 /** The files in {@code tails}; the layout is in the package's documentation. For any thread, one writer at a time for each part. */
 record KeptTails(PartStore store) {
@@ -24,14 +23,14 @@ record KeptTails(PartStore store) {
         out.i32(MAGIC);
         out.u16(VERSION);
         out.raw(tail, 0, tail.length);
-        out.i32(checksum(out.bytes(), out.length()));
+        out.appendChecksum();
         return out.copyBytes();
     }
 
     /** @throws CorruptionException on a wrong magic, version or checksum */
     static byte[] decode(byte[] file) {
         int end = file.length - Integer.BYTES;
-        if (end < HEADER_BYTES || checksum(file, end) != new ByteReader(file, end, Integer.BYTES).i32()) {
+        if (end < HEADER_BYTES || ByteWriter.checksum(file, end) != new ByteReader(file, end, Integer.BYTES).i32()) {
             throw new CorruptionException("the tail that this node keeps has a wrong checksum");
         }
         ByteReader in = new ByteReader(file);
@@ -39,12 +38,6 @@ record KeptTails(PartStore store) {
             throw new CorruptionException("the tail that this node keeps is of another format");
         }
         return Arrays.copyOfRange(file, HEADER_BYTES, end);
-    }
-
-    private static int checksum(byte[] bytes, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
     }
 
     /** Durable when this returns. */
@@ -83,11 +76,6 @@ record KeptTails(PartStore store) {
     }
 
     void delete(PartId part) {
-        store.enter();
-        try {
-            store.medium().delete(PartDirectory.TAILS, part);
-        } finally {
-            store.exit();
-        }
+        store.runInside(() -> store.medium().delete(PartDirectory.TAILS, part));
     }
 }

@@ -63,12 +63,7 @@ record LocalBytes(PartStore store, PartId part) implements PartBytes {
     record GatedInput(PartStore store, PartInput input) implements PartInput {
         @Override
         public void verify() {
-            store.enter();
-            try {
-                input.verify();
-            } finally {
-                store.exit();
-            }
+            store.runInside(input::verify);
         }
 
         @Override

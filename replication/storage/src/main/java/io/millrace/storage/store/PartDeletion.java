@@ -87,17 +87,14 @@ public final class PartDeletion {
 
     /** The only place where a part's bytes are deleted. */
     void delete(List<PartId> parts) {
-        store.enter();
-        try {
+        store.runInside(() -> {
             store.reach(StoreFailpoints.DELETE_BEFORE);
             store.medium().deleteIngested(parts); // step 1
             store.reach(StoreFailpoints.DELETE_INGESTED_AFTER);
             parts.forEach(part -> store.medium().delete(PartDirectory.PARTS, part)); // step 2
             store.reach(StoreFailpoints.DELETE_AFTER);
             LOG.debug("parts {}: bytes deleted", parts);
-        } finally {
-            store.exit();
-        }
+        });
     }
 
     /** Deletes the quarantined files of parts that have left their tables. */

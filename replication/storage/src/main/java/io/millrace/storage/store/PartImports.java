@@ -55,12 +55,7 @@ public final class PartImports {
 
     /** Removes what was received of a part that is not wanted any more. */
     public void discard(PartId part) {
-        store.enter();
-        try {
-            store.medium().delete(PartDirectory.TMP, part);
-        } finally {
-            store.exit();
-        }
+        store.runInside(() -> store.medium().delete(PartDirectory.TMP, part));
     }
 
     /** Links the files into {@code parts} and moves them into the database, all or none. // steps 2 and 3 */

@@ -10,7 +10,6 @@ import io.millrace.storage.part.ByteWriter;
 import io.millrace.storage.part.ManifestCodec;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 
 /**
  * The store's durable record of one part of one table.
@@ -115,9 +114,7 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
             out.text(place.disk());
             out.text(place.folder());
         });
-        CRC32C crc = new CRC32C();
-        crc.update(out.bytes(), 0, out.length());
-        out.i32((int) crc.getValue());
+        out.appendChecksum();
         return out.copyBytes();
     }
 
@@ -127,9 +124,7 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
             throw new CorruptionException(
                     "part record of " + bytes.length + " bytes; restore the store or clone the replica");
         }
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, bytes.length - 4);
-        if ((int) crc.getValue() != new ByteReader(bytes, bytes.length - 4, 4).i32()) {
+        if (ByteWriter.checksum(bytes, bytes.length - 4) != new ByteReader(bytes, bytes.length - 4, 4).i32()) {
             throw new CorruptionException("part record: wrong checksum; restore the store or clone the replica");
         }
         ByteReader in = new ByteReader(bytes, 0, bytes.length - 4);

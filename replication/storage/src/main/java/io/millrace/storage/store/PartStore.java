@@ -14,6 +14,7 @@ import io.millrace.storage.medium.PartBytes;
 import io.millrace.storage.medium.PartDirectory;
 import io.millrace.storage.medium.RecordChange;
 import io.millrace.storage.part.PartManifest;
+import io.millrace.storage.part.PartScratch;
 import io.millrace.storage.rocks.DatabaseOpening;
 import io.millrace.storage.rocks.RocksMedium;
 import io.millrace.storage.rocks.StoreOptions;
@@ -61,7 +62,7 @@ public final class PartStore implements AutoCloseable {
     private final ColdParts coldParts = new ColdParts(this);
     private final OperationGate gate = new OperationGate();
     private final Map<PartId, StoredPart> stored = new ConcurrentHashMap<>();
-    private final Queue<Preparation.Scratch> scratches = new ConcurrentLinkedQueue<>();
+    private final Queue<PartScratch> scratches = new ConcurrentLinkedQueue<>();
 
     private PartStore(Medium medium, Failpoints failpoints, InstantSource clock) {
         this.medium = medium;
@@ -91,7 +92,8 @@ public final class PartStore implements AutoCloseable {
     public static PartStore open(Medium medium, Failpoints failpoints, InstantSource clock) {
         PartStore store = new PartStore(medium, failpoints, clock);
         try {
-            medium.onLoss(store::lost);
+            medium.onLoss(part -> store.lost(part,
+                    new CorruptionException("part=" + part + " was taken out of the database")));
             store.checkVersion();
             new StoreCleanup(store, medium, store.quarantine).run();
             return store;
@@ -141,15 +143,15 @@ public final class PartStore implements AutoCloseable {
 
     /** @param place where to upload the parts, which must be streamed or copied; empty for the local disk */
     public Preparation begin(String token, Optional<ColdPlace> place) {
-        Preparation.Scratch scratch = scratches.poll();
-        return new Preparation(this, token, scratch == null ? new Preparation.Scratch() : scratch, place);
+        PartScratch scratch = scratches.poll();
+        return new Preparation(this, token, scratch == null ? new PartScratch() : scratch, place);
     }
 
     public ColdParts coldParts() {
         return coldParts;
     }
 
-    void giveBack(Preparation.Scratch scratch) {
+    void giveBack(PartScratch scratch) {
         if (scratches.size() < SCRATCHES_KEPT) {
             scratches.add(scratch);
         }
@@ -218,14 +220,7 @@ public final class PartStore implements AutoCloseable {
         return quarantine;
     }
 
-    private void lost(PartId part) {
-        StoredPart here = stored.get(part);
-        if (here != null) {
-            here.lost();
-        }
-    }
-
-    /** The kept tail of a cold part is lost or damaged. */
+    /** The database had to drop the part, or the kept tail of a cold part is lost or damaged. */
     void lost(PartId part, CorruptionException cause) {
         StoredPart here = stored.get(part);
         if (here != null) {
@@ -305,24 +300,16 @@ public final class PartStore implements AutoCloseable {
      * @throws RetriableException when the disk is full or fails; the batch may be tried again as it is
      */
     public void commit(StoreBatch batch) {
-        enter();
-        try {
+        runInside(() -> {
             reach(StoreFailpoints.RECORD_BEFORE);
             medium.write(batch.changes());
             reach(StoreFailpoints.RECORD_AFTER);
-        } finally {
-            exit();
-        }
+        });
     }
 
     /** As {@link #commit}, but a power failure may lose the batch until the next one is committed. */
     public void commitUnsynced(StoreBatch batch) {
-        enter();
-        try {
-            medium.writeUnsynced(batch.changes());
-        } finally {
-            exit();
-        }
+        runInside(() -> medium.writeUnsynced(batch.changes()));
     }
 
     public Optional<PartRecord> record(UUID tableId, PartId part) {
@@ -360,12 +347,7 @@ public final class PartStore implements AutoCloseable {
     }
 
     void metaScan(byte[] prefix, BiConsumer<byte[], byte[]> each) {
-        enter();
-        try {
-            medium.scan(prefix, each);
-        } finally {
-            exit();
-        }
+        runInside(() -> medium.scan(prefix, each));
     }
 
     void enter() {
@@ -381,6 +363,15 @@ public final class PartStore implements AutoCloseable {
         enter();
         try {
             return operation.get();
+        } finally {
+            exit();
+        }
+    }
+
+    void runInside(Runnable operation) {
+        enter();
+        try {
+            operation.run();
         } finally {
             exit();
         }

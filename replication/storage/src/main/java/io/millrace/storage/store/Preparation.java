@@ -32,21 +32,17 @@ import org.slf4j.LoggerFactory;
 public final class Preparation implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Preparation.class);
 
-    /** Memory that is reused from block to block. */
-    static final class Scratch {
-        private final PartScratch part = new PartScratch();
-    }
-
     private record Written(PartManifest manifest, PartFact fact) {}
 
     private final PartStore store;
     private final String token;
-    private final Scratch scratch;
+    /** Memory that is reused from block to block. */
+    private final PartScratch scratch;
     private final PartDestination destination;
     private final List<Written> written = new ArrayList<>();
     private boolean isDone;
 
-    Preparation(PartStore store, String token, Scratch scratch, Optional<ColdPlace> place) {
+    Preparation(PartStore store, String token, PartScratch scratch, Optional<ColdPlace> place) {
         this.store = store;
         this.token = token;
         this.scratch = scratch;
@@ -64,7 +60,7 @@ public final class Preparation implements AutoCloseable {
         if (destination.place().isPresent()) {
             throw new IllegalStateException("an insert never writes to a cold disk");
         }
-        scratch.part.splitJson(true);
+        scratch.splitJson(true);
         store.reach(PrepareFailpoints.WRITE_BEFORE);
         store.enter();
         try {
@@ -72,15 +68,15 @@ public final class Preparation implements AutoCloseable {
             PartOutput.Finished file;
             try (Allowance pieceMemory = store.newPieceMemory();
                     PartOutput output = store.medium().create(spec.partId())) {
-                scratch.part.holdPiecesIn(pieceMemory);
+                scratch.holdPiecesIn(pieceMemory);
                 output.compressWith(spec.codecs(ColumnCodec.LZ4));
-                manifest = PartWriter.write(spec, block, key, rows, rowCount, output, scratch.part);
+                manifest = PartWriter.write(spec, block, key, rows, rowCount, output, scratch);
                 file = output.finish();
             }
             PartFact fact = PartFact.inserted(spec.partId(), spec.tablePartition(), manifest.rowCount(),
                     file.sizeBytes(), manifest.contentChecksum(), file.checksum(), manifest.schemaVersion(),
                     manifest.sourceRanges());
-            written.add(new Written(manifest, fact));
+            note(manifest, fact);
             store.reach(PrepareFailpoints.WRITE_AFTER);
             return fact;
         } catch (RuntimeException e) {

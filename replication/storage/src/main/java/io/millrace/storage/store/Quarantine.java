@@ -32,8 +32,7 @@ public final class Quarantine {
 
     /** Takes a part out of the database and keeps its file. */
     void putAside(PartId part) {
-        store.enter();
-        try {
+        store.runInside(() -> {
             store.reach(StoreFailpoints.ASIDE_BEFORE);
             if (medium.exists(PartDirectory.PARTS, part) || medium.relink(part)) {
                 medium.move(part, PartDirectory.PARTS, PartDirectory.QUARANTINE); // step 1
@@ -41,9 +40,7 @@ public final class Quarantine {
             store.reach(StoreFailpoints.ASIDE_MOVED);
             medium.deleteIngested(part); // step 2
             store.reach(StoreFailpoints.ASIDE_AFTER);
-        } finally {
-            store.exit();
-        }
+        });
     }
 
     /** The manifest of a recorded part; null when the part is not what the record says, which quarantines it. */
@@ -115,12 +112,7 @@ public final class Quarantine {
 
     /** Deletes the quarantined file of a part that nobody wants any more. */
     public void delete(PartId part) {
-        store.enter();
-        try {
-            discard(part);
-        } finally {
-            store.exit();
-        }
+        store.runInside(() -> discard(part));
     }
 
     /** Deletes the quarantined file once a good copy is here. */

@@ -271,11 +271,6 @@ public final class StoredPart {
         }
     }
 
-    /** The database had to drop the part. */
-    void lost() {
-        report(new CorruptionException("part=" + partId() + " was taken out of the database"));
-    }
-
     void report(CorruptionException cause) {
         if (isDamaged.compareAndSet(false, true)) {
             store.damageReports().report(this, cause);

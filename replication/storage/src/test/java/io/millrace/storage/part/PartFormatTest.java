@@ -19,6 +19,7 @@ import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
@@ -154,12 +155,16 @@ class PartFormatTest {
             int[] order = RowOrder.sort(SortKey.of(block, List.of("c7", "c33", "c0")), rowCount);
             Block sorted = order == null ? block : block.gather(order, rowCount);
             for (int i = 0; i < block.schema().size(); i++) {
-                assertThat(plainValues(reader.read(i, 0, manifest.granuleCount())))
+                List<Column> granules = new ArrayList<>();
+                for (int granule = 0; granule < manifest.granuleCount(); granule++) {
+                    granules.add(reader.read(i, granule));
+                }
+                assertThat(plainValues(Columns.concat(block.schema().field(i).type(), granules)))
                         .isEqualTo(plainValues(sorted.column(i)));
             }
             assertThat(manifest.contentChecksum()).isEqualTo(ContentHash.of(sorted));
-            assertThat(reader.hasColumn(0)).isTrue();
-            assertThat(reader.hasColumn(999)).isFalse();
+            assertThat(reader.manifest().column(0)).isNotNull();
+            assertThat(reader.manifest().column(999)).isNull();
         }
     }
 

@@ -23,6 +23,7 @@ import io.millrace.values.column.ColumnFixtures;
 import io.millrace.values.column.ColumnFixtures.Draw;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.number.NumberType;
@@ -36,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,7 +124,10 @@ class PartStoreIT {
             Block block = block(9000, 1);
             StoredPart part = prepare(store, block);
             PartReader reader = part.newReader();
-            List<Column> sorted = List.of(reader.read(0, 0, 2), reader.read(1, 0, 2));
+            List<Column> sorted = IntStream.range(0, 2)
+                    .mapToObj(i -> Columns.concat(SCHEMA.field(i).type(),
+                            List.of(reader.read(i, 0), reader.read(i, 1))))
+                    .toList();
             assertThat(part.fact().contentChecksum()).isEqualTo(ContentHash.of(new Block(SCHEMA, sorted, 9000)));
         }
     }
