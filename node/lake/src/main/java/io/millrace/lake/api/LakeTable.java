@@ -13,9 +13,6 @@ import java.util.Optional;
  * call: it may renew the keys that a catalog gives out, and close the store that the append writes to.
  */
 public interface LakeTable extends AutoCloseable {
-    /** Iceberg's id of the table. One that was dropped and made again has another. */
-    String uuid();
-
     Optional<LakeProgress> readProgress(String writerId);
 
     LakeSources readSources();

@@ -48,11 +48,6 @@ final class IcebergTable implements LakeTable {
     }
 
     @Override
-    public String uuid() {
-        return table.uuid();
-    }
-
-    @Override
     public Optional<LakeProgress> readProgress(String writerId) {
         return reported(() -> WriterState.of(table.current(), writerId).progress());
     }

@@ -225,11 +225,6 @@ final class LakeSenderTest {
 
         private final class Table implements LakeTable {
             @Override
-            public String uuid() {
-                return "uuid";
-            }
-
-            @Override
             public Optional<LakeProgress> readProgress(String writerId) {
                 Optional<LakeProgress> found = flaw == Flaw.NO_PROGRESS ? Optional.empty() : progress;
                 reach("reply with the progress");

@@ -131,8 +131,7 @@ public record PipelineProposer(TopicSample sample, SampleParser parser, Pipeline
     }
 
     private static boolean guessesTypes(DataType type) {
-        return type instanceof JsonType || type instanceof DynamicType
-                || type.innerTypes().stream().anyMatch(PipelineProposer::guessesTypes);
+        return TypeTraits.contains(type, inner -> inner instanceof JsonType || inner instanceof DynamicType);
     }
 
     /** Inference follows the majority. But many messages that differ are no accident, and must not become dead letters. */

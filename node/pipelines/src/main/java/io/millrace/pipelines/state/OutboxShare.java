@@ -2,8 +2,7 @@ package io.millrace.pipelines.state;
 
 import io.millrace.database.system.OutboxStatus;
 import io.millrace.sql.syntax.QualifiedName;
-import io.millrace.storage.part.ByteReader;
-import io.millrace.storage.part.ByteWriter;
+import io.millrace.storage.part.BinaryCodec;
 
 /**
  * The worst of the outboxes that one Kafka table's views write to.
@@ -14,6 +13,7 @@ import io.millrace.storage.part.ByteWriter;
  */
 record OutboxShare(long topicDelaySeconds, long lakeOverdueSeconds, boolean isLakeFull, String lakeError) {
     static final OutboxShare NONE = new OutboxShare(0, 0, false, "");
+    static final BinaryCodec<OutboxShare> CODEC = BinaryCodec.of(OutboxShare.class);
 
     static OutboxShare of(QualifiedName table, OutboxStatus status) {
         return switch (status.details()) {
@@ -30,16 +30,5 @@ record OutboxShare(long topicDelaySeconds, long lakeOverdueSeconds, boolean isLa
         return new OutboxShare(Math.max(topicDelaySeconds, other.topicDelaySeconds),
                 Math.max(lakeOverdueSeconds, other.lakeOverdueSeconds), isLakeFull || other.isLakeFull,
                 keepsError ? lakeError : other.lakeError);
-    }
-
-    void write(ByteWriter out) {
-        out.i64(topicDelaySeconds);
-        out.i64(lakeOverdueSeconds);
-        out.u8(isLakeFull ? 1 : 0);
-        out.text(lakeError);
-    }
-
-    static OutboxShare read(ByteReader in) {
-        return new OutboxShare(in.i64(), in.i64(), in.u8() != 0, in.text());
     }
 }

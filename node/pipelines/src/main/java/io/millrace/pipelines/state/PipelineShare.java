@@ -24,13 +24,13 @@ record PipelineShare(List<ConsumerShare> consumers, List<PartitionShare> partiti
         partitions.forEach(each -> each.write(out));
         out.i64(Double.doubleToLongBits(messagesPerSecond));
         out.i64(lastCommitMs);
-        outboxes.write(out);
+        OutboxShare.CODEC.write(outboxes, out);
         recent.write(out);
     }
 
     static PipelineShare read(String node, ByteReader in) {
         return new PipelineShare(Stream.generate(() -> ConsumerShare.read(node, in)).limit(in.count()).toList(),
                 Stream.generate(() -> PartitionShare.read(node, in)).limit(in.count()).toList(),
-                Double.longBitsToDouble(in.i64()), in.i64(), OutboxShare.read(in), Trace.read(in));
+                Double.longBitsToDouble(in.i64()), in.i64(), OutboxShare.CODEC.read(in), Trace.read(in));
     }
 }

@@ -241,7 +241,7 @@ final class TransferDoorIT {
         Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
         callee.serve("echo", call -> call.send(call.receive(deadline)));
         TransferGuard door = new TransferGuard(known("a/1"), tls(authority, authority, "good"),
-                Optional.of(new CallAcceptor("i", callee)));
+                Optional.of(new CallAcceptor("i", callee, Optional.empty())));
         try (TransferServer server = TransferServer.start("127.0.0.1", 0, "c", SOURCE, TIMEOUT, door);
                 CallClient client = new CallClient("c",
                         new ClientGuard(known("a/1"), tls(authority, authority, "good"), false));

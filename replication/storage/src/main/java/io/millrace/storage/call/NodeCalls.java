@@ -185,12 +185,7 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
                         + " up to " + request.ddlIndex());
     }
 
-    /** How many calls are being served. */
-    public synchronized int servedCount() {
-        return served.size();
-    }
-
-    /** The same for some services. */
+    /** How many calls of these services are being served. */
     public int servedCount(Set<String> names) {
         return names.stream()
                 .map(services::get)

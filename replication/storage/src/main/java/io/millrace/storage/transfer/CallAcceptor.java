@@ -12,10 +12,6 @@ import java.util.Optional;
  * @param rescue     for callers that cannot know it
  */
 public record CallAcceptor(String instanceId, NodeCalls calls, Optional<RescueAcceptor> rescue) {
-    public CallAcceptor(String instanceId, NodeCalls calls) {
-        this(instanceId, calls, Optional.empty());
-    }
-
     boolean opensFor(byte[] shownInstanceId) {
         return MessageDigest.isEqual(shownInstanceId, Frames.utf8(instanceId));
     }

@@ -45,8 +45,8 @@ final class CallsOverTcpIT extends CallsContract {
 
     @BeforeEach
     void listen() throws IOException {
-        listen("a", Optional.of(new CallAcceptor("a", a)));
-        listen("b", Optional.of(new CallAcceptor("b", b)));
+        listen("a", Optional.of(new CallAcceptor("a", a, Optional.empty())));
+        listen("b", Optional.of(new CallAcceptor("b", b, Optional.empty())));
     }
 
     private void listen(String node, Optional<CallAcceptor> door) throws IOException {
