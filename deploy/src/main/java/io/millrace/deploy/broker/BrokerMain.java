@@ -18,8 +18,8 @@ import picocli.CommandLine.Option;
 @Command(name = "millrace broker", header = "One Kafka broker, for trying things out.", description = """
         A real Apache Kafka broker in KRaft mode with one replica of everything, in the
         foreground until Ctrl-C. It prints 'broker: ready on HOST:PORT' when clients
-        can connect. Topics are created automatically on first use, unless --set
-        auto.create.topics.enable=false. Its data stays in DIR: started again there, it
+        can connect. Topics are created automatically on first use only with --set
+        auto.create.topics.enable=true. Its data stays in DIR: started again there, it
         has the same topics.
         """, footer = """
 
