@@ -55,6 +55,7 @@
               <skip>false</skip>
               <includes>
                 <include>**/Catalogs*.class</include>
+                <include>**/Directories*.class</include>
               </includes>
             </configuration>
           </execution>

@@ -24,6 +24,6 @@ public @interface Stored {
     /** The component is written after those without this mark, because a later release added it. */
     boolean last() default false;
 
-    /** In bytes, the number from 1 to 255 that stands for this variant. Without it, its name is written. */
+    /** In bytes, the number from 1 to 255 that stands for this variant. If only one variant has none, it is 0; otherwise names are written. */
     int tag() default 0;
 }
