@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.InputFormats;
-import io.millrace.formats.output.BlockEncoder;
+import io.millrace.formats.layout.BlockEncoder;
+import io.millrace.formats.layout.OutputStatistics;
 import io.millrace.formats.output.OutputFormats;
-import io.millrace.formats.output.OutputStatistics;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;

@@ -1,5 +1,7 @@
 package io.millrace.formats.avro;
 
+import io.millrace.formats.layout.BlockEncoder;
+import io.millrace.formats.layout.OutputStatistics;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
@@ -13,7 +15,7 @@ import java.util.Locale;
 import java.util.Random;
 
 /** Writes object container files, one after the other. Owned by one thread. */
-public final class AvroContainerWriter {
+public final class AvroContainerWriter implements BlockEncoder {
     private static final int MIN_BLOCK_BYTES = 32;
     private static final int MAX_BLOCK_BYTES = 1 << 30;
 
@@ -49,12 +51,14 @@ public final class AvroContainerWriter {
         header.put(marker);
     }
 
+    @Override
     public void begin(ByteSink out) {
         rows.clear();
         rowCount = 0;
         out.put(header.array(), 0, header.length());
     }
 
+    @Override
     public void write(Block block, ByteSink out) {
         for (int row = 0; row < block.rowCount(); row++) {
             if (rows.length() >= blockBytes) {
@@ -65,8 +69,13 @@ public final class AvroContainerWriter {
         }
     }
 
-    /** Writes the rows that were held back. The file may end here. */
-    public void flush(ByteSink out) {
+    @Override
+    public void end(OutputStatistics statistics, ByteSink out) {
+        flush(out);
+    }
+
+    /** Writes the rows that were held back. */
+    private void flush(ByteSink out) {
         packed.clear();
         codec.pack(rows, packed);
         AvroRowWriter.putLong(rowCount, out);

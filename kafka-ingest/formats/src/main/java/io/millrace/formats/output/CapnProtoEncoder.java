@@ -1,6 +1,7 @@
 package io.millrace.formats.output;
 
 import io.millrace.formats.capnproto.CapnRowOutput;
+import io.millrace.formats.layout.BlockEncoder;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;

@@ -1,8 +1,10 @@
 package io.millrace.formats.output;
 
+import io.millrace.formats.layout.BlockEncoder;
 import io.millrace.formats.layout.CustomLayout;
 import io.millrace.formats.layout.Delimiter;
 import io.millrace.formats.layout.HeaderLines;
+import io.millrace.formats.layout.OutputStatistics;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;

@@ -1,6 +1,8 @@
 package io.millrace.formats.output;
 
+import io.millrace.formats.layout.BlockEncoder;
 import io.millrace.formats.layout.HeaderLines;
+import io.millrace.formats.layout.OutputStatistics;
 import io.millrace.values.column.ByteText;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSetting;

@@ -1,6 +1,8 @@
 package io.millrace.formats.output;
 
+import io.millrace.formats.layout.BlockEncoder;
 import io.millrace.formats.layout.JsonColumnsKind;
+import io.millrace.formats.layout.OutputStatistics;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;

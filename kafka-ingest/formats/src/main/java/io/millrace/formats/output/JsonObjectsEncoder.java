@@ -1,6 +1,8 @@
 package io.millrace.formats.output;
 
+import io.millrace.formats.layout.BlockEncoder;
 import io.millrace.formats.layout.ObjectNameColumn;
+import io.millrace.formats.layout.OutputStatistics;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;

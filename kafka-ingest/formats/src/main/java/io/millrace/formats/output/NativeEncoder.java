@@ -1,5 +1,6 @@
 package io.millrace.formats.output;
 
+import io.millrace.formats.layout.BlockEncoder;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;

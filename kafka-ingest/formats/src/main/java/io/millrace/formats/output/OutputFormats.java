@@ -1,6 +1,8 @@
 package io.millrace.formats.output;
 
 import io.millrace.formats.arrow.ArrowWriter;
+import io.millrace.formats.avro.AvroContainerWriter;
+import io.millrace.formats.layout.BlockEncoder;
 import io.millrace.formats.layout.HeaderLines;
 import io.millrace.formats.layout.JsonColumnsKind;
 import io.millrace.formats.layout.SchemalessLayout;
@@ -113,8 +115,8 @@ public final class OutputFormats {
             case "protobuflist" -> new ProtobufEncoder(schema, settings, ProtobufFraming.LIST);
             case "protobufconfluent" -> new ProtobufEncoder(schema, settings, ProtobufFraming.CONFLUENT);
             case "capnproto" -> new CapnProtoEncoder(schema, settings);
-            case "msgpack" -> new TaggedEncoder(new MsgPackOutput(schema, settings));
-            case "bsoneachrow" -> new TaggedEncoder(new BsonOutput(schema, settings));
+            case "msgpack" -> new MsgPackOutput(schema, settings);
+            case "bsoneachrow" -> new BsonOutput(schema, settings);
             case "jsoncolumns" -> new JsonColumnsEncoder(schema, settings, JsonColumnsKind.NAMED);
             case "jsoncompactcolumns" -> new JsonColumnsEncoder(schema, settings, JsonColumnsKind.COMPACT);
             case "jsoncolumnswithmetadata" -> new JsonColumnsEncoder(schema, settings, JsonColumnsKind.WITH_METADATA);
@@ -134,12 +136,12 @@ public final class OutputFormats {
                 new PrettyEncoder(schema, settings, PrettyGrid.Style.SPACE, true);
             case "prettyspacenoescapes", "prettyspacenoescapesmonoblock" ->
                 new PrettyEncoder(schema, settings, PrettyGrid.Style.SPACE, false);
-            case "avro" -> new AvroEncoder(schema, settings);
+            case "avro" -> new AvroContainerWriter(schema, settings);
             case "avroconfluent" -> new AvroConfluentEncoder(schema, settings);
-            case "orc" -> new ColumnarEncoder(new OrcWriter(schema, settings));
-            case "parquet" -> new ColumnarEncoder(new ParquetWriter(schema, settings));
-            case "arrow" -> new ColumnarEncoder(new ArrowWriter(schema.fields(), settings, false));
-            case "arrowstream" -> new ColumnarEncoder(new ArrowWriter(schema.fields(), settings, true));
+            case "orc" -> new OrcWriter(schema, settings);
+            case "parquet" -> new ParquetWriter(schema, settings);
+            case "arrow" -> new ArrowWriter(schema.fields(), settings, false);
+            case "arrowstream" -> new ArrowWriter(schema.fields(), settings, true);
             case "native" -> new NativeEncoder(schema, settings, 0);
             default -> throw unknown(name);
         };

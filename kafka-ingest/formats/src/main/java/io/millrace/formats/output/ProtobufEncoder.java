@@ -1,5 +1,7 @@
 package io.millrace.formats.output;
 
+import io.millrace.formats.layout.BlockEncoder;
+import io.millrace.formats.layout.OutputStatistics;
 import io.millrace.formats.protobuf.ListEnvelope;
 import io.millrace.formats.protobuf.ProtobufFraming;
 import io.millrace.formats.protobuf.ProtobufRowOutput;

@@ -1,5 +1,6 @@
 package io.millrace.formats.output;
 
+import io.millrace.formats.layout.BlockEncoder;
 import io.millrace.formats.layout.HeaderLines;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;

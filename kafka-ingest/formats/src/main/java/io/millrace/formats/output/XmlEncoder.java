@@ -1,5 +1,7 @@
 package io.millrace.formats.output;
 
+import io.millrace.formats.layout.BlockEncoder;
+import io.millrace.formats.layout.OutputStatistics;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FloatText;
 import io.millrace.values.text.FormatSetting;

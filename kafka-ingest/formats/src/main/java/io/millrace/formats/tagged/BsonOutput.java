@@ -1,5 +1,6 @@
 package io.millrace.formats.tagged;
 
+import io.millrace.formats.layout.BlockEncoder;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
@@ -27,7 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Writes BSONEachRow. An element is its type, its key and its value; types and sizes are filled in afterwards. */
-public final class BsonOutput implements TaggedOutput {
+public final class BsonOutput implements BlockEncoder {
     private final StoredType[] types;
     private final byte[][] names;
     private final boolean writesStrings;
@@ -42,8 +43,10 @@ public final class BsonOutput implements TaggedOutput {
     }
 
     @Override
-    public void write(Block block, int row, ByteSink out) {
-        document(types, names, block.columns(), row, out);
+    public void write(Block block, ByteSink out) {
+        for (int row = 0; row < block.rowCount(); row++) {
+            document(types, names, block.columns(), row, out);
+        }
     }
 
     private void document(StoredType[] fields, byte[][] keys, List<Column> columns, int row, ByteSink out) {

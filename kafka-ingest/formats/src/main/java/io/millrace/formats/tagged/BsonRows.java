@@ -190,7 +190,7 @@ public final class BsonRows extends TaggedRows {
                 value(inner, type.inner[0].inner[1], to.value());
                 to.endEntry();
             }
-            to.endMap();
+            to.endList();
         } else if (kind == BsonType.ARRAY && type.plain instanceof ArrayType) {
             TypedInput element = to.beginList();
             while (at < limit) {

@@ -1,5 +1,6 @@
 package io.millrace.formats.tagged;
 
+import io.millrace.formats.layout.BlockEncoder;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
@@ -20,7 +21,7 @@ import io.millrace.values.type.uuid.UuidType;
 import java.util.Set;
 
 /** Writes MsgPack, each value in its shortest form. Strings are written as binary, because they need not be UTF-8. */
-public final class MsgPackOutput implements TaggedOutput {
+public final class MsgPackOutput implements BlockEncoder {
     private static final int UUID_CHARS = 36;
 
     private final StoredType[] types;
@@ -36,9 +37,11 @@ public final class MsgPackOutput implements TaggedOutput {
     }
 
     @Override
-    public void write(Block block, int row, ByteSink out) {
-        for (int i = 0; i < types.length; i++) {
-            value(types[i], block.column(i), row, out);
+    public void write(Block block, ByteSink out) {
+        for (int row = 0; row < block.rowCount(); row++) {
+            for (int i = 0; i < types.length; i++) {
+                value(types[i], block.column(i), row, out);
+            }
         }
     }
 

@@ -3,9 +3,9 @@ package io.millrace.formats.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.formats.output.BlockEncoder;
+import io.millrace.formats.layout.BlockEncoder;
+import io.millrace.formats.layout.OutputStatistics;
 import io.millrace.formats.output.OutputFormats;
-import io.millrace.formats.output.OutputStatistics;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;

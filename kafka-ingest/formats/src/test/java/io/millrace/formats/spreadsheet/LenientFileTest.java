@@ -3,7 +3,7 @@ package io.millrace.formats.spreadsheet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.formats.output.BlockEncoder;
+import io.millrace.formats.layout.BlockEncoder;
 import io.millrace.formats.output.OutputFormats;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;

@@ -1,8 +1,8 @@
 package io.millrace.ingest.produce;
 
-import io.millrace.formats.output.BlockEncoder;
+import io.millrace.formats.layout.BlockEncoder;
+import io.millrace.formats.layout.OutputStatistics;
 import io.millrace.formats.output.OutputFormats;
-import io.millrace.formats.output.OutputStatistics;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.Block;
 import java.util.function.Consumer;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.InputFormats;
-import io.millrace.formats.output.BlockEncoder;
+import io.millrace.formats.layout.BlockEncoder;
+import io.millrace.formats.layout.OutputStatistics;
 import io.millrace.formats.output.OutputFormats;
-import io.millrace.formats.output.OutputStatistics;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;

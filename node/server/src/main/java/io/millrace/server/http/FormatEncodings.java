@@ -1,9 +1,9 @@
 package io.millrace.server.http;
 
-import io.millrace.formats.output.BlockEncoder;
+import io.millrace.formats.layout.BlockEncoder;
+import io.millrace.formats.layout.OutputStatistics;
 import io.millrace.formats.output.NativeEncoder;
 import io.millrace.formats.output.OutputFormats;
-import io.millrace.formats.output.OutputStatistics;
 import io.millrace.server.formatschema.ReadOnlySchemas;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;

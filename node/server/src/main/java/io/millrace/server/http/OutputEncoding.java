@@ -1,6 +1,6 @@
 package io.millrace.server.http;
 
-import io.millrace.formats.output.OutputStatistics;
+import io.millrace.formats.layout.OutputStatistics;
 import io.millrace.values.type.Block;
 import java.io.IOException;
 import java.io.OutputStream;

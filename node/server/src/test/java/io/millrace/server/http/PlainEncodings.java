@@ -1,6 +1,6 @@
 package io.millrace.server.http;
 
-import io.millrace.formats.output.OutputStatistics;
+import io.millrace.formats.layout.OutputStatistics;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.error.ErrorCode;

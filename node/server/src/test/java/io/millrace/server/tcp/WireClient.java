@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.InputFormats;
-import io.millrace.formats.output.BlockEncoder;
+import io.millrace.formats.layout.BlockEncoder;
 import io.millrace.formats.output.OutputFormats;
 import io.millrace.server.wire.NativeFrames;
 import io.millrace.values.registry.DataTypes;

@@ -83,7 +83,7 @@ final class Feed {
                     put(map.value(), entries.get(1), e, to.value());
                     to.endEntry();
                 }
-                to.endMap();
+                to.endList();
             }
             case ArrayColumn c -> {
                 TypedInput elements = to.beginList();

@@ -93,7 +93,7 @@ final class TypedInputTest {
             input.value().beginList().putNull();
             input.value().endList();
             input.endEntry();
-            input.endMap();
+            input.endList();
         }, "Map(String, Array(Int8))");
     }
 

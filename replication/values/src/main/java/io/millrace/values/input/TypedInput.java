@@ -265,7 +265,7 @@ public final class TypedInput {
         endValue();
     }
 
-    /** For each entry put a {@link #key} and a {@link #value} and call {@link #endEntry}. Then call {@link #endMap}. */
+    /** For each entry put a {@link #key} and a {@link #value} and call {@link #endEntry}. Then call {@link #endList}. */
     public void beginMap() {
         require(values instanceof ArrayColumnBuilder && inner[0].fieldNames.size() == 2, "a map");
     }
@@ -280,10 +280,6 @@ public final class TypedInput {
 
     public void endEntry() {
         inner[0].endRecord();
-    }
-
-    public void endMap() {
-        endList();
     }
 
     /** Put values into any of the {@link #field}s, in any order, then call {@link #endRecord}. */

@@ -1,8 +1,8 @@
 package io.millrace.database.table.file;
 
 import io.millrace.formats.compression.FileCompression;
-import io.millrace.formats.output.BlockEncoder;
-import io.millrace.formats.output.OutputStatistics;
+import io.millrace.formats.layout.BlockEncoder;
+import io.millrace.formats.layout.OutputStatistics;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

@@ -2,7 +2,7 @@ package io.millrace.database.table.file;
 
 import io.millrace.database.file.ObjectSearch;
 import io.millrace.database.file.StagedObject;
-import io.millrace.formats.output.BlockEncoder;
+import io.millrace.formats.layout.BlockEncoder;
 import io.millrace.formats.output.OutputFormats;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.settings.QuerySettings;

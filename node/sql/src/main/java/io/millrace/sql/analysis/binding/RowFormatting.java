@@ -1,8 +1,8 @@
 package io.millrace.sql.analysis.binding;
 
-import io.millrace.formats.output.BlockEncoder;
+import io.millrace.formats.layout.BlockEncoder;
+import io.millrace.formats.layout.OutputStatistics;
 import io.millrace.formats.output.OutputFormats;
-import io.millrace.formats.output.OutputStatistics;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.Kernel;

@@ -1,4 +1,4 @@
-package io.millrace.formats.output;
+package io.millrace.formats.layout;
 
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.Block;
