@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Consecutive rows of an input, perhaps none. Pure: any thread may compute them, and do so again.
@@ -19,6 +21,23 @@ public record RowRange(long inputBytes, Consumer<Consumer<Batch>> source) {
                     action.accept(batch);
                     return batch;
                 })));
+    }
+
+    /** Takes batches up to the one that reaches either limit. Null if there is none. */
+    public static @Nullable RowRange pull(Supplier<@Nullable Batch> source, int fullRows, long fullBytes) {
+        List<Batch> batches = new ArrayList<>();
+        long rowCount = 0;
+        long sizeBytes = 0;
+        while (rowCount < fullRows && sizeBytes < fullBytes) {
+            Batch batch = source.get();
+            if (batch == null) {
+                break;
+            }
+            batches.add(batch);
+            rowCount += batch.rowCount();
+            sizeBytes += batch.sizeBytes();
+        }
+        return batches.isEmpty() ? null : of(batches);
     }
 
     public void forEach(Consumer<Batch> action) {

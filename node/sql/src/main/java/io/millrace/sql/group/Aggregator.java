@@ -136,24 +136,8 @@ public final class Aggregator implements Workers.Results<GroupRows> {
         try (Exchange below = lower.exchange();
                 Workers.Results<Batch> groups = below.finish(
                         table -> new Batch(layout, table.keys(), table.size()), Batch::sizeBytes)) {
-            send(() -> nextRange(groups), List.of(upper));
+            send(() -> RowRange.pull(groups::next, RANGE_ROWS, RANGE_BYTES), List.of(upper));
         }
-    }
-
-    private @Nullable RowRange nextRange(Workers.Results<Batch> groups) {
-        List<Batch> batches = new ArrayList<>();
-        long rowCount = 0;
-        long sizeBytes = 0;
-        while (rowCount < RANGE_ROWS && sizeBytes < RANGE_BYTES) {
-            Batch batch = groups.next();
-            if (batch == null) {
-                break;
-            }
-            batches.add(batch);
-            rowCount += batch.rowCount();
-            sizeBytes += batch.sizeBytes();
-        }
-        return batches.isEmpty() ? null : RowRange.of(batches);
     }
 
     /** Steps 1 and 2. */

@@ -3,8 +3,6 @@ package io.millrace.sql.operator;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.table.QueryContext;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Ranges of the batches of an operator, which the query's thread pulls. */
@@ -25,20 +23,13 @@ final class PulledRanges implements RowRanges {
 
     @Override
     public @Nullable RowRange next() {
-        List<Batch> batches = new ArrayList<>();
-        long rowCount = 0;
-        long sizeBytes = 0;
-        while (!isAtEnd && rowCount < fullRows && sizeBytes < FULL_BYTES) {
-            Batch batch = source.next();
-            if (batch == null) {
-                isAtEnd = true;
-            } else {
-                batches.add(batch);
-                rowCount += batch.rowCount();
-                sizeBytes += batch.sizeBytes();
-            }
-        }
-        return batches.isEmpty() ? null : RowRange.of(batches);
+        return isAtEnd ? null : RowRange.pull(this::nextBatch, fullRows, FULL_BYTES);
+    }
+
+    private @Nullable Batch nextBatch() {
+        Batch batch = source.next();
+        isAtEnd = batch == null;
+        return batch;
     }
 
     @Override

@@ -22,19 +22,10 @@ public interface BlockStream extends AutoCloseable {
     /** Blocks that are there already. Empty ones are skipped. */
     static BlockStream of(Schema schema, List<Block> blocks) {
         Iterator<Block> rest = blocks.iterator();
-        Supplier<@Nullable Block> source = () -> {
-            while (rest.hasNext()) {
-                Block block = rest.next();
-                if (block.rowCount() > 0) {
-                    return block;
-                }
-            }
-            return null;
-        };
-        return of(schema, source, () -> {});
+        return of(schema, () -> rest.hasNext() ? rest.next() : null, () -> {});
     }
 
-    /** @param source gives what {@link #next} does */
+    /** @param source gives null at the end. Its empty blocks are skipped */
     static BlockStream of(Schema schema, Supplier<@Nullable Block> source, Runnable onClose) {
         return new BlockStream() {
             @Override
@@ -44,7 +35,11 @@ public interface BlockStream extends AutoCloseable {
 
             @Override
             public @Nullable Block next() {
-                return source.get();
+                Block block = source.get();
+                while (block != null && block.rowCount() == 0) {
+                    block = source.get();
+                }
+                return block;
             }
 
             @Override

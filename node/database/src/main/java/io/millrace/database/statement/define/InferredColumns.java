@@ -3,11 +3,11 @@ package io.millrace.database.statement.define;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
-import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.type.Schema;
 import java.util.Optional;
@@ -54,7 +54,7 @@ record InferredColumns(LiveTables tables, ServerDefaults server, QueryContext co
     }
 
     private Schema describe(Expression.FunctionCall tableFunction) {
-        return SelectExecutor.describe(SmallRows.selectAll(new FromItem.Function(tableFunction, null)), context,
+        return SelectExecutor.describe(Query.Select.allOf(new FromItem.Function(tableFunction, null)), context,
                 tables);
     }
 }

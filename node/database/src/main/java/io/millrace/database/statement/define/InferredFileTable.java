@@ -55,11 +55,12 @@ record InferredFileTable(ServerDefaults server, QueryContext context) {
                         call.compression().map(FileCompression::text).stream())
                 .<Expression> map(Literal.StringLiteral::new)
                 .toList();
-        return new DdlStatement.CreateTable(s.mode(), s.temporary(), s.ifNotExists(), s.name(), s.uuid(), s.cluster(),
-                hasColumns ? s.definition()
-                        : s.definition().withColumns(Definitions.written(call.structure().orElseThrow())),
-                storage.withEngine(new DdlStatement.Engine(EngineName.FILE.text(), arguments)).withSettings(settings),
-                null, s.comment());
+        DdlStatement.TableElements definition = hasColumns
+                ? s.definition()
+                : s.definition().withColumns(Definitions.written(call.structure().orElseThrow()));
+        DdlStatement.Engine engine = new DdlStatement.Engine(EngineName.FILE.text(), arguments);
+        return s.with(definition, storage.withEngine(engine).withSettings(settings))
+                .with(null);
     }
 
     private static Expression.FunctionCall callOf(DdlStatement.Storage storage) {

@@ -11,7 +11,6 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,8 +47,10 @@ final class InputTable implements TableSource {
                 .map(name -> new Field(name, definition.column(name).orElseThrow().declaredType()))
                 .toList());
         // The statement owns the data, so there is nothing to close.
-        return SmallRows.of(
-                schema, () -> Optional.ofNullable(nextRows(context)).map(rows -> SmallRows.pick(rows, schema)), () -> {});
+        return BlockStream.of(schema, () -> {
+            Block rows = nextRows(context);
+            return rows == null ? null : SmallRows.pick(rows, schema);
+        }, () -> {});
     }
 
     /** Reads what the query did not need, because a client sends all its data before it looks at the answer. */

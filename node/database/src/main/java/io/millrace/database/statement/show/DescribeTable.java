@@ -13,6 +13,7 @@ import io.millrace.sql.function.tuple.Subcolumn;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.ColumnDefinition;
@@ -49,7 +50,7 @@ public record DescribeTable(CatalogHolder catalog, TableResolver tables) impleme
                     .map(table -> ofColumns(table.definition(), Optional.empty()))
                     .orElseGet(() -> ofTable(t.name().inDatabase(context.currentDatabase()), context));
             case FromItem.QuerySource q -> ofSchema(SelectExecutor.describe(q.query(), context, tables));
-            default -> ofSchema(SelectExecutor.describe(SmallRows.selectAll(statement.source()), context, tables));
+            default -> ofSchema(SelectExecutor.describe(Query.Select.allOf(statement.source()), context, tables));
         };
         boolean isPretty = context.settings().get(QuerySettings.PRINT_PRETTY_TYPE_NAMES);
         List<List<Object>> rows = new ArrayList<>();

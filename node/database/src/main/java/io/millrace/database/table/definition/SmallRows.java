@@ -35,10 +35,6 @@ public final class SmallRows {
                 List.of());
     }
 
-    public static Query selectAll(FromItem from) {
-        return select(List.of(new Expression.Asterisk(List.of(), List.of())), from, null);
-    }
-
     /** To exactly that type. CAST would leave a time in its own zone if the type names none. */
     public static Expression cast(Expression value, DataType type) {
         return Takes.INSTANT.test(TypeTraits.plain(type))
@@ -88,30 +84,6 @@ public final class SmallRows {
 
     /** Takes ownership of the source. */
     public static BlockStream map(BlockStream source, Schema schema, UnaryOperator<Block> change) {
-        return of(schema, () -> Optional.ofNullable(source.next()).map(change), source::close);
-    }
-
-    /** @param blocks empty at the end; a block may have no rows */
-    public static BlockStream of(Schema schema, Supplier<Optional<Block>> blocks, Runnable onClose) {
-        return new BlockStream() {
-            @Override
-            public Schema schema() {
-                return schema;
-            }
-
-            @Override
-            public @Nullable Block next() {
-                Optional<Block> block = blocks.get();
-                while (block.isPresent() && block.get().rowCount() == 0) {
-                    block = blocks.get();
-                }
-                return block.orElse(null);
-            }
-
-            @Override
-            public void close() {
-                onClose.run();
-            }
-        };
+        return BlockStream.of(schema, () -> Optional.ofNullable(source.next()).map(change).orElse(null), source::close);
     }
 }

@@ -1,7 +1,6 @@
 package io.millrace.database.table.dictionary;
 
 import io.millrace.database.table.definition.DecodedData;
-import io.millrace.database.table.definition.SmallRows;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.InputFormats;
 import io.millrace.formats.input.StreamDecoder;
@@ -42,7 +41,7 @@ final class DecodedRows {
             throw unreadable.apply(e);
         }
         DecodedData data = new DecodedData(decoder, in, context::checkRunning, unreadable);
-        return SmallRows.of(columns, () -> Optional.ofNullable(data.next()).map(BlockBuilder::build), () -> {
+        return BlockStream.of(columns, () -> Optional.ofNullable(data.next()).map(BlockBuilder::build).orElse(null), () -> {
             try {
                 in.close();
             } catch (IOException e) {

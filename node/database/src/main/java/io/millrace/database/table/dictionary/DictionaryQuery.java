@@ -136,7 +136,7 @@ record DictionaryQuery(DictionaryDefinition meaning) implements DictionarySource
         }
         Expression wanted = Expression.FunctionCall.of("in",
                 compared.size() == 1 ? compared.getFirst() : new Expression.TupleExpression(compared),
-                new Expression.Subquery(SmallRows.selectAll(FromItem.Table.of(QualifiedName.of(WANTED_KEYS)))));
+                new Expression.Subquery(Query.Select.allOf(FromItem.Table.of(QualifiedName.of(WANTED_KEYS)))));
         Query some = option("TABLE").isPresent()
                 ? tableQuery(where().<Expression> map(where -> Expression.FunctionCall.of("and", where, wanted))
                         .orElse(wanted))

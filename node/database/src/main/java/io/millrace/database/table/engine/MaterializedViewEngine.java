@@ -7,10 +7,10 @@ import io.millrace.catalog.definition.ViewSources;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.definition.ServerDefaults;
-import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
@@ -68,7 +68,7 @@ record MaterializedViewEngine(TableEntry entry, ServerDefaults server, TableReso
 
     @Override
     public TableSource rows() {
-        return new NoRows(describe(), entry.target().map(name -> SmallRows.selectAll(FromItem.Table.of(name))),
+        return new NoRows(describe(), entry.target().map(name -> Query.Select.allOf(FromItem.Table.of(name))),
                 entry.target(), this::ownNames, this::lendsTarget);
     }
 

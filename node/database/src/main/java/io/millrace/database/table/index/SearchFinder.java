@@ -102,7 +102,7 @@ final class SearchFinder {
             return false;
         }
         Bound container = call.arguments().getFirst();
-        Bound empty = new Bound.Constant(container.type(), Columns.defaults(container.type(), 1).single());
+        Bound empty = Bound.Constant.defaultOf(container.type());
         Goal ifMissing = new Goal(goal.condition().replace(part -> part.equals(container) ? empty : null),
                 goal.isNegated());
         return !ifMissing.mayHold(new Batch(new Layout(List.of()), List.of(), 1));

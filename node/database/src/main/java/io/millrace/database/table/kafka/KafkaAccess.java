@@ -48,6 +48,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What statements do with the topic of one Kafka table: write rows to it, read from it outside the group. The producer's
@@ -219,7 +220,7 @@ public final class KafkaAccess implements OutboxDestination, AutoCloseable {
         KafkaTableReader reader = KafkaTableReader.open(settings, config, table, columns, Set.copyOf(request.columns()),
                 formats, kafka.ledgers(), ANSWER_TIMEOUT);
         Schema schema = SmallRows.schema(reader.schema(), request.columns());
-        Supplier<Optional<Block>> blocks = () -> {
+        Supplier<@Nullable Block> blocks = () -> {
             context.checkRunning();
             Block block = reader.next();
             if (block == null) {
@@ -227,12 +228,12 @@ public final class KafkaAccess implements OutboxDestination, AutoCloseable {
                     requireMayCommit(context);
                     reader.commit(Instant.now());
                 }
-                return Optional.empty();
+                return null;
             }
             context.addRead(block.rowCount(), block.sizeBytes());
-            return Optional.of(SmallRows.pick(block, schema));
+            return SmallRows.pick(block, schema);
         };
-        return SmallRows.of(schema, blocks, reader::close);
+        return BlockStream.of(schema, blocks, reader::close);
     }
 
     @Override

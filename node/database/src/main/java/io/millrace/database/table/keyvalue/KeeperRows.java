@@ -73,14 +73,14 @@ public final class KeeperRows implements TableSource {
                 .gather(Gatherers.windowFixed(KEYS_PER_READ))
                 .iterator();
         Schema wanted = SmallRows.schema(meaning.schema(), request.columns());
-        return SmallRows.of(wanted, () -> {
+        return BlockStream.of(wanted, () -> {
             if (!batches.hasNext()) {
-                return Optional.empty();
+                return null;
             }
             context.checkRunning();
             Block block = decode(map.get(batches.next()));
             context.addRead(block.rowCount(), block.sizeBytes());
-            return Optional.of(SmallRows.pick(block, wanted));
+            return SmallRows.pick(block, wanted);
         }, () -> {});
     }
 

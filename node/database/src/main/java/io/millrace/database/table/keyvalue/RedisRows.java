@@ -70,11 +70,11 @@ public final class RedisRows implements TableSource, AutoCloseable {
         Optional<Column> required = request.predicate().flatMap(predicate -> predicate.requiredValues(meaning.key()));
         Keys keys = new Keys(required, context.allowance());
         Schema wanted = SmallRows.schema(meaning.schema(), request.columns());
-        return SmallRows.of(wanted, () -> keys.next().map(batch -> {
+        return BlockStream.of(wanted, () -> keys.next().map(batch -> {
             Block block = get(batch);
             context.addRead(block.rowCount(), block.sizeBytes());
             return SmallRows.pick(block, wanted);
-        }), keys::release);
+        }).orElse(null), keys::release);
     }
 
     /** Of rows with one key, the last counts. After a failure, some of the rows may be written. */

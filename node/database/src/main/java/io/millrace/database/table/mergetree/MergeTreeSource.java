@@ -1,6 +1,5 @@
 package io.millrace.database.table.mergetree;
 
-import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.index.IndexPruner;
 import io.millrace.database.table.projection.CompiledProjection;
 import io.millrace.sql.settings.QuerySettings;
@@ -85,25 +84,25 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
             guards.checkPartitions(snapshot.parts(), pruner);
             ScannedColumns columns = new ScannedColumns(meaning.layout(), request.columns());
             TableScan scan = snapshot.scan(added.readRequest(columns.stored(), snapshot.parts(), pruner));
-            return SmallRows.of(columns.schema(), () -> next(scan, columns, deletes, context), snapshot::close);
+            return BlockStream.of(columns.schema(), () -> next(scan, columns, deletes, context), snapshot::close);
         } catch (RuntimeException | Error e) {
             snapshot.close();
             throw e;
         }
     }
 
-    private Optional<Block> next(TableScan scan, ScannedColumns wanted, PendingDeletes deletes, QueryContext context) {
+    private @Nullable Block next(TableScan scan, ScannedColumns wanted, PendingDeletes deletes, QueryContext context) {
         context.checkRunning();
         for (Block block = scan.next(); block != null; block = scan.next()) {
             context.addRead(block.rowCount(), block.sizeBytes());
             Block left = deletes.apply(
                     added.complete(block, scan.part().manifest(), wanted.stored()), scan.part(), scan.granule(), 0);
             if (left.rowCount() > 0) {
-                return Optional.of(wanted.complete(left, scan.part().fact()));
+                return wanted.complete(left, scan.part().fact());
             }
             context.allowance().nextBatch();
         }
-        return Optional.empty();
+        return null;
     }
 
     @Override

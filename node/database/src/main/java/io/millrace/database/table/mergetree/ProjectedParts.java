@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One projection of a table as queries see it. Any thread. */
 record ProjectedParts(MergeTreeSource table, CompiledProjection projection) implements TableProjection {
@@ -82,19 +83,19 @@ record ProjectedParts(MergeTreeSource table, CompiledProjection projection) impl
     /** Takes ownership of the granules. */
     private static BlockStream blocksOf(Schema schema, Granules granules, QueryContext context) {
         Iterator<Integer> rest = IntStream.range(0, granules.count()).iterator();
-        Supplier<Optional<Block>> blocks = () -> {
+        Supplier<@Nullable Block> blocks = () -> {
             context.checkRunning();
             if (!rest.hasNext()) {
-                return Optional.empty();
+                return null;
             }
             int granule = rest.next();
             granules.expect(granule, () -> IntStream.range(0, schema.size()));
             List<Column> columns = IntStream.range(0, schema.size()).mapToObj(c -> granules.read(granule, c)).toList();
             Block block = new Block(schema, columns, granules.rowCount(granule));
             context.addRead(block.rowCount(), block.sizeBytes());
-            return Optional.of(block);
+            return block;
         };
-        return SmallRows.of(schema, blocks, granules::close);
+        return BlockStream.of(schema, blocks, granules::close);
     }
 
     /** It is its own source of projected rows. */
