@@ -3,14 +3,15 @@ package io.millrace.coordination.time;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pauses between the tries of one piece of work. {@link #call} is the whole loop. A loop with decisions of its own calls
- * {@link #pause}; one that must not block asks for {@link #nextPause}. Time and randomness come from the caller, so a simulation can
- * repeat a run. Not thread-safe.
+ * The pauses between the tries of one piece of work. {@link #call} and {@link #await} are whole loops. A loop with decisions of its own
+ * calls {@link #pause}; one that must not block asks for {@link #nextPause}. Time and randomness come from the caller, so a simulation
+ * can repeat a run. Not thread-safe.
  */
 public final class Retry {
     /** Makes the exception for work that was not done in time. */
@@ -65,6 +66,21 @@ public final class Retry {
                 }
             }
         }
+    }
+
+    /**
+     * Polls until the condition holds. Returns false if the deadline comes first, or the thread is interrupted.
+     *
+     * @param beforePause may end the wait by throwing
+     */
+    public boolean await(Deadline deadline, BooleanSupplier condition, Runnable beforePause) {
+        while (!condition.getAsBoolean()) {
+            beforePause.run();
+            if (!pause(deadline)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.millrace.catalog.access;
 
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.sql.access.Identity;
 import io.millrace.sql.access.Principal;
@@ -159,11 +160,9 @@ public final class Principals {
             return;
         }
         Deadline deadline = Deadline.after(ticker, CATCH_UP_TIMEOUT);
-        while (!isCurrent()) {
-            if (deadline.isPassed() || !deadline.sleep(CATCH_UP_PAUSE)) {
-                throw new UserException(ErrorCode.TIMEOUT_EXCEEDED, "This node is catching up with the cluster's"
-                        + " users and grants, so nothing was run. Try again, or use another node");
-            }
+        if (!Retry.every(CATCH_UP_PAUSE).await(deadline, this::isCurrent, () -> {})) {
+            throw new UserException(ErrorCode.TIMEOUT_EXCEEDED, "This node is catching up with the cluster's"
+                    + " users and grants, so nothing was run. Try again, or use another node");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.database.statement.query;
 
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.activity.Activity;
 import io.millrace.database.session.QueryResult;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** KILL QUERY, for the statements of this node. Any thread. */
 public record KillQuery(Activity activity, LiveTables tables) implements StatementTask<Statement.Kill> {
@@ -72,12 +74,7 @@ public record KillQuery(Activity activity, LiveTables tables) implements Stateme
     }
 
     private boolean awaitEnd(Activity.RunningQuery query, Deadline deadline, QueryContext context) {
-        while (activity.find(query.facts().id()).filter(query::equals).isPresent()) {
-            context.checkRunning();
-            if (deadline.isPassed() || !deadline.sleep(PAUSE)) {
-                return false;
-            }
-        }
-        return true;
+        BooleanSupplier hasEnded = () -> activity.find(query.facts().id()).filter(query::equals).isEmpty();
+        return Retry.every(PAUSE).await(deadline, hasEnded, context::checkRunning);
     }
 }

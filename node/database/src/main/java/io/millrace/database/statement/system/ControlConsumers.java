@@ -3,6 +3,7 @@ package io.millrace.database.statement.system;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
@@ -23,6 +24,7 @@ import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** SYSTEM STOP, START, PAUSE, CANCEL and REFRESH, and SEEK, which moves a table's positions for the whole cluster. */
@@ -70,13 +72,11 @@ public record ControlConsumers(Supplier<Catalog> catalog, LiveTables tables,
         chosen.forEach(table -> tables.consumption().give(table, command));
         Deadline deadline = Deadline.after(ticker, HALT_TIMEOUT);
         for (TableEntry table : chosen) {
-            while (command.halts() && tables.consumption().isHalting(table)) {
-                context.checkRunning();
-                if (deadline.isPassed() || !deadline.sleep(HALT_PAUSE)) {
-                    throw new UserException(ErrorCode.TIMEOUT_EXCEEDED,
-                            "Table " + table.name() + " is stopped, but after " + HALT_TIMEOUT.toSeconds()
-                                    + " s a block may still be committed. See state_reason in system.kafka_consumers");
-                }
+            BooleanSupplier hasHalted = () -> !tables.consumption().isHalting(table);
+            if (command.halts() && !Retry.every(HALT_PAUSE).await(deadline, hasHalted, context::checkRunning)) {
+                throw new UserException(ErrorCode.TIMEOUT_EXCEEDED,
+                        "Table " + table.name() + " is stopped, but after " + HALT_TIMEOUT.toSeconds()
+                                + " s a block may still be committed. See state_reason in system.kafka_consumers");
             }
         }
     }

@@ -5,6 +5,7 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
@@ -45,12 +46,9 @@ public record SyncReplica(CatalogHolder catalog, Replicas replicas,
             throw new UserException(ErrorCode.KEEPER_EXCEPTION,
                     "The log of " + table.name() + " cannot be read: " + e.getMessage(), e);
         }
-        while (replica.view().queueSize() > 0) {
-            context.checkRunning();
-            if (deadline.isPassed() || !deadline.sleep(SYNC_PAUSE)) {
-                throw timeout(table,
-                        replica.view().queueSize() + " parts are still to be fetched: " + replica.view().lastError());
-            }
+        if (!Retry.every(SYNC_PAUSE).await(deadline, () -> replica.view().queueSize() == 0, context::checkRunning)) {
+            throw timeout(table,
+                    replica.view().queueSize() + " parts are still to be fetched: " + replica.view().lastError());
         }
         return call.done();
     }

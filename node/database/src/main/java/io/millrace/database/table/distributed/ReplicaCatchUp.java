@@ -15,6 +15,7 @@ import io.millrace.values.allowance.Allowance;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** For reads whose result is kept: a replica that lags would leave rows out of it for good. */
 public final class ReplicaCatchUp {
@@ -39,11 +40,9 @@ public final class ReplicaCatchUp {
         long lastBlock = merges.get().sync(TIMEOUT);
         Deadline deadline = Deadline.after(storage.ticker(), TIMEOUT);
         Retry retry = Retry.doubling(Duration.ofMillis(10), Duration.ofMillis(500));
-        while (parts.swap().isPending() || !missing(parts, lastBlock).isEmpty()) {
-            Allowance.checkCurrent();
-            if (!retry.pause(deadline)) {
-                throw new RetriableException("this node is still fetching parts of " + table.fullName());
-            }
+        BooleanSupplier hasAll = () -> !parts.swap().isPending() && missing(parts, lastBlock).isEmpty();
+        if (!retry.await(deadline, hasAll, Allowance::checkCurrent)) {
+            throw new RetriableException("this node is still fetching parts of " + table.fullName());
         }
     }
 

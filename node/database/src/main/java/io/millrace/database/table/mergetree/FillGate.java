@@ -31,11 +31,8 @@ final class FillGate {
     static PartSnapshot snapshot(MergeTreeSource table, ScanRequest request, QueryContext context) {
         Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
         Retry retry = Retry.doubling(Duration.ofMillis(1), Duration.ofMillis(50));
-        while (!table.replica().firstFill().isReadableButForAbsentParts()) {
-            context.checkRunning();
-            if (!retry.pause(deadline)) {
-                throw stillCopying(table);
-            }
+        if (!retry.await(deadline, () -> table.replica().firstFill().isReadableButForAbsentParts(), context::checkRunning)) {
+            throw stillCopying(table);
         }
         while (true) {
             List<PartFact> lost = table.replica().changes().lostParts();

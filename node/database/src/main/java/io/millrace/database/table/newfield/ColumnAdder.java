@@ -9,6 +9,7 @@ import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.lease.Leases;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.QueryService;
 import io.millrace.database.session.Session;
@@ -133,10 +134,8 @@ public final class ColumnAdder implements AutoCloseable {
 
     private void await(BooleanSupplier condition, String otherwise) {
         Deadline deadline = Deadline.after(services.storage().ticker(), TIMEOUT);
-        while (!condition.getAsBoolean()) {
-            if (deadline.isPassed() || !deadline.sleep(PAUSE)) {
-                throw new RetriableException(otherwise);
-            }
+        if (!Retry.every(PAUSE).await(deadline, condition, () -> {})) {
+            throw new RetriableException(otherwise);
         }
     }
 

@@ -178,13 +178,7 @@ final class WholeSnapshots implements AutoCloseable {
 
     private boolean await(BooleanSupplier condition) {
         Retry retry = Retry.doubling(Duration.ofMillis(1), Duration.ofMillis(50));
-        while (!condition.getAsBoolean()) {
-            context.checkRunning();
-            if (!retry.pause(deadline)) {
-                return condition.getAsBoolean();
-            }
-        }
-        return true;
+        return retry.await(deadline, condition, context::checkRunning) || condition.getAsBoolean();
     }
 
     private static void release(MergeTreeSource fixed) {
