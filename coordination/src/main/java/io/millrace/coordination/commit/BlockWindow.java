@@ -106,11 +106,9 @@ public final class BlockWindow {
         if (ages.values().stream().noneMatch(age -> age.writtenAtMs() < nowMs - maxAge.toMillis())) {
             return Long.MIN_VALUE;
         }
-        try {
-            znodes.multi(List.of(sameLife, new ZnodeOp.SetData(table.blocks(), "", Znodes.ANY_VERSION)));
-        } catch (ZnodeConflictException | UnknownOutcomeException e) {
-            throw new RetriableException("pruning of " + table + " was interrupted; it continues in the next run", e);
-        }
+        znodes.multiOrRetryLater(
+                List.of(sameLife, new ZnodeOp.SetData(table.blocks(), "", Znodes.ANY_VERSION)),
+                "pruning of " + table + " was interrupted; it continues in the next run");
         return znodes.read(table.blocks())
                 .map(written -> Math.min(nowMs, written.writtenAtMs()) - maxAge.toMillis())
                 .orElse(Long.MIN_VALUE);
@@ -119,12 +117,8 @@ public final class BlockWindow {
     private void learnAges(List<String> names) {
         List<String> unknown = names.stream().filter(name -> !ages.containsKey(name)).toList();
         for (int from = 0; from < unknown.size(); from += READ_BATCH) {
-            List<String> batch = unknown.subList(from, Math.min(unknown.size(), from + READ_BATCH));
-            List<Optional<Znode>> read = znodes.readAll(batch.stream().map(this::path).toList());
-            for (int i = 0; i < batch.size(); i++) {
-                String name = batch.get(i);
-                read.get(i).ifPresent(znode -> ages.put(name, Age.of(znode, path(name))));
-            }
+            znodes.readExisting(unknown.subList(from, Math.min(unknown.size(), from + READ_BATCH)), this::path)
+                    .forEach((name, znode) -> ages.put(name, Age.of(znode, path(name))));
         }
     }
 

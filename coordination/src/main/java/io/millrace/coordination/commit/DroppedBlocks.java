@@ -10,7 +10,6 @@ import io.millrace.coordination.log.LogTruncatedException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.table.TablePath;
-import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
@@ -120,16 +119,12 @@ public final class DroppedBlocks {
 
     private List<Hash> window() {
         List<Hash> hashes = new ArrayList<>();
-        for (List<String> paths : batches(
-                znodes.children(table.blocks()).stream().map(name -> table.blocks() + "/" + name).toList())) {
-            List<Optional<Znode>> read = znodes.readAll(paths);
-            for (int i = 0; i < paths.size(); i++) {
-                String path = paths.get(i);
-                read.get(i)
-                        .ifPresent(znode -> hashes.add(
-                                new Hash(path, BlockRecord.decode(znode.text(), path), znode.version(),
-                                        BlockRecord.insertedTxn(znode, path))));
-            }
+        for (List<String> names : batches(znodes.children(table.blocks()))) {
+            znodes.readExisting(names, name -> table.blocks() + "/" + name).forEach((name, znode) -> {
+                String path = table.blocks() + "/" + name;
+                BlockRecord block = BlockRecord.decode(znode.text(), path);
+                hashes.add(new Hash(path, block, znode.version(), BlockRecord.insertedTxn(znode, path)));
+            });
         }
         return hashes;
     }

@@ -113,9 +113,7 @@ public record JointCommit(Znodes znodes, WriterFence fence, TablePath home, Stri
             ops.add(new ZnodeOp.Create(home.receipts(), "", CreateMode.PERSISTENT));
         }
         String text = RECEIPT.encode(new Fields().with("token", token));
-        ops.add(znodes.read(path())
-                .<ZnodeOp> map(old -> new ZnodeOp.SetData(path(), text, old.version()))
-                .orElseGet(() -> new ZnodeOp.Create(path(), text, CreateMode.PERSISTENT)));
+        ops.add(ZnodeOp.put(path(), text, znodes.read(path()).map(Znode::version)));
     }
 
     private Optional<Boolean> findReceipt() {

@@ -76,17 +76,12 @@ record SpreadHashes(Map<BlockHash, Witness> found, List<ZnodeOp> ops) {
         List<ZnodeOp> ops = hashes.stream()
                 .map(SpreadHashes::stripeOf)
                 .distinct()
-                .map(stripe -> raise(stripe, read.get(stripes.indexOf(stripe))))
+                .map(stripe -> ZnodeOp.put(stripe, "", read.get(stripes.indexOf(stripe)).map(Znode::version)))
                 .toList();
         if (ops.stream().anyMatch(ZnodeOp.Create.class::isInstance) && !znodes.exists(ROOT)) {
             znodes.ensurePath(ROOT);
         }
         return new SpreadHashes(found, ops);
-    }
-
-    private static ZnodeOp raise(String stripe, Optional<Znode> seen) {
-        return seen.isPresent() ? new ZnodeOp.SetData(stripe, "", seen.get().version())
-                : new ZnodeOp.Create(stripe, "", ZnodeOp.CreateMode.PERSISTENT);
     }
 
     private static String stripeOf(BlockHash hash) {

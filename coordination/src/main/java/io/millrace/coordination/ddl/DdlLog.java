@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /** The log of statements. Stateless; for any thread. */
@@ -276,15 +277,10 @@ public final class DdlLog {
 
     /** The results so far, by node. */
     public Map<String, DdlResult> results(long index, Set<String> nodes) {
-        List<String> names = nodes.stream().sorted().toList();
-        List<String> paths = names.stream().map(name -> results(index) + "/" + ZnodeName.escape(name)).toList();
-        List<Optional<Znode>> found = znodes.readAll(paths);
+        Function<String, String> pathOf = node -> results(index) + "/" + ZnodeName.escape(node);
         Map<String, DdlResult> out = new TreeMap<>();
-        for (int i = 0; i < names.size(); i++) {
-            String name = names.get(i);
-            String path = paths.get(i);
-            found.get(i).ifPresent(znode -> out.put(name, DdlResult.CODEC.parse(znode.text(), path)));
-        }
+        znodes.readExisting(nodes.stream().sorted().toList(), pathOf)
+                .forEach((node, znode) -> out.put(node, DdlResult.CODEC.parse(znode.text(), pathOf.apply(node))));
         return out;
     }
 
@@ -345,11 +341,7 @@ public final class DdlLog {
             return;
         }
         ops.add(new ZnodeOp.Delete(parent, Znodes.ANY_VERSION));
-        try {
-            znodes.multi(ops);
-        } catch (ZnodeConflictException | UnknownOutcomeException e) {
-            throw new RetriableException("the results of statement " + index + " may still be there", e);
-        }
+        znodes.multiOrRetryLater(ops, "the results of statement " + index + " may still be there");
     }
 
     /** The index of the statement at this path. */

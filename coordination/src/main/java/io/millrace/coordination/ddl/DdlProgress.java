@@ -6,7 +6,6 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.KnownWriter;
 import io.millrace.coordination.fence.WriterFence;
-import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeName;
 import io.millrace.coordination.znode.ZnodeOp;
@@ -16,7 +15,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * How far each node has applied the log. An entry belongs to a data directory, not to a node name: an emptied directory counts as having
@@ -73,14 +71,10 @@ public final class DdlProgress {
         // The nodes first: an entry that is read for one of them is no older than the node's last start.
         List<KnownWriter> nodes = KnownWriter.list(znodes);
         Map<String, Long> applied = new HashMap<>();
-        List<String> paths = znodes.children(ROOT).stream().map(name -> ROOT + "/" + name).toList();
-        List<Optional<Znode>> found = znodes.readAll(paths);
-        for (int i = 0; i < paths.size(); i++) {
-            String path = paths.get(i);
-            found.get(i)
-                    .map(znode -> CODEC.parse(znode.text(), path))
-                    .ifPresent(entry -> applied.merge(entry.installationId(), entry.index(), Math::max));
-        }
+        znodes.readExisting(znodes.children(ROOT), name -> ROOT + "/" + name).forEach((name, znode) -> {
+            Entry entry = CODEC.parse(znode.text(), ROOT + "/" + name);
+            applied.merge(entry.installationId(), entry.index(), Math::max);
+        });
         return nodes.stream()
                 .map(node -> new Slowest(node.node(), applied.getOrDefault(node.installationId(), DdlLog.START)))
                 .min(Comparator.comparingLong(Slowest::index))

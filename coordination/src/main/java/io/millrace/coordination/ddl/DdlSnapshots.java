@@ -3,11 +3,9 @@ package io.millrace.coordination.ddl;
 import io.millrace.coordination.codec.Fields;
 import io.millrace.coordination.codec.ValueFormat;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Znode;
-import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.ZnodeOp.CreateMode;
 import io.millrace.coordination.znode.Znodes;
@@ -76,13 +74,9 @@ public final class DdlSnapshots {
             // Another node may take it for one that a crash has left, and delete it.
             ops.add(new ZnodeOp.Check(created, 0));
         }
-        ops.add(before
-                .<ZnodeOp> map(mark -> new ZnodeOp.SetData(SnapshotMark.PATH,
-                        SnapshotMark.CODEC.text(new SnapshotMark(snapshot.index(), mark.value().firstKeptIndex(),
-                                names)),
-                        mark.version()))
-                .orElseGet(() -> new ZnodeOp.Create(SnapshotMark.PATH,
-                        SnapshotMark.CODEC.text(new SnapshotMark(snapshot.index(), 0, names)), CreateMode.PERSISTENT)));
+        long firstKept = before.map(mark -> mark.value().firstKeptIndex()).orElse(0L);
+        String text = SnapshotMark.CODEC.text(new SnapshotMark(snapshot.index(), firstKept, names));
+        ops.add(ZnodeOp.put(SnapshotMark.PATH, text, before.map(Versioned::version)));
         apply(ops); // step 3
     }
 
@@ -104,12 +98,8 @@ public final class DdlSnapshots {
     }
 
     private List<String> apply(List<ZnodeOp> ops) {
-        try {
-            return znodes.multi(ops);
-        } catch (ZnodeConflictException | UnknownOutcomeException e) {
-            throw new RetriableException("another node is also writing the DDL log snapshot, or the"
-                    + " connection was lost; the next truncation retries", e);
-        }
+        return znodes.multiOrRetryLater(ops, "another node is also writing the DDL log snapshot, or the"
+                    + " connection was lost; the next truncation retries");
     }
 
     static String encodePiece(String piece) {

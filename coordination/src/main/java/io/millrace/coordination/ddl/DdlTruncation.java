@@ -25,6 +25,7 @@ public final class DdlTruncation {
     /** The limit for one run, because other maintenance waits meanwhile. */
     private static final int MOST_DELETED = 2000;
     private static final int DELETE_BATCH = 500;
+    private static final String INTERRUPTED = "truncation of the DDL log was interrupted; it continues in the next run";
 
     private final Znodes znodes;
     private final WriterFence fence;
@@ -97,7 +98,7 @@ public final class DdlTruncation {
         if (znodes.exists(first)) {
             ops.add(new ZnodeOp.SetData(first, guard().encode(), Znodes.ANY_VERSION));
         }
-        apply(ops); // step 6
+        znodes.multiOrRetryLater(ops, INTERRUPTED); // step 6
     }
 
     /** The first statement of a truncated log. Releases without snapshots cannot read it, so they never take the log for complete. */
@@ -133,19 +134,11 @@ public final class DdlTruncation {
             // Another node truncates too, or a number was passed over: what is left goes one by one.
             for (ZnodeOp op : ops) {
                 if (znodes.exists(op.path())) {
-                    apply(List.of(op));
+                    znodes.multiOrRetryLater(List.of(op), INTERRUPTED);
                 }
             }
         } catch (UnknownOutcomeException e) {
-            throw new RetriableException("truncation of the DDL log was interrupted; it continues in the next run", e);
-        }
-    }
-
-    private void apply(List<ZnodeOp> ops) {
-        try {
-            znodes.multi(ops);
-        } catch (ZnodeConflictException | UnknownOutcomeException e) {
-            throw new RetriableException("truncation of the DDL log was interrupted; it continues in the next run", e);
+            throw new RetriableException(INTERRUPTED, e);
         }
     }
 }

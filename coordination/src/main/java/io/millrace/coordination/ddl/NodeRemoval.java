@@ -2,10 +2,8 @@ package io.millrace.coordination.ddl;
 
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.KnownWriter;
 import io.millrace.coordination.member.Members;
-import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 import java.util.List;
@@ -39,12 +37,8 @@ public final class NodeRemoval {
                         path -> znodes.read(path).map(found -> new ZnodeOp.Delete(path, found.version())).stream())
                 .toList();
         requireStopped(node); // a node that starts after this check changes the version of the fence
-        try {
-            if (!ops.isEmpty()) {
-                znodes.multi(ops);
-            }
-        } catch (ZnodeConflictException | UnknownOutcomeException e) {
-            throw new RetriableException("node " + node + " may not be removed yet", e);
+        if (!ops.isEmpty()) {
+            znodes.multiOrRetryLater(ops, "node " + node + " may not be removed yet");
         }
     }
 }

@@ -2,13 +2,11 @@ package io.millrace.coordination.fence;
 
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.znode.Watch;
-import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeName;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * A node that has written to the cluster at some time, as it last started.
@@ -36,16 +34,12 @@ public record KnownWriter(String node, String installationId, String instanceId,
 
     /** Those of the nodes that are known. */
     public static List<KnownWriter> read(Znodes znodes, List<String> nodes) {
-        List<Optional<Znode>> found = znodes.readAll(nodes.stream().map(WriterRecord::path).toList());
         List<KnownWriter> out = new ArrayList<>();
-        for (int i = 0; i < nodes.size(); i++) {
-            String node = nodes.get(i);
-            found.get(i).ifPresent(znode -> {
-                WriterRecord record = WriterRecord.CODEC.parse(znode.text(), WriterRecord.ROOT);
-                out.add(new KnownWriter(node, record.installationId(), record.instanceId(), record.formatLevel(),
-                        znode.version()));
-            });
-        }
+        znodes.readExisting(nodes, WriterRecord::path).forEach((node, znode) -> {
+            WriterRecord record = WriterRecord.CODEC.parse(znode.text(), WriterRecord.ROOT);
+            out.add(new KnownWriter(
+                    node, record.installationId(), record.instanceId(), record.formatLevel(), znode.version()));
+        });
         return out;
     }
 

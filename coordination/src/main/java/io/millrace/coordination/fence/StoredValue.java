@@ -72,8 +72,7 @@ public record StoredValue<T>(WriterFence fence, String path, JsonCodec<T> codec)
         if (before.isEmpty() && path.lastIndexOf('/') > 0) {
             fence.znodes().ensurePath(path.substring(0, path.lastIndexOf('/')));
         }
-        ZnodeOp write = before.isEmpty() ? new ZnodeOp.Create(path, text, ZnodeOp.CreateMode.PERSISTENT)
-                : new ZnodeOp.SetData(path, text, before.get().version());
+        ZnodeOp write = ZnodeOp.put(path, text, before.map(Versioned::version));
         try {
             return fence.write(new FencedWrite<Boolean>() {
                 @Override

@@ -15,7 +15,6 @@ import io.millrace.coordination.znode.Znodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -163,16 +162,7 @@ public final class ZnodeMap {
     }
 
     private Seen read(List<MapKey> keys) {
-        return current(() -> {
-            Optional<Znode> directory = znodes.read(rows);
-            List<Optional<Znode>> all = znodes.readAll(keys.stream().map(this::path).toList());
-            Map<MapKey, Znode> found = new LinkedHashMap<>();
-            for (int i = 0; i < keys.size(); i++) {
-                MapKey key = keys.get(i);
-                all.get(i).ifPresent(znode -> found.put(key, znode));
-            }
-            return new Seen(directory, found);
-        });
+        return current(() -> new Seen(znodes.read(rows), znodes.readExisting(keys, this::path)));
     }
 
     // step 1

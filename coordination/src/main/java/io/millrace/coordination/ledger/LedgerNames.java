@@ -9,7 +9,6 @@ import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeOp;
-import io.millrace.coordination.znode.ZnodeOp.CreateMode;
 import io.millrace.coordination.znode.Znodes;
 import java.time.Duration;
 import java.util.List;
@@ -126,13 +125,9 @@ public final class LedgerNames {
 
     private void write(LedgerKey named, Optional<Versioned<NameOwner>> before, NameOwner next) {
         String path = path(named);
-        if (before.isPresent()) {
-            List<String> _ = znodes
-                    .multi(List.of(new ZnodeOp.SetData(path, NameOwner.CODEC.text(next), before.get().version())));
-        } else {
+        if (before.isEmpty()) {
             znodes.ensurePath(path.substring(0, path.lastIndexOf('/')));
-            List<String> _ = znodes.multi(List.of(new ZnodeOp.Create(path, NameOwner.CODEC.text(next),
-                    CreateMode.PERSISTENT)));
         }
+        znodes.multi(List.of(ZnodeOp.put(path, NameOwner.CODEC.text(next), before.map(Versioned::version))));
     }
 }

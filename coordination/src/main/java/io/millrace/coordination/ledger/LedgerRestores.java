@@ -165,10 +165,9 @@ public final class LedgerRestores {
             LedgerState state = Objects.requireNonNull(wanted.get(keys.get(i)));
             long epoch = Math.max(state.epoch(),
                     present.get(i).map(znode -> LedgerState.decode(znode.text(), path).epoch()).orElse(0L));
-            ops.add(write(path, present.get(i),
-                    new LedgerState(state.topicId(), state.nextOffset(), state.leaderEpoch(), state.owner(), epoch + 1,
-                            state.counters(), state.gaps(), tokens.get(), state.formerTopicIds(), state.shard())
-                            .encode()));
+            LedgerState next = new LedgerState(state.topicId(), state.nextOffset(), state.leaderEpoch(), state.owner(),
+                    epoch + 1, state.counters(), state.gaps(), tokens.get(), state.formerTopicIds(), state.shard());
+            ops.add(ZnodeOp.put(path, next.encode(), present.get(i).map(Znode::version)));
         }
     }
 
@@ -180,12 +179,7 @@ public final class LedgerRestores {
         for (GroupRestore restore : restores) {
             topics = topics.with(restore.topics(), restore.cutAt());
         }
-        return write(path, present, topics.encode());
-    }
-
-    private static ZnodeOp write(String path, Optional<Znode> present, String text) {
-        return present.isPresent() ? new ZnodeOp.SetData(path, text, present.get().version())
-                : new ZnodeOp.Create(path, text, CreateMode.PERSISTENT);
+        return ZnodeOp.put(path, topics.encode(), present.map(Znode::version));
     }
 
     /**

@@ -3,9 +3,7 @@ package io.millrace.coordination.member;
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.KnownWriter;
-import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 import java.util.List;
@@ -59,11 +57,7 @@ public final class RetiredLevels {
             return;
         }
         // step 2
-        try {
-            znodes.multi(Stream.concat(closing.stream(), retired.stream().map(KnownWriter::superseding)).toList());
-        } catch (ZnodeConflictException | UnknownOutcomeException e) {
-            throw new RetriableException("older releases may not be locked out yet", e);
-        }
+        znodes.multiOrRetryLater(Stream.concat(closing.stream(), retired.stream().map(KnownWriter::superseding)).toList(), "older releases may not be locked out yet");
         LOG.info(
                 "From now on no release before 0.3 can start in this cluster. Start these nodes with this version: {}",
                 NodeBehind.text(retired.stream().map(NodeBehind::stopped).toList()));

@@ -8,7 +8,6 @@ import io.millrace.coordination.fence.FencedWrite;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
-import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeName;
 import io.millrace.coordination.znode.ZnodeOp;
@@ -134,14 +133,10 @@ public record ClusterQueue(Znodes znodes, WriterFence fence) {
 
     /** By shard. Empty if the statement was removed. */
     public Map<String, ShardProgress> progress(long number, List<String> shards) {
-        List<String> paths = shards.stream().map(shard -> QueueEntry.progressPath(number, shard)).toList();
-        List<Optional<Znode>> found = znodes.readAll(paths);
         Map<String, ShardProgress> byShard = new LinkedHashMap<>();
-        for (int i = 0; i < paths.size(); i++) {
-            if (found.get(i).isPresent()) {
-                byShard.put(shards.get(i), ShardProgress.CODEC.parse(found.get(i).get().text(), paths.get(i)));
-            }
-        }
+        znodes.readExisting(shards, shard -> QueueEntry.progressPath(number, shard))
+                .forEach((shard, znode) -> byShard.put(
+                        shard, ShardProgress.CODEC.parse(znode.text(), QueueEntry.progressPath(number, shard))));
         return byShard;
     }
 
@@ -193,10 +188,6 @@ public record ClusterQueue(Znodes znodes, WriterFence fence) {
     }
 
     private void delete(Stream<String> paths) {
-        try {
-            znodes.multi(paths.<ZnodeOp> map(path -> new ZnodeOp.Delete(path, Znodes.ANY_VERSION)).toList());
-        } catch (ZnodeConflictException | UnknownOutcomeException e) {
-            throw new RetriableException("old orders may still be there", e);
-        }
+        znodes.multiOrRetryLater(paths.<ZnodeOp> map(path -> new ZnodeOp.Delete(path, Znodes.ANY_VERSION)).toList(), "old orders may still be there");
     }
 }

@@ -9,7 +9,6 @@ import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeOp;
-import io.millrace.coordination.znode.ZnodeOp.CreateMode;
 import io.millrace.coordination.znode.Znodes;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +55,6 @@ public record QuorumMarks(Znodes znodes, TablePath table) {
         Versioned<LogHead> head = new Tables(znodes).head(table)
                 .orElseThrow(() -> new RetriableException("there is no table at " + table));
         znodes.multi(List.of(head.value().sameLife(table), new ZnodeOp.Check(table.log(), head.version()),
-                found.isPresent() ? new ZnodeOp.SetData(table.quorum(), text, found.get().version())
-                        : new ZnodeOp.Create(table.quorum(), text, CreateMode.PERSISTENT)));
+                ZnodeOp.put(table.quorum(), text, found.map(Znode::version))));
     }
 }

@@ -225,11 +225,7 @@ public final class Topologies {
                 if (look.stored().isEmpty()) {
                     znodes.ensurePath(ShardRoster.PARENT);
                 }
-                ZnodeOp write = look.stored()
-                        .<ZnodeOp> map(stored -> new ZnodeOp.SetData(ShardRoster.PATH, next.encode(), stored.version()))
-                        .orElseGet(
-                                () -> new ZnodeOp.Create(ShardRoster.PATH, next.encode(),
-                                        ZnodeOp.CreateMode.PERSISTENT));
+                ZnodeOp write = ZnodeOp.put(ShardRoster.PATH, next.encode(), look.stored().map(Versioned::version));
                 znodes.multi(Stream.concat(Stream.of(write), Stream.of(conditions)).toList());
                 rosterChanged();
                 return;

@@ -2,6 +2,7 @@ package io.millrace.coordination.znode;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.Optional;
 
 /** One operation of a {@link Znodes#multi}. */
 public sealed interface ZnodeOp {
@@ -16,6 +17,13 @@ public sealed interface ZnodeOp {
             case Check _,Delete _ -> "";
         };
         return 100L + path().length() + text.getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    /** Writes the znode at the version that was read, or creates a persistent one if there was none. */
+    static ZnodeOp put(String path, String text, Optional<Integer> readVersion) {
+        return readVersion.isPresent()
+                ? new SetData(path, text, readVersion.get())
+                : new Create(path, text, CreateMode.PERSISTENT);
     }
 
     /** Creates a znode; its parent must exist and be persistent. */

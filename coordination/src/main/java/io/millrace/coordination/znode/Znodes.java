@@ -1,7 +1,12 @@
 package io.millrace.coordination.znode;
 
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * One client's session with the tree of znodes. Calls block, with a deadline of the implementation, and may be made by
@@ -20,6 +25,17 @@ public interface Znodes extends AutoCloseable {
 
     /** As {@link #read} for each path, in order, in about one round trip; not one snapshot. */
     List<Optional<Znode>> readAll(List<String> paths);
+
+    /** Those of the znodes that exist, by their keys, in the order given. See {@link #readAll}. */
+    default <K> Map<K, Znode> readExisting(List<K> keys, Function<K, String> pathOf) {
+        List<Optional<Znode>> found = readAll(keys.stream().map(pathOf).toList());
+        Map<K, Znode> byKey = new LinkedHashMap<>();
+        for (int i = 0; i < keys.size(); i++) {
+            K key = keys.get(i);
+            found.get(i).ifPresent(znode -> byKey.put(key, znode));
+        }
+        return byKey;
+    }
 
     /** The last path segments of a znode's children, in no order; empty when the znode does not exist. */
     List<String> children(String path);
@@ -42,6 +58,19 @@ public interface Znodes extends AutoCloseable {
      * @throws io.millrace.coordination.failure.RequestTooLargeException not sent; too large
      */
     List<String> multi(List<ZnodeOp> ops);
+
+    /**
+     * As {@link #multi}, for work that is harmless to begin again.
+     *
+     * @throws RetriableException with this message after a conflict or a lost reply
+     */
+    default List<String> multiOrRetryLater(List<ZnodeOp> ops, String message) {
+        try {
+            return multi(ops);
+        } catch (ZnodeConflictException | UnknownOutcomeException e) {
+            throw new RetriableException(message, e);
+        }
+    }
 
     /** Creates the znode and its ancestors, persistent and empty, where they do not exist. Harmless to repeat. */
     void ensurePath(String path);

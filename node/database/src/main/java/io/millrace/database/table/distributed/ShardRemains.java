@@ -4,7 +4,6 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.replica.ReplicaRegistry;
 import io.millrace.coordination.replica.ReplicaState;
@@ -15,7 +14,6 @@ import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.znode.Versioned;
-import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.outbox.Outbox;
@@ -126,11 +124,7 @@ public final class ShardRemains {
     }
 
     private void write(TableEntry table, Placement placement, int expectedVersion) {
-        try {
-            znodes.multi(List.of(Placements.write(table.uuid(), placement, expectedVersion)));
-        } catch (ZnodeConflictException | UnknownOutcomeException e) {
-            throw new RetriableException("the placement of table " + table.name() + " may not be written", e);
-        }
+        znodes.multiOrRetryLater(List.of(Placements.write(table.uuid(), placement, expectedVersion)), "the placement of table " + table.name() + " may not be written");
     }
 
     /** Each remaining shard gets a run of the slots, by its weight. */
