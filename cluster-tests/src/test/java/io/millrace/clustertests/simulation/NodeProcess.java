@@ -20,11 +20,14 @@ import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.TestLoops;
+import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.ingest.consume.KafkaTableConsumer;
 import io.millrace.ingest.consume.ResetPolicy;
 import io.millrace.ingest.consume.Tuning;
 import io.millrace.ingest.memory.SimulatedRecordSources;
+import io.millrace.ingest.pin.ShardRules;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.OutputSettings;
@@ -320,7 +323,8 @@ final class NodeProcess {
                 new KafkaTableConsumer.Identity(node.name(), instance, "db", "queue", Tables.MESSAGE), settings,
                 ResetPolicy.EARLIEST, sink,
                 new KafkaTableConsumer.Environment(ledgers, FORMAT, tuning, threads, threads, node.clock(),
-                        dice.split("consumer"), failpoints),
+                        dice.split("consumer"), failpoints,
+                        Meters.NONE, IngestBudget.unlimited(), ShardRules.NONE),
                 sources, sources);
     }
 

@@ -8,7 +8,6 @@ import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Makes a block of messages outside a consumer's open block. Used once, by one thread. */
 public final class MessageRows {
@@ -44,10 +43,7 @@ public final class MessageRows {
             if (!hasErrorRows) {
                 throw e;
             }
-            for (int i = 0; i < rows.schema().size(); i++) {
-                rows.column(i).appendDefault();
-            }
-            virtuals.appendBroken(message, String.valueOf(e.getMessage()));
+            virtuals.appendBroken(message, String.valueOf(e.getMessage()), rows);
             return 1;
         }
     }
@@ -62,9 +58,6 @@ public final class MessageRows {
     }
 
     public Block build() {
-        Block built = rows.build();
-        return new Block(
-                new Schema(Stream.concat(built.schema().fields().stream(), virtuals.fields().stream()).toList()),
-                Stream.concat(built.columns().stream(), virtuals.build().stream()).toList(), built.rowCount());
+        return virtuals.buildWith(rows);
     }
 }

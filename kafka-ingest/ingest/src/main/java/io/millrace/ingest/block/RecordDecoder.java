@@ -35,10 +35,6 @@ public record RecordDecoder(RowDecoder rows, int skipBytes, List<Column> tombsto
         tombstoneRow = List.copyOf(tombstoneRow);
     }
 
-    public RecordDecoder(RowDecoder rows, int skipBytes) {
-        this(rows, skipBytes, List.of(), new ChangedTimes(), new UnknownFields());
-    }
-
     /** As {@link #decode}, for a message whose unknown fields will be taken. */
     public int decodeCounting(String topic, int partition, Message message, BlockBuilder target) {
         int rowCount = decode(topic, message, target);

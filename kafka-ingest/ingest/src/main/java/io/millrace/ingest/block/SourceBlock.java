@@ -21,12 +21,6 @@ import java.util.function.LongConsumer;
  */
 public record SourceBlock(Block block, List<SourceRange> ranges, String token, String group, long messageCount,
         BlockTrace trace, LongConsumer made, List<UnknownField> unknownFields) {
-    /** For a block whose views may make any amount. */
-    public SourceBlock(Block block, List<SourceRange> ranges, String token, String group, long messageCount,
-            BlockTrace trace) {
-        this(block, ranges, token, group, messageCount, trace, _ -> {}, List.of());
-    }
-
     public SourceBlock {
         ranges = List.copyOf(ranges);
         unknownFields = List.copyOf(unknownFields);

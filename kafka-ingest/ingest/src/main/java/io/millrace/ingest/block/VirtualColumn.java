@@ -3,13 +3,16 @@ package io.millrace.ingest.block;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
+import io.millrace.values.type.Schema;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -60,5 +63,16 @@ public enum VirtualColumn {
 
     public static Optional<VirtualColumn> byName(String name) {
         return Optional.ofNullable(BY_NAME.get(name));
+    }
+
+    /** Those of the names that exist in this mode, and that no column of the table hides. */
+    public static Set<VirtualColumn> among(Set<String> names, Schema columns, boolean hasErrorRows) {
+        Set<VirtualColumn> found = EnumSet.noneOf(VirtualColumn.class);
+        for (String name : names) {
+            if (columns.indexOf(name) < 0) {
+                byName(name).filter(each -> hasErrorRows || !each.isErrorColumn()).ifPresent(found::add);
+            }
+        }
+        return found;
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.ingest.block;
 
+import io.millrace.formats.input.BlockBuilder;
 import io.millrace.ingest.fetch.Message;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.ByteColumnBuilder;
@@ -10,7 +11,9 @@ import io.millrace.values.column.IntColumnBuilder;
 import io.millrace.values.column.LongColumnBuilder;
 import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -80,8 +83,11 @@ public final class VirtualColumns {
         }
     }
 
-    /** Appends the columns of the one row that stands for a broken message. */
-    public void appendBroken(Message message, String why) {
+    /** Appends the one row that stands for a broken message: defaults to {@code rows}, and its virtual columns here. */
+    public void appendBroken(Message message, String why, BlockBuilder rows) {
+        for (int i = 0; i < rows.schema().size(); i++) {
+            rows.column(i).appendDefault();
+        }
         if (!builders.isEmpty()) {
             appendAll(message, 1, why);
         }
@@ -159,13 +165,15 @@ public final class VirtualColumns {
         return total;
     }
 
-    public List<Field> fields() {
-        return builders.keySet().stream().map(column -> new Field(column.columnName(), column.type())).toList();
-    }
-
-    public List<Column> build() {
-        List<Column> columns = new ArrayList<>();
-        builders.values().forEach(builder -> columns.add(builder.build()));
-        return columns;
+    /** The table's columns, then these. */
+    public Block buildWith(BlockBuilder rows) {
+        Block built = rows.build();
+        List<Field> fields = new ArrayList<>(built.schema().fields());
+        List<Column> columns = new ArrayList<>(built.columns());
+        builders.forEach((column, builder) -> {
+            fields.add(new Field(column.columnName(), column.type()));
+            columns.add(builder.build());
+        });
+        return new Block(new Schema(fields), columns, built.rowCount());
     }
 }

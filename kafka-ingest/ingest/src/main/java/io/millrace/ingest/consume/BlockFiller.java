@@ -197,23 +197,14 @@ final class BlockFiller {
 
     /** The virtual columns that the views want now. */
     private Set<VirtualColumn> askedFor() {
-        Set<VirtualColumn> wanted = EnumSet.noneOf(VirtualColumn.class);
         try {
-            for (String name : blocks.sink().requiredColumns()) {
-                if (blocks.schema().indexOf(name) < 0) {
-                    VirtualColumn.byName(name).filter(this::exists).ifPresent(wanted::add);
-                }
-            }
+            return VirtualColumn.among(
+                    blocks.sink().requiredColumns(), blocks.schema(), blocks.errorMode() == ErrorMode.STREAM);
         } catch (RuntimeException e) {
             // The views are broken; the block's preparation will say so, and the block is read again.
             log.failed("the views' columns are not known", e);
             return virtuals;
         }
-        return wanted;
-    }
-
-    private boolean exists(VirtualColumn column) {
-        return blocks.errorMode() == ErrorMode.STREAM || !column.isErrorColumn();
     }
 
     /** Takes polled records until there are none or the open block is full. */

@@ -58,11 +58,6 @@ final class ConsumerLog {
     private long datesChanged;
     private Instant nextDateWarning = Instant.MIN;
 
-    /** Without metrics. */
-    ConsumerLog(String database, String table, int index, String consumerId, InstantSource clock) {
-        this(database, table, index, consumerId, clock, ConsumerMeters.NONE);
-    }
-
     ConsumerLog(String database, String table, int index, String consumerId, InstantSource clock,
             ConsumerMeters meters) {
         this.database = database;

@@ -10,8 +10,6 @@ record ConsumerMeters(Counter messagesRead, Counter messagesFailed, Counter rows
         Counter commits, Counter revocations, Counter assignments, Counter failures, Counter datesChanged,
         Histogram fill, Histogram decode,
         Histogram visible) {
-    static final ConsumerMeters NONE = of(Meters.NONE);
-
     static ConsumerMeters of(Meters meters) {
         return new ConsumerMeters(
                 meters.counter("ClickHouseProfileEvents_KafkaMessagesRead",

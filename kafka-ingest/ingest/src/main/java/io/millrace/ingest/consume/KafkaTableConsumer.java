@@ -85,14 +85,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
      */
     public record Environment(Ledgers ledgers, FormatSettings baseFormat, Tuning tuning, Threads threads, Ticker ticker,
             InstantSource clock, RandomGenerator random, Failpoints failpoints, Meters meters, IngestBudget memory,
-            ShardRules shards) {
-        /** Without metrics or a memory limit, and with one shard. */
-        public Environment(Ledgers ledgers, FormatSettings baseFormat, Tuning tuning, Threads threads, Ticker ticker,
-                InstantSource clock, RandomGenerator random, Failpoints failpoints) {
-            this(ledgers, baseFormat, tuning, threads, ticker, clock, random, failpoints, Meters.NONE,
-                    IngestBudget.unlimited(), ShardRules.NONE);
-        }
-    }
+            ShardRules shards) {}
 
     /**
      * Contacts no broker.

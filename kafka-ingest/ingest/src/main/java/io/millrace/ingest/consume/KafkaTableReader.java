@@ -23,7 +23,6 @@ import io.millrace.ingest.source.NarrowingPoll;
 import io.millrace.ingest.source.SelectCommit;
 import io.millrace.ingest.source.ViewDeserializer;
 import io.millrace.values.allowance.Allowance;
-import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
@@ -36,7 +35,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -110,12 +108,12 @@ public final class KafkaTableReader implements AutoCloseable {
             Schema columns,
             Set<String> wanted, FormatSettings baseFormat, Ledgers ledgers, Duration timeout) {
         return open(settings, config, table, columns, wanted,
-                KafkaTableConsumer.decoders(columns, settings, baseFormat).get(), ledgers, timeout);
+                decoder(columns, settings, baseFormat), ledgers, timeout);
     }
 
     static KafkaTableReader open(KafkaTableSettings settings, KafkaClientConfig config, String table, Schema columns,
             Set<String> wanted, RecordDecoder decoder, Ledgers ledgers, Duration timeout) {
-        Set<VirtualColumn> virtuals = virtualsAmong(wanted, columns, settings);
+        Set<VirtualColumn> virtuals = VirtualColumn.among(wanted, columns, settings.errorMode() == ErrorMode.STREAM);
         Map<String, Object> properties = KafkaConnection.consumerProperties(config, "millrace-select-" + table,
                 settings.pollMaxBatch());
         // Kafka's client asks all brokers at once, and keeps all answers.
@@ -143,18 +141,6 @@ public final class KafkaTableReader implements AutoCloseable {
     /** Decodes messages as the consumers of such a table do. */
     public static RecordDecoder decoder(Schema columns, KafkaTableSettings settings, FormatSettings baseFormat) {
         return KafkaTableConsumer.decoders(columns, settings, baseFormat).get();
-    }
-
-    static Set<VirtualColumn> virtualsAmong(Set<String> wanted, Schema columns, KafkaTableSettings settings) {
-        Set<VirtualColumn> virtuals = EnumSet.noneOf(VirtualColumn.class);
-        for (String name : wanted) {
-            if (columns.indexOf(name) < 0) {
-                VirtualColumn.byName(name)
-                        .filter(c -> settings.errorMode() == ErrorMode.STREAM || !c.isErrorColumn())
-                        .ifPresent(virtuals::add);
-            }
-        }
-        return virtuals;
     }
 
     /** Those that a pattern finds are the ones that are there now. */
@@ -258,13 +244,7 @@ public final class KafkaTableReader implements AutoCloseable {
         } catch (KafkaException e) {
             throw unreachable(e);
         }
-        if (rows.rowCount() == 0) {
-            return null;
-        }
-        Block built = rows.build();
-        List<Column> all = new ArrayList<>(built.columns());
-        all.addAll(extra.build());
-        return new Block(schema, all, built.rowCount());
+        return rows.rowCount() == 0 ? null : extra.buildWith(rows);
     }
 
     /** Moves the group behind all that was read. Call it when {@link #next} has returned null. */
@@ -305,10 +285,7 @@ public final class KafkaTableReader implements AutoCloseable {
             }
         } catch (UserException e) {
             if (settings.errorMode() == ErrorMode.STREAM) {
-                for (int i = 0; i < columns.size(); i++) {
-                    rows.column(i).appendDefault();
-                }
-                extra.appendBroken(message, String.valueOf(e.getMessage()));
+                extra.appendBroken(message, String.valueOf(e.getMessage()), rows);
             } else if (settings.errorMode() == ErrorMode.DEFAULT && broken++ >= settings.skipBrokenMessages()) {
                 throw BlockFiller.named(partition, message, e);
             }

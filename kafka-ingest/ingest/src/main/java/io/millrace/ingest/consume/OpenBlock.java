@@ -1,6 +1,7 @@
 package io.millrace.ingest.consume;
 
 import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.formats.unknown.UnknownField;
 import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.block.BlockTrace;
@@ -10,11 +11,8 @@ import io.millrace.ingest.block.RunOrder;
 import io.millrace.ingest.block.SpareArrays;
 import io.millrace.ingest.block.VirtualColumns;
 import io.millrace.ingest.fetch.Message;
-import io.millrace.values.column.Column;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
-import io.millrace.values.type.Field;
-import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -148,10 +146,7 @@ final class OpenBlock {
     /** Adds a broken message as one row of defaults with its text: stream mode. */
     void addBroken(Message message, String why) {
         PartitionTally tally = entered();
-        for (int i = 0; i < rows.schema().size(); i++) {
-            rows.column(i).appendDefault();
-        }
-        virtuals.appendBroken(message, why);
+        virtuals.appendBroken(message, why, rows);
         trace.add(tally.partition().topicPartition(), message, 1);
         tally.inserted();
         errorRows++;
@@ -271,14 +266,10 @@ final class OpenBlock {
         List<PartitionTally> inOrder = new ArrayList<>(tallies.values());
         inOrder.sort(CANONICAL);
         RunOrder order = order(inOrder);
-        Block built = rows.build();
-        List<Field> fields = new ArrayList<>(built.schema().fields());
-        fields.addAll(virtuals.fields());
-        List<Column> columns = new ArrayList<>(built.columns());
-        columns.addAll(virtuals.build());
+        Block built = virtuals.buildWith(rows);
         inOrder.removeIf(tally -> !tally.hasAdvanced());
         inOrder.forEach(tally -> tally.partition().dispatched());
-        return new ClosedBlock(order.apply(new Block(new Schema(fields), columns, built.rowCount()), memory), memory,
+        return new ClosedBlock(order.apply(built, memory), memory,
                 inOrder.stream().map(PartitionTally::partition).toList(),
                 inOrder.stream().map(PartitionTally::range).toList(),
                 inOrder.stream().map(tally -> tally.advance(token)).toList(),

@@ -5,6 +5,8 @@ import io.millrace.coordination.log.SourceRange;
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.ingest.block.BlockTrace;
 import io.millrace.ingest.block.MessageRows;
+import io.millrace.ingest.block.RecordDecoder;
+import io.millrace.ingest.block.VirtualColumn;
 import io.millrace.ingest.fetch.ListedRun;
 import io.millrace.ingest.fetch.Message;
 import io.millrace.ingest.fetch.MessageRun;
@@ -62,9 +64,10 @@ public final class RangeReader {
     /** Decodes messages as the table's consumers do. */
     public static MessageRows newRows(KafkaTableSettings settings, String table, Schema columns, Set<String> wanted,
             FormatSettings baseFormat) {
-        return new MessageRows(KafkaTableConsumer.decoders(columns, settings, baseFormat).get(), columns,
-                KafkaTableReader.virtualsAmong(wanted, columns, settings), table,
-                settings.errorMode() == ErrorMode.STREAM);
+        boolean hasErrorRows = settings.errorMode() == ErrorMode.STREAM;
+        Set<VirtualColumn> virtuals = VirtualColumn.among(wanted, columns, hasErrorRows);
+        RecordDecoder decoder = KafkaTableReader.decoder(columns, settings, baseFormat);
+        return new MessageRows(decoder, columns, virtuals, table, hasErrorRows);
     }
 
     /** Of the block that was read. It is off if no consumer could have traced so large a block. */

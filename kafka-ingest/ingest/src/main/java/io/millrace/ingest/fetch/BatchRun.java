@@ -65,11 +65,7 @@ final class BatchRun implements MessageRun {
      * @param idle            memory that no run holds; one that is given up halfway keeps its own
      * @param room            is told before so many bytes are unpacked, and throws if they cannot be had
      */
-    record Reading(boolean isReadCommitted, boolean isChecked, Deque<Unpacked> idle, LongConsumer room) {
-        Reading(boolean isReadCommitted, boolean isChecked, Deque<Unpacked> idle) {
-            this(isReadCommitted, isChecked, idle, _ -> {});
-        }
-    }
+    record Reading(boolean isReadCommitted, boolean isChecked, Deque<Unpacked> idle, LongConsumer room) {}
 
     /**
      * Walks over the batches' headers.

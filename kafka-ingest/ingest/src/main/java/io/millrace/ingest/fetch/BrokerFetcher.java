@@ -203,7 +203,7 @@ public final class BrokerFetcher implements AutoCloseable {
                 partitions.values().stream().filter(each -> !each.isWanted()).forEach(FetchedPartition::forgetFetched);
             }
             memory.askAgain();
-            takeAnswers(0);
+            await(0);
         }
         long nowMs = time.milliseconds();
         Map<Node, List<FetchedPartition>> byNode = new LinkedHashMap<>();
@@ -242,7 +242,7 @@ public final class BrokerFetcher implements AutoCloseable {
             }
         });
         if (!byNode.isEmpty() || !askedNodes.isEmpty()) {
-            takeAnswers(0);
+            await(0);
         } else {
             recount();
         }
@@ -465,10 +465,6 @@ public final class BrokerFetcher implements AutoCloseable {
 
     /** Waits for answers, at most so long. */
     public void await(long timeoutMs) {
-        takeAnswers(timeoutMs);
-    }
-
-    private void takeAnswers(long timeoutMs) {
         recount();
         network().poll(timeoutMs, time.milliseconds());
         recount();

@@ -23,10 +23,6 @@ record FetchNetwork(KafkaClient client, ApiVersions versions, Metrics metrics,
         @Nullable Selector selector) implements AutoCloseable {
     private static final int MAX_IN_FLIGHT = 100;
 
-    FetchNetwork(KafkaClient client, ApiVersions versions, Metrics metrics) {
-        this(client, versions, metrics, null);
-    }
-
     static FetchNetwork open(ConsumerConfig config, TopicMetadata metadata, AnswerMemory memory, LogContext log) {
         ApiVersions versions = new ApiVersions();
         Metrics metrics = new Metrics();

@@ -8,6 +8,7 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,7 +89,7 @@ public final class Message {
         if (in == null) {
             return NOTHING;
         }
-        return in.hasArray() ? in.array() : copy(in);
+        return in.hasArray() ? in.array() : Utils.toArray(in);
     }
 
     private static int at(@Nullable ByteBuffer in) {
@@ -97,12 +98,6 @@ public final class Message {
 
     private static int length(@Nullable ByteBuffer in) {
         return in == null ? -1 : in.remaining();
-    }
-
-    private static byte[] copy(ByteBuffer bytes) {
-        byte[] copy = new byte[bytes.remaining()];
-        bytes.duplicate().get(copy);
-        return copy;
     }
 
     /** Where the encoded headers are, their count included. */

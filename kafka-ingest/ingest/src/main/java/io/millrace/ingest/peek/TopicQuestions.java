@@ -21,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -29,17 +28,12 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.DescribeConfigsRequest;
-import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.jspecify.annotations.Nullable;
@@ -139,7 +133,9 @@ final class TopicQuestions implements AutoCloseable {
         Map<String, Long> counts = new HashMap<>();
         bounds.forEach((partition, log) -> counts.merge(partition.topic(), log.endOffsetExclusive() - log.startOffset(),
                 Long::sum));
-        Map<String, Map<String, String>> configs = topics.isEmpty() ? Map.of() : configs(topics);
+        List<String> names = topics.stream().map(MetadataResponseTopic::name).toList();
+        Map<String, Map<String, String>> configs =
+                names.isEmpty() ? Map.of() : KafkaConnection.cleanupSettings(names, this::ask);
         return topics.stream().map(topic -> {
             Map<String, String> own = configs.getOrDefault(topic.name(), Map.of());
             String policy = own.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "");
@@ -149,27 +145,6 @@ final class TopicQuestions implements AutoCloseable {
                             .filter(ms -> policy.contains(TopicConfig.CLEANUP_POLICY_DELETE) && ms.matches("\\d{1,18}"))
                             .map(ms -> Duration.ofMillis(Long.parseLong(ms))));
         }).toList();
-    }
-
-    /** A topic whose configuration this login may not see has no entries. */
-    private Map<String, Map<String, String>> configs(List<MetadataResponseTopic> topics) {
-        List<DescribeConfigsResource> resources = topics.stream()
-                .map(topic -> new DescribeConfigsResource().setResourceType(ConfigResource.Type.TOPIC.id())
-                        .setResourceName(topic.name())
-                        .setConfigurationKeys(
-                                List.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.RETENTION_MS_CONFIG)))
-                .toList();
-        var answer = (DescribeConfigsResponse) ask(
-                new DescribeConfigsRequest.Builder(new DescribeConfigsRequestData().setResources(resources)));
-        Map<String, Map<String, String>> configs = new HashMap<>();
-        answer.data()
-                .results()
-                .forEach(result -> configs.put(result.resourceName(), result.configs()
-                        .stream()
-                        .filter(entry -> entry.value() != null)
-                        .collect(
-                                Collectors.toMap(entry -> entry.name(), entry -> entry.value(), (first, _) -> first))));
-        return configs;
     }
 
     /** A user is waiting, so each broker is tried only once. A refused connection is then an error at once. */

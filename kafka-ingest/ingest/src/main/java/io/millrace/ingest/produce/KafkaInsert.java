@@ -86,9 +86,7 @@ public final class KafkaInsert {
                     message.timestampMs(), key, message.value(), message.headers()), answers));
             messageCount++;
         } catch (InterruptException e) {
-            Thread.currentThread().interrupt();
-            throw new UserException(ErrorCode.QUERY_WAS_CANCELLED, "INSERT into topic " + topic + " was interrupted",
-                    e);
+            throw interrupted(e);
         } catch (KafkaException | IllegalStateException e) { // IllegalStateException: another INSERT has discarded the client
             throw failed(e);
         }
@@ -122,9 +120,7 @@ public final class KafkaInsert {
         try {
             client.flush();
         } catch (InterruptException e) {
-            Thread.currentThread().interrupt();
-            throw new UserException(ErrorCode.QUERY_WAS_CANCELLED, "INSERT into topic " + topic + " was interrupted",
-                    e);
+            throw interrupted(e);
         }
         while (!pending.isEmpty()) {
             await(pending.removeFirst());
@@ -135,12 +131,16 @@ public final class KafkaInsert {
         try {
             sent.get();
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new UserException(ErrorCode.QUERY_WAS_CANCELLED, "INSERT into topic " + topic + " was interrupted",
-                    e);
+            throw interrupted(e);
         } catch (ExecutionException e) {
             throw failed(e.getCause() == null ? e : e.getCause());
         }
+    }
+
+    private UserException interrupted(Exception cause) {
+        Thread.currentThread().interrupt();
+        return new UserException(
+                ErrorCode.QUERY_WAS_CANCELLED, "INSERT into topic " + topic + " was interrupted", cause);
     }
 
     private UserException failed(Throwable cause) {
@@ -155,18 +155,14 @@ public final class KafkaInsert {
                             + ". Some messages of the INSERT may have been written",
                     cause);
         }
-        ErrorCode code = switch (cause) {
-            case TimeoutException t -> ErrorCode.TIMEOUT_EXCEEDED;
-            case RecordTooLargeException r -> ErrorCode.TOO_LARGE_STRING_SIZE;
-            default -> ErrorCode.NETWORK_ERROR;
-        };
         if (cause instanceof RecordTooLargeException) {
-            return new UserException(code,
+            return new UserException(ErrorCode.TOO_LARGE_STRING_SIZE,
                     "A message could not be written to topic " + topic + ": " + cause.getMessage()
                             + ". The topic's max.message.bytes may be too low for it. Above 16 MiB message_max_bytes in the"
                             + " <kafka> section has to be set, too",
                     cause);
         }
+        ErrorCode code = cause instanceof TimeoutException ? ErrorCode.TIMEOUT_EXCEEDED : ErrorCode.NETWORK_ERROR;
         return new UserException(code, "A message could not be written to topic " + topic + ": " + cause.getMessage()
                 + ". Some messages of the INSERT may have been written", cause);
     }

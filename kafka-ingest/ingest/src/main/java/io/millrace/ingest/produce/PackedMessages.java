@@ -7,13 +7,12 @@ import io.millrace.storage.part.ByteWriter;
 import io.millrace.storage.part.ColumnCodec;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.ByteColumnBuilder;
-import io.millrace.values.column.Column;
-import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.IntColumnBuilder;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.number.NumberType;
@@ -110,17 +109,18 @@ public final class PackedMessages {
 
     /** The size of the largest message. Needs only the column {@link #SIZE}. */
     public static int largestBytes(Block packed) {
-        return IntStream.range(0, packed.rowCount()).map(((IntColumn) full(packed, SIZE))::valueAt).max().orElse(0);
+        IntColumn sizes = (IntColumn) Columns.full(packed.column(SIZE));
+        return IntStream.range(0, packed.rowCount()).map(sizes::valueAt).max().orElse(0);
     }
 
     static boolean allHaveKeys(Block packed) {
-        ByteColumn hasKey = (ByteColumn) full(packed, HAS_KEY);
+        ByteColumn hasKey = (ByteColumn) Columns.full(packed.column(HAS_KEY));
         return IntStream.range(0, packed.rowCount()).allMatch(row -> hasKey.valueAt(row) != 0);
     }
 
     /** Gives the messages of all bundles in these rows, in order. */
     static void unpack(Block packed, Consumer<OutgoingMessage> to) {
-        StringColumn column = (StringColumn) full(packed, BUNDLE);
+        StringColumn column = (StringColumn) Columns.full(packed.column(BUNDLE));
         for (int row = 0; row < packed.rowCount(); row++) {
             if (column.lengthAt(row) > 0) {
                 ByteReader head = new ByteReader(column.bytes(), column.startAt(row), column.lengthAt(row));
@@ -149,9 +149,5 @@ public final class PackedMessages {
             headers.add(new RecordHeader(in.text(), in.sized()));
         }
         return new OutgoingMessage(key, value, timestampMs, headers);
-    }
-
-    private static Column full(Block block, String name) {
-        return block.column(name) instanceof ConstColumn constant ? constant.copyFull() : block.column(name);
     }
 }

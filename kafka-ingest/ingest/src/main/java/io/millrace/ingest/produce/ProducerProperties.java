@@ -2,6 +2,7 @@ package io.millrace.ingest.produce;
 
 import io.millrace.ingest.settings.ClientIds;
 import io.millrace.ingest.settings.KafkaClientConfig;
+import io.millrace.ingest.settings.ValueTranslation;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
@@ -129,12 +130,6 @@ final class ProducerProperties {
     }
 
     private static long number(Map<String, Object> properties, String name, long ifAbsent) {
-        String text = String.valueOf(properties.getOrDefault(name, ifAbsent)).strip();
-        try {
-            return Long.parseLong(text);
-        } catch (NumberFormatException e) {
-            throw new UserException(ErrorCode.INVALID_CONFIG_PARAMETER, "The setting " + name.replace('.', '_')
-                    + " of the <kafka> section cannot be '" + text + "': expected a whole number", e);
-        }
+        return ValueTranslation.whole(name, String.valueOf(properties.getOrDefault(name, ifAbsent)).strip());
     }
 }

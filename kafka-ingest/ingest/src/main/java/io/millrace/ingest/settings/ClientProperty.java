@@ -14,9 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param javaName  where the value goes as it is
  * @param scope     who uses it
- * @param secret    whether the value must never be printed
  */
-record ClientProperty(String javaName, Scope scope, boolean secret) {
+record ClientProperty(String javaName, Scope scope) {
     enum Scope {
         ANY, CONSUMER, PRODUCER
     }
@@ -49,12 +48,9 @@ record ClientProperty(String javaName, Scope scope, boolean secret) {
                 "metadata.recovery.rebootstrap.trigger.ms",
                 "ssl.keystore.location", "ssl.truststore.location", "ssl.truststore.type", "ssl.keystore.type",
                 "sasl.oauthbearer.token.endpoint.url", "sasl.login.callback.handler.class", "enable.metrics.push",
-                "receive.message.max.bytes")) {
-            PLAIN.put(name, new ClientProperty(name, ANY, false));
-        }
-        for (String name : Set.of("sasl.jaas.config", "ssl.key.password", "ssl.keystore.password",
+                "receive.message.max.bytes", "sasl.jaas.config", "ssl.key.password", "ssl.keystore.password",
                 "ssl.truststore.password")) {
-            PLAIN.put(name, new ClientProperty(name, ANY, true));
+            PLAIN.put(name, new ClientProperty(name, ANY));
         }
         rename("sasl.mechanisms", "sasl.mechanism", ANY);
         rename("sasl.mechanism", "sasl.mechanism", ANY);
@@ -66,7 +62,7 @@ record ClientProperty(String javaName, Scope scope, boolean secret) {
                 "fetch.min.bytes", "fetch.max.bytes", "fetch.max.wait.ms", "max.partition.fetch.bytes", "check.crcs",
                 "allow.auto.create.topics", "isolation.level", "group.remote.assignor", "max.poll.records",
                 "default.api.timeout.ms", "queued.max.messages.kbytes")) {
-            PLAIN.put(name, new ClientProperty(name, CONSUMER, false));
+            PLAIN.put(name, new ClientProperty(name, CONSUMER));
         }
         rename("fetch.wait.max.ms", "fetch.max.wait.ms", CONSUMER);
         rename("fetch.message.max.bytes", "max.partition.fetch.bytes", CONSUMER);
@@ -74,7 +70,7 @@ record ClientProperty(String javaName, Scope scope, boolean secret) {
                 "retries",
                 "enable.idempotence", "max.in.flight.requests.per.connection", "max.request.size", "buffer.memory",
                 "max.block.ms")) {
-            PLAIN.put(name, new ClientProperty(name, PRODUCER, false));
+            PLAIN.put(name, new ClientProperty(name, PRODUCER));
         }
         rename("compression.codec", "compression.type", PRODUCER);
         rename("queue.buffering.max.ms", "linger.ms", PRODUCER);
@@ -87,7 +83,7 @@ record ClientProperty(String javaName, Scope scope, boolean secret) {
     }
 
     private static void rename(String name, String javaName, Scope scope) {
-        PLAIN.put(name, new ClientProperty(javaName, scope, false));
+        PLAIN.put(name, new ClientProperty(javaName, scope));
     }
 
     static @Nullable ClientProperty byName(String name) {

@@ -52,7 +52,7 @@ final class KafkaSettingsParser {
             "AWS_ZONE_NAME_THEN_GCP_ZONE");
     private static final long MAX_POOL_TTL_MS = 600_000;
 
-    private static final Set<String> NAMES = Stream.concat(POSITIONAL.stream(), OTHERS.stream())
+    static final Set<String> NAMES = Stream.concat(POSITIONAL.stream(), OTHERS.stream())
             .collect(Collectors.toUnmodifiableSet());
 
     private final List<SettingValue> positional;
@@ -64,10 +64,6 @@ final class KafkaSettingsParser {
         this.positional = positional;
         this.named = named;
         this.session = session;
-    }
-
-    static Set<String> names() {
-        return NAMES;
     }
 
     KafkaTableSettings parse() {

@@ -106,7 +106,7 @@ public record KafkaTableSettings(String brokerList, List<String> topics, String 
 
     /** The names of all settings that begin with {@code kafka_}. */
     public static Set<String> names() {
-        return KafkaSettingsParser.names();
+        return KafkaSettingsParser.NAMES;
     }
 
     /** Whether it is one of {@link #names}. */

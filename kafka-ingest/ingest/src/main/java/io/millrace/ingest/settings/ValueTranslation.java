@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /** librdkafka's values as the Java client takes them, where the two differ. Names are librdkafka's. */
-final class ValueTranslation {
+public final class ValueTranslation {
     private static final Set<String> BOOLEANS = Set.of("check.crcs", "allow.auto.create.topics", "enable.idempotence",
             "enable.metrics.push");
     /** 24 days, the longest time that all of the client's settings take. */
@@ -44,7 +44,7 @@ final class ValueTranslation {
         };
     }
 
-    static long whole(String name, String value) {
+    public static long whole(String name, String value) {
         try {
             return Long.parseLong(value.strip());
         } catch (NumberFormatException e) {

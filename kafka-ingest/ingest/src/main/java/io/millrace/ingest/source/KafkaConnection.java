@@ -27,6 +27,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32;
@@ -322,16 +323,12 @@ public final class KafkaConnection implements RecordSources, TopicIds {
 
     @Override
     public OptionalLong retentionMs(String topic) {
-        var resource = new DescribeConfigsResource().setResourceType(ConfigResource.Type.TOPIC.id())
-                .setResourceName(topic)
-                .setConfigurationKeys(List.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.RETENTION_MS_CONFIG));
         try {
-            var config = (DescribeConfigsResponse) ask(new DescribeConfigsRequest.Builder(
-                    new DescribeConfigsRequestData().setResources(List.of(resource))));
-            boolean isDeleted = value(config, TopicConfig.CLEANUP_POLICY_CONFIG)
-                    .contains(TopicConfig.CLEANUP_POLICY_DELETE);
-            String retention = value(config, TopicConfig.RETENTION_MS_CONFIG);
-            return isDeleted && retention.matches("\\d+") ? OptionalLong.of(Long.parseLong(retention))
+            Map<String, String> own = cleanupSettings(List.of(topic), this::ask).getOrDefault(topic, Map.of());
+            String policy = own.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "");
+            String retention = own.getOrDefault(TopicConfig.RETENTION_MS_CONFIG, "");
+            return policy.contains(TopicConfig.CLEANUP_POLICY_DELETE) && retention.matches("\\d+")
+                    ? OptionalLong.of(Long.parseLong(retention))
                     : OptionalLong.empty();
         } catch (KafkaException e) {
             // Not allowed, unknown to an old broker, or no answer: consumption needs none of it.
@@ -340,15 +337,25 @@ public final class KafkaConnection implements RecordSources, TopicIds {
         }
     }
 
-    private static String value(DescribeConfigsResponse config, String name) {
-        return config.data()
-                .results()
-                .stream()
-                .flatMap(result -> result.configs().stream())
-                .filter(entry -> entry.name().equals(name))
-                .findFirst()
-                .map(entry -> entry.value())
-                .orElse("");
+    /** The cleanup policy and the retention, by topic. A topic whose configuration this login may not see has no entries. */
+    public static Map<String, Map<String, String>> cleanupSettings(
+            List<String> topics, Function<AbstractRequest.Builder<?>, AbstractResponse> ask) {
+        List<String> names = List.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.RETENTION_MS_CONFIG);
+        List<DescribeConfigsResource> resources = topics.stream()
+                .map(topic -> new DescribeConfigsResource()
+                        .setResourceType(ConfigResource.Type.TOPIC.id())
+                        .setResourceName(topic)
+                        .setConfigurationKeys(names))
+                .toList();
+        var request = new DescribeConfigsRequest.Builder(new DescribeConfigsRequestData().setResources(resources));
+        Map<String, Map<String, String>> configs = new HashMap<>();
+        for (var result : ((DescribeConfigsResponse) ask.apply(request)).data().results()) {
+            Map<String, String> own = new HashMap<>();
+            result.configs().forEach(entry -> own.putIfAbsent(entry.name(), entry.value()));
+            own.values().removeIf(Objects::isNull);
+            configs.put(result.resourceName(), own);
+        }
+        return configs;
     }
 
     @Override

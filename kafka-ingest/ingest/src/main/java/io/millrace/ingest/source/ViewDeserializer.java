@@ -5,6 +5,7 @@ import org.apache.kafka.common.ClusterResource;
 import org.apache.kafka.common.ClusterResourceListener;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Deserializer;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,11 +35,6 @@ public final class ViewDeserializer implements Deserializer<ByteBuffer>, Cluster
 
     @Override
     public @Nullable ByteBuffer deserialize(String topic, Headers headers, @Nullable ByteBuffer data) {
-        if (data == null || data.hasArray()) {
-            return data;
-        }
-        byte[] copy = new byte[data.remaining()];
-        data.duplicate().get(copy);
-        return ByteBuffer.wrap(copy);
+        return data == null || data.hasArray() ? data : ByteBuffer.wrap(Utils.toArray(data));
     }
 }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.RowDecoder;
+import io.millrace.formats.unknown.UnknownFields;
 import io.millrace.ingest.fetch.Message;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ChangedTimes;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.number.NumberType;
@@ -38,7 +40,7 @@ final class RecordDecoderTest {
         BlockBuilder rows = new BlockBuilder(new Schema(List.of(new Field("n", NumberType.UINT8))), 1);
         Message message = Message
                 .of(new ConsumerRecord<ByteBuffer, ByteBuffer>("t", 0, 0, null, ByteBuffer.allocate(1)));
-        assertThatThrownBy(() -> new RecordDecoder(new FailingDecoder(failure), 0).decode("t", message, rows))
+        assertThatThrownBy(() -> new RecordDecoder(new FailingDecoder(failure), 0, List.of(), new ChangedTimes(), new UnknownFields()).decode("t", message, rows))
                 .isInstanceOfSatisfying(UserException.class, e -> assertThat(e.code()).isEqualTo(code));
         assertThat(rows.rowCount()).isZero();
     }

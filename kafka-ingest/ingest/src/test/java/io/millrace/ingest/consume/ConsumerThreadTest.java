@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.memory.MemoryZooKeeper;
+import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.SourceBlock;
+import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.ingest.fetch.MessageRun;
+import io.millrace.ingest.pin.ShardRules;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.KafkaTableSettings.SessionDefaults;
 import io.millrace.ingest.settings.SettingValue;
@@ -117,7 +120,8 @@ final class ConsumerThreadTest {
                 ResetPolicy.EARLIEST, sink,
                 new KafkaTableConsumer.Environment(ledgers, FormatSettings.defaults(ZoneOffset.UTC), tuning,
                         Threads.PLATFORM, Ticker.SYSTEM,
-                        InstantSource.system(), new Random(1), Failpoints.NONE),
+                        InstantSource.system(), new Random(1), Failpoints.NONE,
+                        Meters.NONE, IngestBudget.unlimited(), ShardRules.NONE),
                 sources, topic -> Optional.of("id"));
         consumer.start();
         return consumer;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.ledger.Counters;
 import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.unknown.UnknownFields;
 import io.millrace.ingest.block.RecordDecoder;
 import io.millrace.ingest.produce.KafkaInsert;
 import io.millrace.ingest.produce.KafkaTableProducer;
@@ -19,6 +20,7 @@ import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ChangedTimes;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
@@ -206,7 +208,7 @@ final class KafkaMessagesIT extends BrokerFixture {
                 parsed(Map.of("kafka_handle_error_mode", SettingValue.string("stream"))))) {
             try (KafkaTableReader reader = KafkaTableReader.open(parsed,
                     new KafkaClientConfig(KafkaSection.EMPTY, parsed), "queue", TestNode.SCHEMA, Set.of("id"),
-                    new RecordDecoder(decoder, 0), node.ledgers(), WAIT)) {
+                    new RecordDecoder(decoder, 0, List.of(), new ChangedTimes(), new UnknownFields()), node.ledgers(), WAIT)) {
                 assertThatThrownBy(reader::next)
                         .isInstanceOfSatisfying(UserException.class,
                                 e -> assertThat(e.code()).isEqualTo(ErrorCode.NETWORK_ERROR))

@@ -8,8 +8,10 @@ import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
+import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.znode.Versioned;
+import io.millrace.formats.unknown.UnknownFields;
 import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.block.RecordDecoder;
 import io.millrace.ingest.budget.IngestBudget;
@@ -19,6 +21,7 @@ import io.millrace.ingest.pin.ShardRules;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.settings.PositionSettings;
 import io.millrace.ingest.source.TopicIds;
+import io.millrace.values.text.ChangedTimes;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -114,12 +117,12 @@ final class LoopFixture {
                 new KafkaTableConsumer.Identity(node, "process", "db", "queue", TestNode.SCHEMA),
                 new Subscription("group", List.of(TOPIC), PositionPolicy.of(policy, PositionSettings.NONE), ledgers,
                         topicIds, pins),
-                new BlockRules("queue", TestNode.SCHEMA, () -> new RecordDecoder(decoder, 0), mode, skipBroken, limits,
+                new BlockRules("queue", TestNode.SCHEMA, () -> new RecordDecoder(decoder, 0, List.of(), new ChangedTimes(), new UnknownFields()), mode, skipBroken, limits,
                         sink),
                 new Timing(world.ticker(), InstantSource.fixed(Instant.EPOCH), random, Duration.ofMillis(500),
                         Duration.ofMillis(500), TUNING),
                 pauses, Threads.PLATFORM, Failpoints.NONE, world.memory());
-        this.log = new ConsumerLog("db", "queue", 0, "client", InstantSource.fixed(Instant.EPOCH));
+        this.log = new ConsumerLog("db", "queue", 0, "client", InstantSource.fixed(Instant.EPOCH), ConsumerMeters.of(Meters.NONE));
         Executor executor = task -> {
             if (isByHand) {
                 commits.add(task);

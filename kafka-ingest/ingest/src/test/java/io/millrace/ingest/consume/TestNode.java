@@ -8,9 +8,12 @@ import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
+import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.Versioned;
+import io.millrace.ingest.budget.IngestBudget;
+import io.millrace.ingest.pin.ShardRules;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.ingest.settings.KafkaTableSettings;
@@ -112,7 +115,8 @@ final class TestNode implements AutoCloseable {
                 client, sink,
                 new KafkaTableConsumer.Environment(ledgers, FormatSettings.defaults(ZoneOffset.UTC), tuning,
                         Threads.PLATFORM, Ticker.SYSTEM,
-                        InstantSource.system(), new Random(7), failpoints));
+                        InstantSource.system(), new Random(7), failpoints,
+                        Meters.NONE, IngestBudget.unlimited(), ShardRules.NONE));
         consumers.add(consumer);
         return consumer;
     }

@@ -41,7 +41,7 @@ final class BatchRunTest {
     private final Random random = new Random(7);
 
     private BatchRun run(MemoryRecords records, long from, List<AbortedTransaction> aborted) {
-        return new BatchRun(PARTITION, records, aborted, from, -1, new BatchRun.Reading(true, true, idle));
+        return new BatchRun(PARTITION, records, aborted, from, -1, new BatchRun.Reading(true, true, idle, _ -> {}));
     }
 
     private List<String> read(MemoryRecords records, long from, AbortedTransaction... aborted) {
@@ -216,7 +216,7 @@ final class BatchRunTest {
         // Read from its middle the transaction is still one that was aborted.
         assertThat(values(run(records, 2, List.of(first, second)))).containsExactly("4=d");
         BatchRun uncommitted = new BatchRun(PARTITION, records, List.of(first, second), 0, -1,
-                new BatchRun.Reading(false, true, idle));
+                new BatchRun.Reading(false, true, idle, _ -> {}));
         assertThat(values(uncommitted)).containsExactly("0=a", "1=b", "2=c", "4=d", "7=e");
     }
 
@@ -282,7 +282,7 @@ final class BatchRunTest {
                     .duplicate();
             bytes.putInt(DefaultRecordBatch.RECORDS_COUNT_OFFSET, wrong);
             assertThatThrownBy(() -> values(new BatchRun(PARTITION, MemoryRecords.readableRecords(bytes), null, 0, -1,
-                    new BatchRun.Reading(true, false, idle)))).isInstanceOf(KafkaException.class)
+                    new BatchRun.Reading(true, false, idle, _ -> {})))).isInstanceOf(KafkaException.class)
                     .hasMessageContaining("t-3")
                     .hasMessageContaining("damaged");
         }
@@ -348,7 +348,7 @@ final class BatchRunTest {
             byte[] flipped = bytes.clone();
             flipped[57 + random.nextInt(Math.min(bytes.length - 57, 3000))] ^= (byte) (1 << random.nextInt(8));
             BatchRun run = new BatchRun(PARTITION, MemoryRecords.readableRecords(ByteBuffer.wrap(flipped)), null, 0, -1,
-                    new BatchRun.Reading(true, false, idle));
+                    new BatchRun.Reading(true, false, idle, _ -> {}));
             try {
                 var _ = read(run);
             } catch (KafkaException e) {

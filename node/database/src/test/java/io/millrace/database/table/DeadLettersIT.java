@@ -210,7 +210,7 @@ final class DeadLettersIT {
         }
         return new SourceBlock(rows.build(),
                 List.of(new SourceRange("id", "events", 3, nextOffset - messages.length, nextOffset)),
-                UUID.randomUUID().toString(), "g", messages.length, trace);
+                UUID.randomUUID().toString(), "g", messages.length, trace, _ -> {}, List.of());
     }
 
     private List<Rejection> commit(SourceBlock block) {
