@@ -98,8 +98,10 @@ public final class DdlSnapshots {
     }
 
     private List<String> apply(List<ZnodeOp> ops) {
-        return znodes.multiOrRetryLater(ops, "another node is also writing the DDL log snapshot, or the"
-                    + " connection was lost; the next truncation retries");
+        return znodes.multiOrRetryLater(
+                ops,
+                "another node is also writing the DDL log snapshot, or the connection was lost;"
+                        + " the next truncation retries");
     }
 
     static String encodePiece(String piece) {

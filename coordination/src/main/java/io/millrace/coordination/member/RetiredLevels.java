@@ -57,7 +57,9 @@ public final class RetiredLevels {
             return;
         }
         // step 2
-        znodes.multiOrRetryLater(Stream.concat(closing.stream(), retired.stream().map(KnownWriter::superseding)).toList(), "older releases may not be locked out yet");
+        znodes.multiOrRetryLater(
+                Stream.concat(closing.stream(), retired.stream().map(KnownWriter::superseding)).toList(),
+                "older releases may not be locked out yet");
         LOG.info(
                 "From now on no release before 0.3 can start in this cluster. Start these nodes with this version: {}",
                 NodeBehind.text(retired.stream().map(NodeBehind::stopped).toList()));

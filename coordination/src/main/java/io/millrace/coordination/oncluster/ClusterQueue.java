@@ -188,6 +188,7 @@ public record ClusterQueue(Znodes znodes, WriterFence fence) {
     }
 
     private void delete(Stream<String> paths) {
-        znodes.multiOrRetryLater(paths.<ZnodeOp> map(path -> new ZnodeOp.Delete(path, Znodes.ANY_VERSION)).toList(), "old orders may still be there");
+        List<ZnodeOp> ops = paths.<ZnodeOp>map(path -> new ZnodeOp.Delete(path, Znodes.ANY_VERSION)).toList();
+        znodes.multiOrRetryLater(ops, "old orders may still be there");
     }
 }

@@ -195,7 +195,7 @@ public final class Tables {
         for (String path : ownPaths(table)) {
             deleteChildren(path, guard);
             if (!path.equals(table.log())) {
-                delete(List.of(path), Znodes.ANY_VERSION, guard);
+                delete(List.of(path), guard);
             }
         }
         deleteHead(table, dropped.getAsInt());
@@ -285,7 +285,7 @@ public final class Tables {
             children.forEach(child -> deleteChildren(child, guard));
         }
         for (int from = 0; from < children.size(); from += DELETE_BATCH) {
-            delete(children.subList(from, Math.min(children.size(), from + DELETE_BATCH)), Znodes.ANY_VERSION, guard);
+            delete(children.subList(from, Math.min(children.size(), from + DELETE_BATCH)), guard);
         }
     }
 
@@ -293,9 +293,9 @@ public final class Tables {
      * Deletes childless znodes. The guard is the version of the dropped head: a request that arrives late, when there
      * is a new table at the path, does not fit it.
      */
-    private void delete(List<String> paths, int version, List<ZnodeOp> guard) {
+    private void delete(List<String> paths, List<ZnodeOp> guard) {
         List<ZnodeOp> ops = new ArrayList<>(guard);
-        paths.forEach(path -> ops.add(new ZnodeOp.Delete(path, version)));
+        paths.forEach(path -> ops.add(new ZnodeOp.Delete(path, Znodes.ANY_VERSION)));
         try {
             znodes.multi(ops);
         } catch (ZnodeConflictException e) {
@@ -306,7 +306,7 @@ public final class Tables {
                 throw notAllRemoved(e.path(), e);
             }
             // Another drops it too: what is left goes one by one.
-            paths.forEach(path -> delete(List.of(path), version, guard));
+            paths.forEach(path -> delete(List.of(path), guard));
         } catch (UnknownOutcomeException e) {
             throw notAllRemoved(paths.getFirst(), e);
         }

@@ -124,7 +124,9 @@ public final class ShardRemains {
     }
 
     private void write(TableEntry table, Placement placement, int expectedVersion) {
-        znodes.multiOrRetryLater(List.of(Placements.write(table.uuid(), placement, expectedVersion)), "the placement of table " + table.name() + " may not be written");
+        znodes.multiOrRetryLater(
+                List.of(Placements.write(table.uuid(), placement, expectedVersion)),
+                "the placement of table " + table.name() + " may not be written");
     }
 
     /** Each remaining shard gets a run of the slots, by its weight. */

@@ -13,6 +13,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -31,7 +32,8 @@ final class FillGate {
     static PartSnapshot snapshot(MergeTreeSource table, ScanRequest request, QueryContext context) {
         Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
         Retry retry = Retry.doubling(Duration.ofMillis(1), Duration.ofMillis(50));
-        if (!retry.await(deadline, () -> table.replica().firstFill().isReadableButForAbsentParts(), context::checkRunning)) {
+        BooleanSupplier isReadable = () -> table.replica().firstFill().isReadableButForAbsentParts();
+        if (!retry.await(deadline, isReadable, context::checkRunning)) {
             throw stillCopying(table);
         }
         while (true) {
