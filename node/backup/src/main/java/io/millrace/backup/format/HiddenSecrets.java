@@ -64,16 +64,12 @@ public final class HiddenSecrets {
     }
 
     private static DdlStatement of(DdlStatement.CreateTable s) {
-        DdlStatement.Storage storage = s.storage();
-        return new DdlStatement.CreateTable(s.mode(), s.temporary(), s.ifNotExists(), s.name(), s.uuid(), s.cluster(),
-                s.definition(),
-                new DdlStatement.Storage(CollectionArguments.shown(storage.engine()), storage.partitionBy(),
-                        storage.primaryKey(),
-                        storage.orderBy(), storage.sampleBy(), storage.ttl(),
-                        storage.settings().stream().map(SecretText::shown).toList()),
-                s.as() instanceof DdlStatement.CreateSource.OfDictionary(DictionaryClauses clauses)
-                        ? new DdlStatement.CreateSource.OfDictionary(SecretText.shown(clauses))
-                        : s.as(),
-                s.comment());
+        DdlStatement.Storage storage = s.storage()
+                .withEngine(CollectionArguments.shown(s.storage().engine()))
+                .withSettings(s.storage().settings().stream().map(SecretText::shown).toList());
+        DdlStatement.CreateTable shown = s.with(s.definition(), storage);
+        return s.as() instanceof DdlStatement.CreateSource.OfDictionary(DictionaryClauses clauses)
+                ? shown.with(new DdlStatement.CreateSource.OfDictionary(SecretText.shown(clauses)))
+                : shown;
     }
 }

@@ -274,7 +274,7 @@ final class RepeatLines {
     }
 
     private Optional<KafkaFeed> writerBehind(TableEntry table) {
-        return table.target().or(() -> TableArguments.destination(table)).flatMap(facts.after()::named);
+        return table.passesTo().flatMap(facts.after()::named);
     }
 
     /** Whether the table keeps both copies of a row that is inserted twice. */

@@ -3,7 +3,6 @@ package io.millrace.backup.plan;
 import io.millrace.backup.job.RestoreSettings;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.Renaming;
-import io.millrace.catalog.definition.TableArguments;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
@@ -49,8 +48,8 @@ record ReferenceLines(Catalog saved, Catalog after, Set<QualifiedName> restored,
         }
         boolean isRenamed = !entry.name().equals(table.saved().name());
         boolean readsOriginal = source.equals(ViewSources.of(table.saved()));
-        Optional<QualifiedName> destination = destination(entry).filter(name -> after.entry(name).isPresent());
-        if (destination.isPresent() && destination.equals(destination(table.saved()))
+        Optional<QualifiedName> destination = entry.passesTo().filter(name -> after.entry(name).isPresent());
+        if (destination.isPresent() && destination.equals(table.saved().passesTo())
                 && (isRenamed || !readsOriginal)) {
             lines.add(writesToOriginal(table, destination.get()));
         } else if (isRenamed && readsOriginal && source.flatMap(after::entry).isPresent()) {
@@ -108,9 +107,5 @@ record ReferenceLines(Catalog saved, Catalog after, Set<QualifiedName> restored,
                 ? PlanLine.refusal(KIND, table.name(), ErrorCode.CANNOT_RESTORE_TABLE, text
                         + ". With both views it would get rows twice. Restore it too, with AS, or set allow_duplicates = 1")
                 : PlanLine.notice(KIND, table.name(), text);
-    }
-
-    private static Optional<QualifiedName> destination(TableEntry table) {
-        return table.target().or(() -> TableArguments.destination(table));
     }
 }

@@ -101,12 +101,7 @@ final class RestoredDefinitions {
 
     private static TableEntry withStorage(TableEntry table, DdlStatement.Engine engine, List<Setting> settings) {
         DdlStatement.CreateTable s = (DdlStatement.CreateTable) table.create();
-        DdlStatement.Storage old = s.storage();
-        return with(table,
-                new DdlStatement.CreateTable(s.mode(), s.temporary(), s.ifNotExists(), s.name(), s.uuid(), s.cluster(),
-                        s.definition(), new DdlStatement.Storage(engine, old.partitionBy(), old.primaryKey(),
-                                old.orderBy(), old.sampleBy(), old.ttl(), settings),
-                        s.as(), s.comment()));
+        return with(table, s.with(s.definition(), s.storage().withEngine(engine).withSettings(settings)));
     }
 
     static TableEntry with(TableEntry table, DdlStatement create) {

@@ -6,7 +6,6 @@ import io.millrace.catalog.access.Directory;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.DatabaseEntry;
 import io.millrace.catalog.definition.Renaming;
-import io.millrace.catalog.definition.TableArguments;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
@@ -157,16 +156,12 @@ record BackupChoice(Catalog catalog, Map<QualifiedName, Chosen> tables, Map<Stri
                 lines.add(
                         "Of Iceberg table " + table.name() + ", only the rows that are not in its lake yet are saved");
             }
-            destinationOf(table).filter(other -> !tables.containsKey(other))
+            table.passesTo().filter(other -> !tables.containsKey(other))
                     .ifPresent(
                             other -> lines.add("The rows of " + table.name() + " are in " + other
                                     + ", which is not in this backup"));
         }
         return lines;
-    }
-
-    private static Optional<QualifiedName> destinationOf(TableEntry table) {
-        return table.target().or(() -> TableArguments.destination(table));
     }
 
     /** Under their new names, with their secrets. */
@@ -182,7 +177,7 @@ record BackupChoice(Catalog catalog, Map<QualifiedName, Chosen> tables, Map<Stri
     private Set<QualifiedName> withFeeders() {
         Map<QualifiedName, List<QualifiedName>> upstream = new HashMap<>();
         catalog.tables().forEach(table -> {
-            destinationOf(table)
+            table.passesTo()
                     .ifPresent(to -> upstream.computeIfAbsent(to, _ -> new ArrayList<>()).add(table.name()));
             ViewSources.of(table)
                     .ifPresent(from -> upstream.computeIfAbsent(table.name(), _ -> new ArrayList<>()).add(from));

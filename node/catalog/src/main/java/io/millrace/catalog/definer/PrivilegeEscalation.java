@@ -5,7 +5,6 @@ import io.millrace.catalog.access.PolicyDefiner;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.CatalogStep;
 import io.millrace.catalog.definition.CatalogStep.Effect;
-import io.millrace.catalog.definition.TableArguments;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.sql.access.Identity;
@@ -154,7 +153,6 @@ public final class PrivilegeEscalation {
                     .filter(inner -> standsForOthers(inner, catalog))
                     .isPresent();
         }
-        return table.runsAsReader() || table.kind() == TableKind.MERGE || TableArguments.destination(table).isPresent()
-                || table.target().isPresent();
+        return table.runsAsReader() || table.kind() == TableKind.MERGE || table.passesTo().isPresent();
     }
 }

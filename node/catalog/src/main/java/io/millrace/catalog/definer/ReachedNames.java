@@ -1,6 +1,5 @@
 package io.millrace.catalog.definer;
 
-import io.millrace.catalog.definition.TableArguments;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.sql.parser.SqlParser;
@@ -35,7 +34,7 @@ record ReachedNames(Set<QualifiedName> names, Set<Optional<String>> patterns, bo
         Set<QualifiedName> names = new HashSet<>();
         Set<Optional<String>> patterns = new HashSet<>();
         boolean isOpen = false;
-        table.target().or(() -> TableArguments.destination(table)).ifPresent(names::add);
+        table.passesTo().ifPresent(names::add);
         if (table.kind() == TableKind.MERGE) {
             patterns.add(databaseOf(table.engine().orElseThrow().argumentList()));
         }

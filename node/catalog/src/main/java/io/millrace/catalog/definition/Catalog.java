@@ -100,6 +100,11 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
         return databases.values().stream().flatMap(d -> d.tables().values().stream());
     }
 
+    /** A table that is there, detached or not. */
+    public Optional<TableEntry> byUuid(UUID table) {
+        return tables().filter(each -> each.uuid().equals(table)).findFirst();
+    }
+
     /** Without the inner tables of views, which statements reach through their views. */
     public Stream<TableEntry> outerTables() {
         Set<QualifiedName> inner = tables().flatMap(view -> view.innerTable().stream()).collect(Collectors.toSet());

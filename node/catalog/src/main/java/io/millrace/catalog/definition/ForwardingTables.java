@@ -70,6 +70,6 @@ public final class ForwardingTables {
     private static Optional<QualifiedName> behind(TableEntry table, Catalog catalog) {
         return table.innerTable().isPresent()
                 ? table.innerTable().flatMap(catalog::entry).flatMap(TableArguments::destination)
-                : table.target().or(() -> TableArguments.destination(table));
+                : table.passesTo();
     }
 }

@@ -57,10 +57,7 @@ final class TableEntries {
                             + " either ENGINE or an existing table in a TO clause");
         }
         QualifiedName inner = innerName(Objects.requireNonNull(s.name().database()), Objects.requireNonNull(s.uuid()));
-        TableEntry table = table(new DdlStatement.CreateTable(DdlStatement.CreateMode.CREATE, false, false, inner,
-                UUID.nameUUIDFromBytes(("inner/" + s.uuid()).getBytes(StandardCharsets.UTF_8)), null, s.definition(),
-                s.storage(),
-                null, null));
+        TableEntry table = table(DdlStatement.CreateTable.of(inner, UUID.nameUUIDFromBytes(("inner/" + s.uuid()).getBytes(StandardCharsets.UTF_8)), s.definition(), s.storage()));
         return List.of(table, view(s, inner));
     }
 

@@ -40,8 +40,7 @@ public record TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn
 
     static TableEntry unreadable(QualifiedName name, UUID uuid, boolean isDetached, UnreadDefinition unread) {
         return new TableEntry(
-                new DdlStatement.CreateTable(DdlStatement.CreateMode.CREATE, false, false, name, uuid, null,
-                        DdlStatement.TableElements.NONE, DdlStatement.Storage.NONE, null, null),
+                DdlStatement.CreateTable.of(name, uuid, DdlStatement.TableElements.NONE, DdlStatement.Storage.NONE),
                 TableKind.UNREADABLE, List.of(), TableEntries.FIRST_COLUMN_ID, 0, isDetached, unread);
     }
 
@@ -130,6 +129,11 @@ public record TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn
     public Optional<QualifiedName> target() {
         return create instanceof DdlStatement.CreateMaterializedView m ? Optional.ofNullable(m.target())
                 : Optional.empty();
+    }
+
+    /** The table that gets its rows: the target of a materialized view, or the table behind a Buffer or Distributed table. */
+    public Optional<QualifiedName> passesTo() {
+        return target().or(() -> TableArguments.destination(this));
     }
 
     /** The SQL SECURITY of a view or dictionary, if it has that clause. */

@@ -2,7 +2,6 @@ package io.millrace.database.cut;
 
 import io.millrace.catalog.deadletter.DeadLetterTables;
 import io.millrace.catalog.definition.Catalog;
-import io.millrace.catalog.definition.TableArguments;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
@@ -31,8 +30,7 @@ public final class FeedingTables {
             } else if (table.kind() == TableKind.KAFKA) {
                 connect(table.name(), DeadLetterTables.LETTERS);
             }
-            table.target()
-                    .or(() -> TableArguments.destination(table))
+            table.passesTo()
                     .ifPresent(target -> connect(table.name(), target));
         });
     }

@@ -85,8 +85,7 @@ public final class ShownStatements {
                         .format(new DdlStatement.CreateView(false, false, name, null, null, columns, query, null,
                                 null)))
                 .orElseGet(() -> SqlText
-                        .format(new DdlStatement.CreateTable(DdlStatement.CreateMode.CREATE, false, false, name, null,
-                                null, columns, DdlStatement.Storage.NONE, null, null))
+                        .format(DdlStatement.CreateTable.of(name, null, columns, DdlStatement.Storage.NONE))
                         + "\nENGINE = " + table.engine());
     }
 

@@ -86,7 +86,7 @@ public final class InsertPlans {
             Map<String, Principal> definers = new ConcurrentHashMap<>();
             InsertPlan plan = planner(current,
                     name -> definers.computeIfAbsent(name, services.server().definers()::named))
-                    .plan(current.tables().filter(t -> t.uuid().equals(entry.uuid())).findFirst().orElse(entry));
+                    .plan(current.byUuid(entry.uuid()).orElse(entry));
             known = new Planned(plan, definers);
             now.put(entry.uuid(), known);
         }

@@ -2,7 +2,6 @@ package io.millrace.database.table;
 
 import io.millrace.catalog.definer.DefinerNeeds;
 import io.millrace.catalog.definition.Catalog;
-import io.millrace.catalog.definition.TableArguments;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
@@ -92,7 +91,7 @@ record ViewCheck(Catalog old, Catalog next, TableServices services, LiveTables l
     private Stream<TableEntry> viewsLeadingTo(QualifiedName table) {
         Map<Optional<QualifiedName>, List<TableEntry>> writers = next.tables()
                 .filter(each -> !each.isDetached())
-                .collect(Collectors.groupingBy(each -> each.target().or(() -> TableArguments.destination(each))));
+                .collect(Collectors.groupingBy(each -> each.passesTo()));
         Set<QualifiedName> reached = new HashSet<>(Set.of(table));
         Deque<QualifiedName> open = new ArrayDeque<>(reached);
         List<TableEntry> found = new ArrayList<>();

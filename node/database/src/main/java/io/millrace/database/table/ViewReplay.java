@@ -2,7 +2,6 @@ package io.millrace.database.table;
 
 import io.millrace.catalog.deadletter.DeadLetterTables;
 import io.millrace.catalog.definition.Catalog;
-import io.millrace.catalog.definition.TableArguments;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
@@ -90,7 +89,7 @@ record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, Ta
                     .filter(view -> ViewSources.of(view).filter(table.name()::equals).isPresent());
             for (TableEntry next : Stream
                     .concat(views,
-                            table.target().or(() -> TableArguments.destination(table)).flatMap(catalog::entry).stream())
+                            table.passesTo().flatMap(catalog::entry).stream())
                     .toList()) {
                 leads |= leadsToTarget(next, path, detached);
             }

@@ -3,7 +3,6 @@ package io.millrace.lake.feature;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.CatalogStep;
 import io.millrace.catalog.definition.EngineName;
-import io.millrace.catalog.definition.TableArguments;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
@@ -107,8 +106,7 @@ record LakeStatements(LiveTables tables, TableServices services) implements DdlH
         String discard = ". To drop it with its unsent rows, add SETTINGS " + QuerySettings.ICEBERG_DISCARD_UNSENT_ROWS
                 + " = 1";
         Optional<TableEntry> writer = catalog.tables()
-                .filter(each -> !each.isDetached() && !readsDetachedQueue(each, catalog) && each.target()
-                        .or(() -> TableArguments.destination(each))
+                .filter(each -> !each.isDetached() && !readsDetachedQueue(each, catalog) && each.passesTo()
                         .equals(Optional.of(table.name())))
                 .findFirst();
         if (writer.isPresent() && !table.isDetached()) {

@@ -28,7 +28,7 @@ final class Flows {
         catalog.tables().forEach(table -> {
             ViewSources.of(table)
                     .ifPresent(source -> viewsBySource.computeIfAbsent(source, _ -> new ArrayList<>()).add(table));
-            table.target().or(() -> TableArguments.destination(table)).ifPresent(written::add);
+            table.passesTo().ifPresent(written::add);
         });
         catalog.tables()
                 .filter(table -> table.kind() == TableKind.KAFKA)

@@ -52,9 +52,7 @@ final class TransientKafkaTable {
     }
 
     private TransientKafkaTable(QualifiedName name, DdlStatement.Storage storage, TableServices services) {
-        this.create = new DdlStatement.CreateTable(DdlStatement.CreateMode.CREATE, false, false, name, new UUID(0, 0),
-                null,
-                DdlStatement.TableElements.NONE, storage, null, null);
+        this.create = DdlStatement.CreateTable.of(name, new UUID(0, 0), DdlStatement.TableElements.NONE, storage);
         this.services = services;
     }
 
@@ -91,9 +89,9 @@ final class TransientKafkaTable {
 
     private static TransientKafkaTable of(QualifiedName name, Stream<Expression> arguments, List<Setting> settings,
             TableServices services) {
-        DdlStatement.Storage storage = new DdlStatement.Storage(new DdlStatement.Engine("Kafka", arguments.toList()),
-                null,
-                null, null, null, List.of(), settings);
+        DdlStatement.Storage storage = DdlStatement.Storage.NONE
+                .withEngine(new DdlStatement.Engine("Kafka", arguments.toList()))
+                .withSettings(settings);
         return new TransientKafkaTable(name, storage, services);
     }
 

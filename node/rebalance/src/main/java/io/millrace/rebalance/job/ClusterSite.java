@@ -98,10 +98,7 @@ final class ClusterSite implements RebalanceSite {
     }
 
     private static TableEntry tableOf(RebalanceStep step, Catalog now) {
-        return now.tables()
-                .filter(each -> each.uuid().equals(step.table()))
-                .findFirst()
-                .orElseThrow(ClusterSite::changed);
+        return now.byUuid(step.table()).orElseThrow(ClusterSite::changed);
     }
 
     private static RetriableException changed() {

@@ -156,11 +156,7 @@ public record RebalanceWork(LiveTables tables, TableServices services, Supplier<
 
     private SlotCounts count(RebalanceMessages.CountSlots request, PeerCall call) {
         UUID uuid = request.table();
-        TableEntry table = catalog.get()
-                .tables()
-                .filter(each -> each.uuid().equals(uuid))
-                .findFirst()
-                .orElseThrow(RebalanceWork::gone);
+        TableEntry table = catalog.get().byUuid(uuid).orElseThrow(RebalanceWork::gone);
         tables.catchUp(table);
         boolean isMutating = isMutating(storage().replicas().find(uuid).orElseThrow(RebalanceWork::gone));
         String slot = ShardingKey.parse(request.key(), table, services.contexts())

@@ -265,7 +265,7 @@ public final class Readiness implements NodeHealth {
             String problem = !reason.isEmpty() ? "Replication delay is unknown: " + reason
                     : parts == null ? "" : parts + " missing";
             long delaySeconds = parts == null ? 0 : TimeUnit.NANOSECONDS.toSeconds(ticker.nanoTime() - parts.sinceNs);
-            table(now.catalog.catalog(), replica.tableId()).ifPresent(table -> delays
+            now.catalog.catalog().byUuid(replica.tableId()).ifPresent(table -> delays
                     .add(new ReplicaDelay(table.database(), table.name().name(), delaySeconds, delaySeconds, problem)));
         }
         return delays;
@@ -300,11 +300,7 @@ public final class Readiness implements NodeHealth {
     }
 
     static String name(Catalog catalog, UUID table) {
-        return table(catalog, table).map(entry -> entry.name().toString()).orElse("table " + table);
-    }
-
-    private static Optional<TableEntry> table(Catalog catalog, UUID id) {
-        return catalog.tables().filter(table -> table.uuid().equals(id)).findFirst();
+        return catalog.byUuid(table).map(entry -> entry.name().toString()).orElse("table " + table);
     }
 
     /** Parts of one table that are not here, and since when. */

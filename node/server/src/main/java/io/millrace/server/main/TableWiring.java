@@ -335,10 +335,6 @@ final class TableWiring {
     }
 
     private Optional<String> nameOf(UUID tableId) {
-        return catalog.catalog()
-                .tables()
-                .filter(table -> table.uuid().equals(tableId))
-                .findFirst()
-                .map(table -> table.name().toString());
+        return catalog.catalog().byUuid(tableId).map(table -> table.name().toString());
     }
 }

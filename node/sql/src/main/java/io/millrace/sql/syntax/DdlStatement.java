@@ -66,6 +66,12 @@ public sealed interface DdlStatement extends Statement
     record CreateTable(CreateMode mode, boolean temporary, boolean ifNotExists, QualifiedName name,
             @Nullable UUID uuid, @Nullable String cluster, TableElements definition, Storage storage,
             @Nullable CreateSource as, @Nullable String comment) implements CreateTableOrView {
+        /** Without options, source and comment. */
+        public static CreateTable of(
+                QualifiedName name, @Nullable UUID uuid, TableElements definition, Storage storage) {
+            return new CreateTable(CreateMode.CREATE, false, false, name, uuid, null, definition, storage, null, null);
+        }
+
         public CreateTable with(TableElements newDefinition, Storage newStorage) {
             return new CreateTable(mode, temporary, ifNotExists, name, uuid, cluster, newDefinition, newStorage, as,
                     comment);

@@ -4,7 +4,6 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.CatalogColumn;
 import io.millrace.catalog.definition.EngineArguments;
 import io.millrace.catalog.definition.EngineClause;
-import io.millrace.catalog.definition.TableArguments;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.table.definition.ExpressionTraits;
@@ -120,7 +119,7 @@ public final class ShardingKey {
             if (!seen.add(passing.uuid())) {
                 return Optional.empty();
             }
-            table = passing.target().or(() -> TableArguments.destination(passing)).flatMap(catalog::entry);
+            table = passing.passesTo().flatMap(catalog::entry);
         } while (table.isPresent()
                 && (table.get().kind() == TableKind.BUFFER || table.get().kind() == TableKind.MATERIALIZED_VIEW));
         return table;

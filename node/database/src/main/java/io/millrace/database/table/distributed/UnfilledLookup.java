@@ -1,7 +1,6 @@
 package io.millrace.database.table.distributed;
 
 import io.millrace.catalog.definition.Catalog;
-import io.millrace.catalog.definition.TableArguments;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.database.table.definition.StorageServices;
@@ -37,8 +36,7 @@ public record UnfilledLookup(StorageServices storage, Catalog catalog) {
     /** Then each shard is meant to have other rows, and may have none. */
     private boolean isFedByShard(QualifiedName name) {
         return catalog.tables()
-                .anyMatch(other -> other.target()
-                        .or(() -> TableArguments.destination(other))
+                .anyMatch(other -> other.passesTo()
                         .filter(name::equals)
                         .isPresent());
     }

@@ -1,7 +1,6 @@
 package io.millrace.database.table.engine;
 
 import io.millrace.catalog.definition.Catalog;
-import io.millrace.catalog.definition.TableArguments;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.thread.Threads;
@@ -196,8 +195,7 @@ public final class KafkaEngine implements OutboxEngine {
     /** Starts the outboxes of the open Kafka tables that views or forwarding tables write to. */
     public static void startOutboxes(Catalog catalog, Map<UUID, TableEngine> tables) {
         catalog.tables()
-                .flatMap(table -> table.target()
-                        .or(() -> TableArguments.destination(table))
+                .flatMap(table -> table.passesTo()
                         .flatMap(catalog::attached)
                         .stream())
                 .forEach(target -> {

@@ -1,7 +1,6 @@
 package io.millrace.database.table.kafka;
 
 import io.millrace.catalog.definition.Catalog;
-import io.millrace.catalog.definition.TableArguments;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
@@ -58,7 +57,7 @@ public final class KafkaFeeds {
             // The views of a Kafka table see what is consumed, not what is written.
             if (passes.test(table) && found.putIfAbsent(table.name(), table) == null
                     && table.kind() != TableKind.KAFKA) {
-                table.target().or(() -> TableArguments.destination(table)).flatMap(catalog::entry).ifPresent(open::add);
+                table.passesTo().flatMap(catalog::entry).ifPresent(open::add);
                 open.addAll(viewsOf(table.name()));
             }
         }
