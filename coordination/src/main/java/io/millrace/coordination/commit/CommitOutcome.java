@@ -8,6 +8,11 @@ import java.util.Set;
 
 /** How a block commit ended, when that is known. */
 public sealed interface CommitOutcome {
+    /** In the order of the commit's targets; empty unless the rows are known to be stored. */
+    default List<? extends TargetResult> targets() {
+        return List.of();
+    }
+
     /**
      * Applied: at least one target was written, or there were none.
      *

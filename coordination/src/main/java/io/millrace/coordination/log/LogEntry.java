@@ -1,8 +1,13 @@
 package io.millrace.coordination.log;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** A fact about a table: it records what has happened, never a command to carry out. */
 public sealed interface LogEntry {
@@ -38,6 +43,22 @@ public sealed interface LogEntry {
             Objects.requireNonNull(viewPath, "viewPath");
             Objects.requireNonNull(blockHash, "blockHash");
             parts = List.copyOf(parts);
+        }
+
+        /** Of no view, and without a block hash. */
+        public static PartsAdded of(String token, String replica, List<PartFact> parts) {
+            return new PartsAdded(token, replica, "", 0, Optional.empty(), parts);
+        }
+
+        /** Parts of one table partition need block numbers of their own, so the n-th parts of all partitions share the n-th entry. */
+        public static List<PartsAdded> inTurns(String token, String replica, List<PartFact> parts) {
+            Map<String, Integer> counts = new HashMap<>();
+            SortedMap<Integer, List<PartFact>> byTurn = new TreeMap<>();
+            for (PartFact part : parts) {
+                int turn = counts.merge(part.tablePartition(), 1, Integer::sum);
+                byTurn.computeIfAbsent(turn, _ -> new ArrayList<>()).add(part);
+            }
+            return byTurn.values().stream().map(some -> of(token, replica, some)).toList();
         }
 
         @Override

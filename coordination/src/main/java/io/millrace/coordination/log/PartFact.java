@@ -79,6 +79,11 @@ public record PartFact(PartId partId, String tablePartition, long rowCount, long
         return cold.isPresent();
     }
 
+    /** Empty for the local disk. */
+    public Optional<String> coldDisk() {
+        return cold.map(ColdPlace::disk);
+    }
+
     /** What it takes of each replica's disk. The tail of a cold part is too small to count. */
     public long localBytes() {
         return isCold() ? 0 : sizeBytes;

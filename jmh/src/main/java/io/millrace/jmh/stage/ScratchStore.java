@@ -69,7 +69,7 @@ final class ScratchStore implements AutoCloseable {
     /** Bytes of all visible parts. */
     long sizeBytes() {
         try (PartSnapshot snapshot = table.snapshot()) {
-            return snapshot.parts().stream().mapToLong(part -> part.fact().sizeBytes()).sum();
+            return snapshot.sizeBytes();
         }
     }
 

@@ -2,6 +2,7 @@ package io.millrace.backup.write;
 
 import io.millrace.backup.format.BackupHead;
 import io.millrace.backup.format.BackupSite;
+import io.millrace.storage.object.DirectoryStore;
 import io.millrace.storage.object.ObjectWriter;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,7 +100,7 @@ final class ZipPacking {
         Path zip = site.zipPath().orElseThrow();
         try {
             Files.move(Path.of(site.store().location(), id, NAME), zip);
-            syncFolderOf(zip);
+            DirectoryStore.force(Objects.requireNonNull(zip.getParent()));
             return true;
         } catch (FileAlreadyExistsException e) {
             return false;
@@ -112,15 +112,9 @@ final class ZipPacking {
     static void delete(Path zip) {
         try {
             Files.deleteIfExists(zip);
-            syncFolderOf(zip);
+            DirectoryStore.force(Objects.requireNonNull(zip.getParent()));
         } catch (IOException e) {
             throw new UserException(ErrorCode.CANNOT_OPEN_FILE, "Cannot delete " + zip + ": " + e, e);
-        }
-    }
-
-    private static void syncFolderOf(Path file) throws IOException {
-        try (FileChannel folder = FileChannel.open(Objects.requireNonNull(file.getParent()))) {
-            folder.force(true);
         }
     }
 }

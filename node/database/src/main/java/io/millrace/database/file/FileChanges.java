@@ -1,5 +1,6 @@
 package io.millrace.database.file;
 
+import io.millrace.storage.object.DirectoryStore;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
@@ -70,9 +71,7 @@ final class FileChanges {
     static void sync(Path path) throws IOException {
         // Windows cannot open a directory, and needs no sync of one.
         if (!Files.isDirectory(path) || path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-                channel.force(true);
-            }
+            DirectoryStore.force(path);
         }
     }
 

@@ -3,7 +3,6 @@ package io.millrace.database.system;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.CorruptionException;
-import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.storage.merge.MergeProgress;
 import io.millrace.storage.mergescheduler.FinishedMerge;
@@ -98,7 +97,7 @@ final class PartLogTable {
         return new Line(new PartEvents.Event(PartEvents.Kind.WRITTEN, merge.startedAtMs() + end.duration().toMillis(),
                 merge.tableId(), end.result().map(PartFact::name).orElseGet(merge::resultName), merge.partition(),
                 end.result().map(PartFact::rowCount).orElse(0L), end.result().map(PartFact::sizeBytes).orElse(0L),
-                merge.progress().bytesWritten(), end.result().flatMap(PartFact::cold).map(ColdPlace::disk)),
+                merge.progress().bytesWritten(), end.result().flatMap(PartFact::coldDisk)),
                 Optional.of(end), Optional.empty());
     }
 

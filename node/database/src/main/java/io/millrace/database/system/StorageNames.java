@@ -3,7 +3,6 @@ package io.millrace.database.system;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.TableSetting;
-import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.DdlStatement;
@@ -64,7 +63,7 @@ public record StorageNames(TableEntry table, StoragePolicies configured) {
 
     /** The disk of a part, as the table's policy calls it. */
     String diskOf(PartFact part) {
-        return diskOf(part.cold().map(ColdPlace::disk));
+        return diskOf(part.coldDisk());
     }
 
     String diskOf(Optional<String> coldDisk) {

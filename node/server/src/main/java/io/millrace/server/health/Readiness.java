@@ -168,7 +168,7 @@ public final class Readiness implements NodeHealth {
         String reading = "the log of " + name(catalog, replica.tableId()) + " is being read";
         waitingFor = reading;
         ReplicaSummary view = replica.view();
-        if (view.phase() == ReplicaPhase.GONE || view.phase() == ReplicaPhase.CLOSED) {
+        if (view.phase().isOver()) {
             return true;
         }
         // A replica that has not compared its disk with the log may only seem to be at its end.

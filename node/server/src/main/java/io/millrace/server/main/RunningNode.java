@@ -222,7 +222,7 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
         return replicas().find(table.uuid()).map(replica -> {
             try (PartSnapshot snapshot = replica.storage().snapshot()) {
                 return new RowsAndBytes(snapshot.rowCount(),
-                        snapshot.parts().stream().mapToLong(part -> part.fact().sizeBytes()).sum());
+                        snapshot.sizeBytes());
             }
         });
     }

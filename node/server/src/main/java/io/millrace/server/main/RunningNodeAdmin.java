@@ -158,7 +158,7 @@ record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker,
             return out.setReplicatedPath(replica.path().path())
                     .setRows(snapshot.rowCount())
                     .setParts(snapshot.parts().size())
-                    .setBytes(snapshot.parts().stream().mapToLong(part -> part.fact().sizeBytes()).sum())
+                    .setBytes(snapshot.sizeBytes())
                     .build();
         }
     }

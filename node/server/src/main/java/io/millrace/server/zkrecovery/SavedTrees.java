@@ -1,14 +1,13 @@
 package io.millrace.server.zkrecovery;
 
+import io.millrace.storage.object.DirectoryStore;
 import io.millrace.storage.zkrecovery.SavedTree;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 
 /** The files in which a node keeps the trees that it has replaced. They have the passwords of tables, so only their owner may read them. */
@@ -24,13 +23,13 @@ record SavedTrees(Path dataDirectory) {
             Files.createDirectories(folder);
             Path written = Files.createTempFile(folder, "unfinished-", "");
             try {
-                sync(Files.writeString(written, tree.encode()));
+                DirectoryStore.force(Files.writeString(written, tree.encode()));
                 Files.move(written, file(name), StandardCopyOption.ATOMIC_MOVE);
             } finally {
                 Files.deleteIfExists(written);
             }
-            sync(folder);
-            sync(dataDirectory);
+            DirectoryStore.force(folder);
+            DirectoryStore.force(dataDirectory);
         } catch (IOException e) {
             throw new UserException(ErrorCode.CANNOT_OPEN_FILE,
                     "What ZooKeeper has cannot be saved to " + file(name) + ", so it is not replaced: " + e, e);
@@ -43,12 +42,6 @@ record SavedTrees(Path dataDirectory) {
             return Files.exists(file(name)) ? Files.readString(file(name)) : "";
         } catch (IOException e) {
             throw new UserException(ErrorCode.CANNOT_OPEN_FILE, "Cannot read " + file(name) + ": " + e, e);
-        }
-    }
-
-    private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.millrace.storage.detached;
 
+import io.millrace.storage.object.DirectoryStore;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
@@ -12,7 +12,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -106,10 +105,8 @@ final class Folders {
 
     static void sync(Path path) {
         access(path, () -> {
-            try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-                channel.force(true);
-                return path;
-            }
+            DirectoryStore.force(path);
+            return path;
         });
     }
 

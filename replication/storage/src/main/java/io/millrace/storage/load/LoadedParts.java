@@ -4,7 +4,6 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.storage.replica.ReplicaContext;
-import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.ReplicaSummary;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.DiskRoom;
@@ -62,7 +61,7 @@ public record LoadedParts(String name, TableReplica replica) {
     }
 
     private void requireOpen(ReplicaSummary now) {
-        if (now.phase() == ReplicaPhase.CLOSED || now.phase() == ReplicaPhase.GONE) {
+        if (now.phase().isOver()) {
             throw new UserException(ErrorCode.ABORTED, "Table " + name + " was dropped, or the node is stopping");
         }
     }

@@ -74,7 +74,7 @@ public final class PartLoad implements AutoCloseable {
     /** The next part. Waits while enough are under way. */
     public void add(SavedPart part) {
         if (waiting.size() == BATCH_PARTS || waitingBytes + part.fact().sizeBytes() > BATCH_BYTES
-                || (!waiting.isEmpty() && !waiting.getFirst().coldDisk().equals(part.coldDisk()))) {
+                || (!waiting.isEmpty() && !waiting.getFirst().fact().coldDisk().equals(part.fact().coldDisk()))) {
             startBatch();
         }
         waiting.add(part);
@@ -95,7 +95,7 @@ public final class PartLoad implements AutoCloseable {
         if (waiting.isEmpty()) {
             return;
         }
-        Optional<String> sourceDisk = waiting.getFirst().coldDisk();
+        Optional<String> sourceDisk = waiting.getFirst().fact().coldDisk();
         PartBatch batch = new PartBatch(context, target, waiting,
                 patiently(() -> target.targetDisk().placeIn(replica, sourceDisk)), readBytes);
         while (running.size() == BATCHES_AT_ONCE || (!running.isEmpty() && !hasRoomBesideRunning(batch))) {
@@ -159,8 +159,7 @@ public final class PartLoad implements AutoCloseable {
         List<JointCommit.Entries> entries = List.of(new JointCommit.Entries(replica.path(), replica.tableId(), Map.of(),
                 batch.results()
                         .stream()
-                        .<LogEntry> map(part -> new LogEntry.PartsAdded(batch.token(), replica.replica(), "", 0,
-                                Optional.empty(), List.of(part)))
+                        .<LogEntry> map(part -> LogEntry.PartsAdded.of(batch.token(), replica.replica(), List.of(part)))
                         .toList()));
         AtomicBoolean wasSent = new AtomicBoolean();
         var _ = patiently(() -> {
@@ -177,7 +176,7 @@ public final class PartLoad implements AutoCloseable {
 
     private void requireFollowing() {
         ReplicaPhase phase = replica.view().phase();
-        if (phase == ReplicaPhase.CLOSED || phase == ReplicaPhase.GONE) {
+        if (phase.isOver()) {
             throw new UserException(ErrorCode.ABORTED,
                     "Table " + target.name() + " was dropped, or the node is stopping");
         }

@@ -1,11 +1,9 @@
 package io.millrace.storage.load;
 
-import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.Mutation;
 import io.millrace.coordination.log.PartFact;
 import java.io.InputStream;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -18,10 +16,5 @@ import java.util.function.Supplier;
 public record SavedPart(PartFact fact, List<Mutation> pending, Supplier<InputStream> file) {
     public SavedPart {
         pending = pending.stream().filter(each -> !each.command().isRewrite()).toList();
-    }
-
-    /** Empty if it was local. */
-    Optional<String> coldDisk() {
-        return fact.cold().map(ColdPlace::disk);
     }
 }

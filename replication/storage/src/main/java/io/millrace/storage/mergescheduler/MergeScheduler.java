@@ -4,7 +4,6 @@ import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
-import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.time.Deadline;
@@ -130,14 +129,9 @@ final class MergeScheduler {
         return !cover.isEmpty() && cover.stream().anyMatch(each -> each.fact().isCold()) == isCold;
     }
 
-    /** Empty for the local disk. */
-    private static Optional<String> diskOf(PartFact part) {
-        return part.cold().map(ColdPlace::disk);
-    }
-
     private boolean isWithinReach(PartFact part) {
         return part.isCold() == isCold
-                && diskOf(part).filter(disk -> context.replicas().store().coldParts().disk(disk).isAway()).isEmpty();
+                && part.coldDisk().filter(disk -> context.replicas().store().coldParts().disk(disk).isAway()).isEmpty();
     }
 
     private Duration mergeSome(String partition, List<PartRecord> parts, int failureCount) {
@@ -232,7 +226,7 @@ final class MergeScheduler {
         runs.add(new ArrayList<>());
         for (PartRecord part : parts) {
             Optional<VisiblePart> here = index.describe(part.partId());
-            if (!runs.getLast().isEmpty() && !diskOf(runs.getLast().getLast().fact()).equals(diskOf(part.fact()))) {
+            if (!runs.getLast().isEmpty() && !runs.getLast().getLast().fact().coldDisk().equals(part.fact().coldDisk())) {
                 runs.add(new ArrayList<>());
             }
             if (here.isPresent() && isWithinReach(part.fact()) && !here.get().stored().mergeNotes().isUnsorted()

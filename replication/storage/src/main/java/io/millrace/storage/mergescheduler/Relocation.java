@@ -60,7 +60,7 @@ public final class Relocation {
         if (source == null) {
             return Outcome.GONE;
         }
-        if (source.cold().map(ColdPlace::disk).equals(disk)) {
+        if (source.coldDisk().equals(disk)) {
             return Outcome.ALREADY_THERE;
         }
         if (!claims.claimToRelocate(source)) {

@@ -25,8 +25,7 @@ public record TargetDisk(List<String> coldDisks) {
         return sources.stream()
                 .filter(PartFact::isCold)
                 .max(Comparator.comparingLong(PartFact::sizeBytes))
-                .flatMap(PartFact::cold)
-                .map(ColdPlace::disk);
+                .flatMap(PartFact::coldDisk);
     }
 
     public boolean keepsCold() {

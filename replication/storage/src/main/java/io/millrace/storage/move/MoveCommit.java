@@ -18,7 +18,6 @@ import io.millrace.storage.table.TableStorage;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,7 +64,7 @@ record MoveCommit(MoveContext context, MovedTable table, MovedRows rows, String 
         ops.addAll(
                 new JointCommit.Entries(replica.path(), replica.tableId(), guard.structureVersions(), List.of(leaving))
                         .plan(znodes));
-        ops.addAll(new JointCommit.Entries(target.path(), replica.tableId(), Map.of(), adding(copies)).plan(znodes));
+        ops.addAll(new JointCommit.Entries(target.path(), replica.tableId(), Map.of(), LogEntry.PartsAdded.inTurns(token, target.replica(), copies)).plan(znodes));
         long appliedIndex = replica.view().appliedIndex();
         context.reach(MoveFailpoints.BEFORE_COMMIT);
         try {
@@ -92,23 +91,6 @@ record MoveCommit(MoveContext context, MovedTable table, MovedRows rows, String 
                     "Cannot move " + copies.size() + " parts of table " + table.name() + " at once: " + e.getMessage(),
                     e);
         }
-    }
-
-    /** Block numbers count only within a table partition. So the n-th copies of all partitions share the n-th entry. */
-    private List<LogEntry> adding(List<PartFact> copies) {
-        List<List<PartFact>> entries = new ArrayList<>();
-        Map<String, Integer> counts = new HashMap<>();
-        for (PartFact copy : copies) {
-            int count = counts.merge(copy.tablePartition(), 1, Integer::sum);
-            if (count > entries.size()) {
-                entries.add(new ArrayList<>());
-            }
-            entries.get(count - 1).add(copy);
-        }
-        return entries.stream()
-                .<LogEntry> map(
-                        parts -> new LogEntry.PartsAdded(token, target.replica(), "", 0, Optional.empty(), parts))
-                .toList();
     }
 
     private boolean isLoggedAfter(long logIndex) {

@@ -93,14 +93,21 @@ public final class DirectoryStore implements ObjectStore {
     public synchronized void sync() {
         for (Path folder : List.copyOf(unsynced)) {
             unsynced.remove(folder);
-            try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-                channel.force(true);
+            try {
+                force(folder);
             } catch (NoSuchFileException e) {
                 requireRoot(); // else the folder went with its last file, and its parent is synced
             } catch (IOException e) {
                 unsynced.add(folder);
                 throw failure("write", folder, e);
             }
+        }
+    }
+
+    /** Makes the bytes of a file durable, or the names in a directory. */
+    public static void force(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+            channel.force(true);
         }
     }
 

@@ -56,7 +56,7 @@ public final class PartReader {
     }
 
     /** The lengths of plain strings as 4-byte integers; null if the start of the chunk does not have them. */
-    public @Nullable Column readLengths(int columnId, int granule, ChunkStarts starts) {
+    public @Nullable Column readLengths(int granule, ChunkStarts starts) {
         int rowCount = manifest.granuleRows(granule);
         byte[] start = starts.read(granule, ChunkDecoder.lengthsBytes(rowCount));
         return start == null ? null : decoder.decodeLengths(start, rowCount);

@@ -149,8 +149,7 @@ final class HandoverCopies implements AutoCloseable {
     List<LogEntry> adding(List<PartFact> copies) {
         copies.forEach(copy -> offered.add(copy.partId()));
         return copies.stream()
-                .<LogEntry> map(copy -> new LogEntry.PartsAdded(token, target.replica().replica(), "", 0,
-                        Optional.empty(), List.of(copy)))
+                .<LogEntry> map(copy -> LogEntry.PartsAdded.of(token, target.replica().replica(), List.of(copy)))
                 .toList();
     }
 

@@ -20,7 +20,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** The parts of many blocks, for one transaction that the caller sends. Closing removes those that are not in a log. Owned by one thread. */
@@ -47,7 +46,7 @@ public final class StagedParts implements AutoCloseable {
         List<PartFact> parts = rows.block().rowCount() == 0 ? List.of() : table.storage().prepare(token, rows);
         if (!parts.isEmpty()) {
             added.computeIfAbsent(table, _ -> new ArrayList<>())
-                    .add(new LogEntry.PartsAdded(token, table.replica(), "", 0, Optional.empty(), parts));
+                    .add(LogEntry.PartsAdded.of(token, table.replica(), parts));
         }
     }
 

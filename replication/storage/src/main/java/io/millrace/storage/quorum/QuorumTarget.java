@@ -5,7 +5,6 @@ import io.millrace.coordination.log.IndexedEntry;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.LogReader;
 import io.millrace.storage.replica.PreparedParts;
-import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -35,8 +34,7 @@ final class QuorumTarget {
     }
 
     boolean isClosed() {
-        ReplicaPhase phase = replica.view().phase();
-        return phase == ReplicaPhase.CLOSED || phase == ReplicaPhase.GONE;
+        return replica.view().phase().isOver();
     }
 
     // step 1

@@ -9,6 +9,7 @@ import io.millrace.storage.store.MetaSpace;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartStore;
 import io.millrace.storage.store.StoreBatch;
+import io.millrace.storage.table.ClosedParts;
 import io.millrace.storage.table.PartSetChange;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.transfer.TableState;
@@ -48,8 +49,7 @@ final class AppliedState {
         this.published = store.space(PUBLISHED_SPACE);
         this.journal = new Journal(store);
         this.changed = changed;
-        byte[] stored = space.get(key());
-        this.progress = stored == null ? Progress.NOTHING : Progress.decode(stored);
+        this.progress = storedProgress(store, storage.tableId());
         this.changeCount = storage.index().changeCount();
     }
 
@@ -104,10 +104,14 @@ final class AppliedState {
 
     /** As the store has it, whether the table is open or not. */
     static Replicas.Stored stored(PartStore store, UUID tableId, String replica) {
-        byte[] stored = store.space(SPACE).get(tableId.toString());
-        Progress progress = stored == null ? Progress.NOTHING : Progress.decode(stored);
+        Progress progress = storedProgress(store, tableId);
         return new Replicas.Stored(progress.appliedIndex(), progress.stateHash(),
                 publishedIndex(store.space(PUBLISHED_SPACE).get(tableId.toString()), replica));
+    }
+
+    static Progress storedProgress(PartStore store, UUID tableId) {
+        byte[] stored = store.space(SPACE).get(tableId.toString());
+        return stored == null ? Progress.NOTHING : Progress.decode(stored);
     }
 
     private static long publishedIndex(byte @Nullable [] stored, String replica) {
@@ -150,7 +154,7 @@ final class AppliedState {
         StoreBatch batch = new StoreBatch();
         List.of(SPACE, PUBLISHED_SPACE, FirstFill.SPACE, PartLosses.SPACE)
                 .forEach(name -> batch.delete(store.space(name), tableId.toString()));
-        TableStorage.deleteClosed(store, tableId, batch);
+        ClosedParts.keepOnly(store, tableId, List.of(), batch);
     }
 
     private String key() {

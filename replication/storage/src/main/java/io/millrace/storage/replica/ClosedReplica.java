@@ -13,16 +13,11 @@ import java.util.UUID;
 /** What the store has of a replica that is not open. Owned by one thread. */
 public record ClosedReplica(PartStore store, UUID tableId) {
     public long appliedIndex() {
-        return progress().appliedIndex();
+        return AppliedState.storedProgress(store, tableId).appliedIndex();
     }
 
     public String stateHash() {
-        return progress().stateHash();
-    }
-
-    private Progress progress() {
-        byte[] stored = store.space(AppliedState.SPACE).get(tableId.toString());
-        return stored == null ? Progress.NOTHING : Progress.decode(stored);
+        return AppliedState.storedProgress(store, tableId).stateHash();
     }
 
     /**

@@ -278,7 +278,7 @@ public final class PreparedParts implements AutoCloseable {
 
     /** The results of all targets, also remote ones; empty unless the rows are known to be stored. All shards agree on a duplicate. */
     public Map<String, TargetResult> resultsByViewPath(CommitOutcome outcome) {
-        List<? extends TargetResult> results = resultsOf(outcome);
+        List<? extends TargetResult> results = outcome.targets();
         List<TargetCommit> all = allTargets();
         Map<String, TargetResult> byViewPath = new HashMap<>();
         for (int i = 0; i < results.size(); i++) {
@@ -289,7 +289,7 @@ public final class PreparedParts implements AutoCloseable {
 
     /** The rows that a commit left out as duplicates although they were dropped since. They need an insert of their own. */
     public List<InsertTarget> droppedDuplicates(CommitOutcome outcome) {
-        List<? extends TargetResult> results = resultsOf(outcome);
+        List<? extends TargetResult> results = outcome.targets();
         List<OfTarget> wanted = wanted();
         List<InsertTarget> missing = new ArrayList<>();
         for (int i = 0; i < Math.min(results.size(), wanted.size()); i++) {
@@ -307,7 +307,7 @@ public final class PreparedParts implements AutoCloseable {
 
     /** Empty unless the rows are known to be in their tables. */
     public List<Placed> placed(CommitOutcome outcome) {
-        List<? extends TargetResult> results = resultsOf(outcome);
+        List<? extends TargetResult> results = outcome.targets();
         List<OfTarget> wanted = wanted();
         return IntStream.range(0, Math.min(results.size(), wanted.size()))
                 .mapToObj(i -> new Placed(wanted.get(i).target().table(), wanted.get(i).target().viewPath(),
@@ -317,14 +317,6 @@ public final class PreparedParts implements AutoCloseable {
 
     public String token() {
         return token;
-    }
-
-    private static List<? extends TargetResult> resultsOf(CommitOutcome outcome) {
-        return switch (outcome) {
-            case CommitOutcome.Committed c -> c.targets();
-            case CommitOutcome.Duplicate d -> d.targets();
-            case CommitOutcome.Fenced _,CommitOutcome.Overtaken _,CommitOutcome.TableGone _ -> List.of();
-        };
     }
 
     /** An entry at an index that was applied before would never be applied, so its insert must not be acknowledged. */

@@ -16,6 +16,11 @@ public enum ReplicaPhase {
     /** Closed by this node. */
     CLOSED;
 
+    /** Whether the replica will apply no more entries. */
+    public boolean isOver() {
+        return this == GONE || this == CLOSED;
+    }
+
     Set<ReplicaPhase> next() {
         return switch (this) {
             case REGISTERING -> EnumSet.of(FOLLOWING, GONE, CLOSED);

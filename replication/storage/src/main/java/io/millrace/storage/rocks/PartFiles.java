@@ -2,13 +2,12 @@ package io.millrace.storage.rocks;
 
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.PartDirectory;
+import io.millrace.storage.object.DirectoryStore;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -49,7 +48,7 @@ final class PartFiles {
         for (PartId part : parts) {
             link(path(PartDirectory.PARTS, part), path(PartDirectory.TMP, part));
         }
-        syncDirectory(path(PartDirectory.PARTS));
+        DirectoryStore.force(path(PartDirectory.PARTS));
     }
 
     private static void link(Path to, Path file) throws IOException {
@@ -64,7 +63,7 @@ final class PartFiles {
 
     void link(PartId part, Path databaseFile) throws IOException {
         link(path(PartDirectory.PARTS, part), databaseFile);
-        syncDirectory(path(PartDirectory.PARTS));
+        DirectoryStore.force(path(PartDirectory.PARTS));
         LOG.info("part {}: linked again from {}", part, databaseFile);
     }
 
@@ -76,14 +75,8 @@ final class PartFiles {
         Files.move(path(from, part), path(to, part), StandardCopyOption.REPLACE_EXISTING,
                 StandardCopyOption.ATOMIC_MOVE);
         Files.deleteIfExists(path(from, part)); // two names of one file stay as they are
-        syncDirectory(path(to));
-        syncDirectory(path(from));
-    }
-
-    private static void syncDirectory(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        DirectoryStore.force(path(to));
+        DirectoryStore.force(path(from));
     }
 
     void delete(PartDirectory in, PartId part) throws IOException {
@@ -128,7 +121,7 @@ final class PartFiles {
             }
         }
         if (isChanged) {
-            syncDirectory(path(PartDirectory.PARTS));
+            DirectoryStore.force(path(PartDirectory.PARTS));
         }
     }
 

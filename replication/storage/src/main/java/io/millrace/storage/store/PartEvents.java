@@ -1,6 +1,5 @@
 package io.millrace.storage.store;
 
-import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import java.util.ArrayDeque;
@@ -36,7 +35,7 @@ public final class PartEvents {
         }
         PartFact fact = part.fact();
         recent.addLast(new Event(kind, atMs, part.tableId(), fact.name(), fact.tablePartition(), fact.rowCount(),
-                fact.sizeBytes(), stored.valueBytes(), fact.cold().map(ColdPlace::disk)));
+                fact.sizeBytes(), stored.valueBytes(), fact.coldDisk()));
     }
 
     /** The part has left its table. Call it while holding a reference. */

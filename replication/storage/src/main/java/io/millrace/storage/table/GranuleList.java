@@ -149,7 +149,7 @@ public final class GranuleList {
                 .toList();
         return Optional.of(number -> withReader(number, reader -> {
             cold.before(number, wanted, ReadAhead.WHOLE);
-            Column lengths = reader.readLengths(wanted.id(), placeInPart(number), byTask.get(taskOf(number)));
+            Column lengths = reader.readLengths(placeInPart(number), byTask.get(taskOf(number)));
             return lengths != null ? lengths : lengthsOf(request.read(reader, wanted, placeInPart(number)));
         }));
     }

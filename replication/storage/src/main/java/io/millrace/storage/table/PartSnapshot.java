@@ -58,6 +58,10 @@ public final class PartSnapshot implements AutoCloseable {
         return set.parts().stream().mapToLong(p -> p.fact().rowCount()).sum();
     }
 
+    public long sizeBytes() {
+        return set.parts().stream().mapToLong(p -> p.fact().sizeBytes()).sum();
+    }
+
     /** Empty if parts are absent. */
     public Optional<Long> wholeRowCount() {
         return absent.isEmpty() ? Optional.of(rowCount()) : Optional.empty();

@@ -378,9 +378,4 @@ public final class TableStorage implements AutoCloseable {
             }
         }
     }
-
-    /** Deletes a table that was detached, or kept for UNDROP, together with what the batch has. Readers may finish. */
-    public static void deleteClosed(PartStore store, UUID tableId, StoreBatch batch) {
-        ClosedParts.keepOnly(store, tableId, List.of(), batch);
-    }
 }

@@ -1,6 +1,5 @@
 package io.millrace.storage.tier;
 
-import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import java.util.Optional;
 
@@ -13,6 +12,6 @@ public record PolicyDisk(String name, Optional<String> cold) {
     public static final PolicyDisk DEFAULT = new PolicyDisk("default", Optional.empty());
 
     public boolean holds(PartFact part) {
-        return cold.equals(part.cold().map(ColdPlace::disk));
+        return cold.equals(part.coldDisk());
     }
 }

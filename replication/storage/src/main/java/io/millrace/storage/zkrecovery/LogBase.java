@@ -17,7 +17,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -208,23 +207,10 @@ final class LogBase {
                             Collectors.mapping(PartRecord::fact, Collectors.toList())))
                     // A participant that the writer abandoned may have some of the same rows.
                     .forEach((token, parts) -> found.merge(token,
-                            adding(token, own.replica(), parts),
+                            LogEntry.PartsAdded.inTurns(token, own.replica(), parts),
                             (a, b) -> rows(b) > rows(a) ? b : a));
         }
         return found;
-    }
-
-    /** Parts of one table partition need block numbers of their own, so the n-th parts of all partitions share the n-th entry. */
-    private static List<LogEntry.PartsAdded> adding(String token, String replica, List<PartFact> parts) {
-        Map<String, Integer> counts = new HashMap<>();
-        SortedMap<Integer, List<PartFact>> byTurn = new TreeMap<>();
-        parts.forEach(part -> byTurn
-                .computeIfAbsent(counts.merge(part.tablePartition(), 1, Integer::sum), _ -> new ArrayList<>())
-                .add(part));
-        return byTurn.values()
-                .stream()
-                .map(some -> new LogEntry.PartsAdded(token, replica, "", 0, Optional.empty(), some))
-                .toList();
     }
 
     private static long rows(List<LogEntry.PartsAdded> entries) {

@@ -214,7 +214,7 @@ public final class TableWriter implements InsertWriter {
         try (PreparedWrites insert = prepare(UUID.randomUUID() + tokenEnding, routed, hashes, optimize)) {
             CommitOutcome outcome = commit(insert);
             isCommitted = true;
-            hasMetOtherRows = results(outcome).stream()
+            hasMetOtherRows = outcome.targets().stream()
                     .anyMatch(result -> result instanceof TargetResult.AlreadyThere there
                             && !there.existingToken().endsWith(tokenEnding));
             wasRepeated = isRepeat(outcome, hasMetOtherRows);
@@ -246,16 +246,8 @@ public final class TableWriter implements InsertWriter {
         }
     }
 
-    private static List<? extends TargetResult> results(CommitOutcome outcome) {
-        return switch (outcome) {
-            case CommitOutcome.Duplicate duplicate -> duplicate.targets();
-            case CommitOutcome.Committed committed -> committed.targets();
-            case CommitOutcome.Fenced _,CommitOutcome.Overtaken _,CommitOutcome.TableGone _ -> List.of();
-        };
-    }
-
     private static boolean isRepeat(CommitOutcome outcome, boolean staysDropped) {
-        List<? extends TargetResult> targets = results(outcome);
+        List<? extends TargetResult> targets = outcome.targets();
         return !targets.isEmpty() && targets.getFirst() instanceof TargetResult.AlreadyThere first
                 && (staysDropped || first.droppedPartitions().isEmpty());
     }

@@ -266,7 +266,7 @@ public final class Outbox {
         AtomicBoolean isUrged = new AtomicBoolean(!destination.rules().gathers());
         return await(() -> {
             ReplicaPhase phase = open.replica().view().phase();
-            if (open.hasPassed(index) || phase == ReplicaPhase.CLOSED || phase == ReplicaPhase.GONE) {
+            if (open.hasPassed(index) || phase.isOver()) {
                 return true;
             }
             isUrged.set(isUrged.get() || open.requestFlush().tryRaise(index));
