@@ -1,11 +1,8 @@
 package io.millrace.deploy.demo;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import io.millrace.values.text.Utf8;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /** The tutorial's statements: kept as it prints them, with the broker's address in place of its own. */
 public record Tutorial(List<Statement> statements) {
@@ -22,7 +19,7 @@ public record Tutorial(List<Statement> statements) {
      */
     public record Statement(String title, String database, String sql) {}
 
-    public static Tutorial with(String bootstrap) throws IOException {
+    public static Tutorial with(String bootstrap) {
         return new Tutorial(
                 List.of(new Statement("CREATE DATABASE KafkaEngine", "default", text("1_database.sql", bootstrap)),
                         new Statement("CREATE TABLE github … ENGINE = MergeTree", SqlOverHttp.DATABASE,
@@ -45,11 +42,8 @@ public record Tutorial(List<Statement> statements) {
         return new Tutorial(all);
     }
 
-    private static String text(String name, String bootstrap) throws IOException {
-        try (InputStream in = Objects
-                .requireNonNull(Tutorial.class.getResourceAsStream("/io/millrace/deploy/demo/" + name), name)) {
-            String sql = new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
-            return (sql.endsWith(";") ? sql.substring(0, sql.length() - 1) : sql).replace(TUTORIALS_BROKER, bootstrap);
-        }
+    private static String text(String name, String bootstrap) {
+        String sql = Utf8.resource(Tutorial.class, name).strip();
+        return (sql.endsWith(";") ? sql.substring(0, sql.length() - 1) : sql).replace(TUTORIALS_BROKER, bootstrap);
     }
 }

@@ -4,15 +4,11 @@ import io.millrace.deploy.events.EventSource;
 import io.millrace.deploy.events.GithubEvents;
 import io.millrace.deploy.events.UserEvents;
 import io.millrace.values.registry.DataTypes;
+import io.millrace.values.text.Utf8;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 
 /** Events of one kind and the table they go to, as ClickHouse's tutorials have them. */
 public enum Workload {
@@ -70,12 +66,7 @@ public enum Workload {
 
     /** One line a column: name, space, type. */
     public List<String> columns() {
-        String name = eventName + ".columns";
-        try (InputStream in = Objects.requireNonNull(Workload.class.getResourceAsStream(name), name)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
-        }
+        return Utf8.resource(Workload.class, eventName + ".columns").lines().toList();
     }
 
     public Schema schema() {

@@ -83,7 +83,7 @@ public final class ColumnarRows {
         try {
             return copyRow(file);
         } catch (UserException e) {
-            throw new UserException(e.code(), e.getMessage() + place(file, rowNumber), e);
+            throw e.withDetail(place(file, rowNumber));
         } catch (IndexOutOfBoundsException | BufferUnderflowException | IllegalArgumentException e) {
             // This is how ByteBuffer, also inside the metadata libraries, reports a bad offset.
             throw new UserException(ErrorCode.INCORRECT_DATA,

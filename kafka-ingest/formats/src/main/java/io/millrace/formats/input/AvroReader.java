@@ -56,7 +56,7 @@ final class AvroReader extends RowReader {
             at = end;
             return next == AvroRows.END ? NO_ROW : next;
         } catch (UserException e) {
-            throw new UserException(e.code(), e.getMessage() + ": (at row " + (rowNumber + 1) + ")", e);
+            throw e.withDetail(": (at row " + (rowNumber + 1) + ")");
         }
     }
 

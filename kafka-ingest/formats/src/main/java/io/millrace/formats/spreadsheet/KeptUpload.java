@@ -4,12 +4,12 @@ import io.millrace.formats.columnar.SpilledBytes;
 import io.millrace.formats.compression.FileCompression;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.hash.Hashing;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Set;
@@ -23,7 +23,7 @@ final class KeptUpload {
 
     private final SpilledBytes store;
     private final Runnable checkRunning;
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = Hashing.algorithm("SHA-256");
     private long sizeBytes;
     private String hash = "";
     private String name;
@@ -109,14 +109,6 @@ final class KeptUpload {
             store.append(chunk, 0, n);
             digest.update(chunk, 0, n);
             sizeBytes += n;
-        }
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 

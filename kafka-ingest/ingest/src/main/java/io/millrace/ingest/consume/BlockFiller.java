@@ -380,7 +380,7 @@ final class BlockFiller {
 
     /** As ClickHouse names the message that broke its parser. */
     static UserException named(TopicPartition partition, Message message, UserException e) {
-        return new UserException(e.code(), e.getMessage() + ": while parsing " + place(partition, message), e);
+        return e.withDetail(": while parsing " + place(partition, message));
     }
 
     static String place(TopicPartition partition, Message message) {

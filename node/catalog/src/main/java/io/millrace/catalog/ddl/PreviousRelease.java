@@ -18,10 +18,7 @@ import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.syntax.TypeName;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.text.FormatSettings;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.millrace.values.text.Utf8;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -59,11 +56,7 @@ final class PreviousRelease {
     }
 
     static String list() {
-        try (InputStream in = Objects.requireNonNull(PreviousRelease.class.getResourceAsStream("level-7.txt"))) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Utf8.resource(PreviousRelease.class, "level-7.txt");
     }
 
     /**

@@ -7,13 +7,8 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.SizeSyntax;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
+import io.millrace.values.text.Utf8;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -92,18 +87,11 @@ public final class MergeTreeSettings {
     }
 
     private static Map<String, Known> load() {
-        InputStream resource = MergeTreeSettings.class.getResourceAsStream("merge_tree_settings.tsv");
-        if (resource == null) {
-            throw new IllegalStateException("merge_tree_settings.tsv is missing from the jar");
-        }
         Map<String, Known> all = new TreeMap<>();
-        try (BufferedReader lines = new BufferedReader(new InputStreamReader(resource, StandardCharsets.UTF_8))) {
-            for (String line : lines.lines().toList()) {
-                String[] cell = line.split("\t", -1);
-                all.put(cell[0], new Known(cell[0], cell[1], cell[2], cell[3], cell[4]));
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        String text = Utf8.resource(MergeTreeSettings.class, "merge_tree_settings.tsv");
+        for (String line : text.lines().toList()) {
+            String[] cell = line.split("\t", -1);
+            all.put(cell[0], new Known(cell[0], cell[1], cell[2], cell[3], cell[4]));
         }
         for (TableSetting setting : TableSetting.values()) {
             if (all.put(setting.settingName(), setting.known()) != null) {

@@ -102,12 +102,12 @@ public final class IcebergDestination implements OutboxDestination, LakeSender.T
             if (e.code() != ErrorCode.UNKNOWN_TABLE) {
                 throw e;
             }
-            throw new UserException(e.code(), e.getMessage() + ". "
+            throw e.withDetail(". "
                     + (access.address().isLocal()
                             ? "Node " + services.storage().nodeName() + " must see its directory. "
                             : "")
                     + "Rows wait until it is back. To begin a new one there, create a second table AS " + entry.name()
-                    + ", and drop that again", e);
+                    + ", and drop that again");
         }
     }
 

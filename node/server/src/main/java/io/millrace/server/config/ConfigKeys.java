@@ -3,10 +3,7 @@ package io.millrace.server.config;
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigNode;
 import io.millrace.values.error.NearestNames;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.millrace.values.text.Utf8;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -18,7 +15,8 @@ import java.util.Set;
  * {@code clickhouse-keys.txt}, are ignored and reported. Any other key is refused, because a misspelt one would be silently ignored.
  */
 public final class ConfigKeys {
-    private static final Set<String> CLICKHOUSE = clickHouse();
+    private static final Set<String> CLICKHOUSE =
+            Set.of(Utf8.resource(ConfigKeys.class, "clickhouse-keys.txt").split("\n"));
     /** Sections where something stands between section and key: a user's name, or {@code server} and {@code client}. */
     private static final Set<String> NAMED_BETWEEN = Set.of("users", "openSSL");
 
@@ -78,17 +76,6 @@ public final class ConfigKeys {
                         ? ". Known here: " + String.join(", ", known.stream().sorted().toList())
                         : "; did you mean " + String.join(" or ", near) + "?") + " Correct or remove it.");
             }
-        }
-    }
-
-    private static Set<String> clickHouse() {
-        try (InputStream resource = ConfigKeys.class.getResourceAsStream("clickhouse-keys.txt")) {
-            if (resource == null) {
-                throw new IllegalStateException("clickhouse-keys.txt is missing from the jar");
-            }
-            return Set.of(new String(resource.readAllBytes(), StandardCharsets.UTF_8).split("\n"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

@@ -83,7 +83,7 @@ final class FormTables implements AutoCloseable {
             } catch (DecoderUnavailableException e) {
                 throw e.toUser("external table " + name);
             } catch (UserException e) {
-                throw new UserException(e.code(), e.getMessage() + ": in external table " + name, e);
+                throw e.withDetail(": in external table " + name);
             }
         });
         files.clear();

@@ -1,8 +1,7 @@
 package io.millrace.server.initial;
 
+import io.millrace.values.hash.Hashing;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,12 +19,8 @@ public record InitialStatement(String file, int number, String text) {
     String hash() {
         Matcher login = UP_TO_PASSWORD.matcher(text);
         String hashed = login.find() ? text.substring(0, login.end()) : text;
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(hashed.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest, 0, 8);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        byte[] digest = Hashing.algorithm("SHA-256").digest(hashed.getBytes(StandardCharsets.UTF_8));
+        return HexFormat.of().formatHex(digest, 0, 8);
     }
 
     @Override

@@ -188,10 +188,8 @@ public final class Authentication {
         try {
             return directory.get();
         } catch (UserException e) {
-            throw new UserException(e.code(),
-                    e.getMessage() + ". Until then, only users of its configuration can log in,"
-                            + " with the right password",
-                    e);
+            throw e.withDetail(". Until then, only users of its configuration can log in,"
+                            + " with the right password");
         }
     }
 

@@ -87,10 +87,8 @@ public final class BlockCast {
             try {
                 columns.add(Columns.full(conversions[i].apply(block.column(sources[i]))));
             } catch (UserException e) {
-                throw new UserException(e.code(),
-                        e.getMessage() + ": while converting source column " + source.field(sources[i])
-                                .name() + " to destination column " + to.name(),
-                        e);
+                throw e.withDetail(": while converting source column " + source.field(sources[i])
+                                .name() + " to destination column " + to.name());
             }
         }
         return new Block(target, columns, block.rowCount());

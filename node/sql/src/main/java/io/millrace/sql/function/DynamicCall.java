@@ -180,8 +180,8 @@ final class DynamicCall implements Kernel {
             if (forgives && MISMATCHES.contains(e.code())) {
                 return null;
             }
-            throw new UserException(e.code(), e.getMessage() + " (an argument of " + function.name()
-                    + " has a value of type " + actual.text() + ")", e);
+            throw e.withDetail(" (an argument of " + function.name()
+                    + " has a value of type " + actual.text() + ")");
         }
     }
 

@@ -4,10 +4,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSetting;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.millrace.values.text.Utf8;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -145,14 +142,7 @@ public final class KnownSettings {
     }
 
     private static List<String> lines(String name) {
-        try (InputStream resource = KnownSettings.class.getResourceAsStream(name)) {
-            if (resource == null) {
-                throw new IllegalStateException(name + " is missing from the jar");
-            }
-            return new String(resource.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Utf8.resource(KnownSettings.class, name).lines().toList();
     }
 
     private static SettingType type(String text) {

@@ -4,12 +4,12 @@ import io.millrace.coordination.egress.Egress;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.hash.Hashing;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -269,13 +269,9 @@ final class Bucket implements AutoCloseable {
     }
 
     static String md5(byte[] bytes, int length) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("MD5");
-            digest.update(bytes, 0, length);
-            return Base64.getEncoder().encodeToString(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java has no MD5", e);
-        }
+        MessageDigest digest = Hashing.algorithm("MD5");
+        digest.update(bytes, 0, length);
+        return Base64.getEncoder().encodeToString(digest.digest());
     }
 
     @Override

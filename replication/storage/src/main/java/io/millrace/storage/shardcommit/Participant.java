@@ -138,7 +138,7 @@ final class Participant {
     }
 
     private UserException named(UserException e) {
-        return new UserException(e.code(), e.getMessage() + " (on shard " + shard + ")", e);
+        return e.withDetail(" (on shard " + shard + ")");
     }
 
     /**

@@ -20,6 +20,11 @@ public final class UserException extends RuntimeException {
         return code;
     }
 
+    /** The same error, caused by this one, with a text after its message. */
+    public UserException withDetail(String suffix) {
+        return new UserException(code, getMessage() + suffix, this);
+    }
+
     /** Whether the statement is out of memory or time, or was cancelled. That says nothing about the value at hand. */
     public boolean isOfStatement() {
         return code == ErrorCode.MEMORY_LIMIT_EXCEEDED || code == ErrorCode.TIMEOUT_EXCEEDED

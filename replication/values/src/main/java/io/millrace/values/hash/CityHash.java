@@ -1,7 +1,7 @@
 package io.millrace.values.hash;
 
-import static io.millrace.values.hash.HashWords.half;
-import static io.millrace.values.hash.HashWords.word;
+import static io.millrace.values.hash.Hashing.half;
+import static io.millrace.values.hash.Hashing.word;
 
 /**
  * CityHash of release 1.0.2, which ClickHouse uses; later releases give other values. After Geoff Pike and Jyrki Alakuijala's

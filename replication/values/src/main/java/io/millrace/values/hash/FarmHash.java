@@ -1,7 +1,7 @@
 package io.millrace.values.hash;
 
-import static io.millrace.values.hash.HashWords.half;
-import static io.millrace.values.hash.HashWords.word;
+import static io.millrace.values.hash.Hashing.half;
+import static io.millrace.values.hash.Hashing.word;
 
 /**
  * FarmHash's two 64-bit hashes: the fingerprint, which never changes, and the faster hash of a processor with SSE4.1 below 512

@@ -1,7 +1,7 @@
 package io.millrace.values.hash;
 
-import static io.millrace.values.hash.HashWords.half;
-import static io.millrace.values.hash.HashWords.word;
+import static io.millrace.values.hash.Hashing.half;
+import static io.millrace.values.hash.Hashing.word;
 
 /** Austin Appleby's MurmurHash 2 and 3, with seed 0 unless one is given. */
 public final class MurmurHash {

@@ -1,7 +1,7 @@
 package io.millrace.values.hash;
 
-import static io.millrace.values.hash.HashWords.half;
-import static io.millrace.values.hash.HashWords.word;
+import static io.millrace.values.hash.Hashing.half;
+import static io.millrace.values.hash.Hashing.word;
 
 /** Yann Collet's xxHash of 32 and 64 bits, with seed 0. */
 public final class XxHash {

@@ -48,12 +48,12 @@ public final class Xxh3 {
     private static long ofShort(byte[] b, int from, int length) {
         int end = from + length;
         if (length > 8) {
-            long low = HashWords.word(b, from) ^ key(24) ^ key(32);
-            long high = HashWords.word(b, end - 8) ^ key(40) ^ key(48);
+            long low = Hashing.word(b, from) ^ key(24) ^ key(32);
+            long high = Hashing.word(b, end - 8) ^ key(40) ^ key(48);
             return avalanche(length + Long.reverseBytes(low) + high + fold(low, high));
         }
         if (length >= 4) {
-            long h = (HashWords.half(b, end - 4) + (HashWords.half(b, from) << 32)) ^ key(8) ^ key(16);
+            long h = (Hashing.half(b, end - 4) + (Hashing.half(b, from) << 32)) ^ key(8) ^ key(16);
             h = (h ^ Long.rotateLeft(h, 49) ^ Long.rotateLeft(h, 24)) * MIXER;
             h = (h ^ ((h >>> 35) + length)) * MIXER;
             return h ^ h >>> 28;
@@ -86,7 +86,7 @@ public final class Xxh3 {
 
     private static void addStripe(long[] lanes, byte[] b, int at, int keyAt) {
         for (int i = 0; i < lanes.length; i++) {
-            long word = HashWords.word(b, at + 8 * i);
+            long word = Hashing.word(b, at + 8 * i);
             long keyed = word ^ key(keyAt + 8 * i);
             lanes[i ^ 1] += word;
             lanes[i] += (keyed & 0xFFFFFFFFL) * (keyed >>> 32);
@@ -94,11 +94,11 @@ public final class Xxh3 {
     }
 
     private static long key(int at) {
-        return HashWords.word(SECRET, at);
+        return Hashing.word(SECRET, at);
     }
 
     private static long mix(byte[] b, int at, int keyAt) {
-        return fold(HashWords.word(b, at) ^ key(keyAt), HashWords.word(b, at + 8) ^ key(keyAt + 8));
+        return fold(Hashing.word(b, at) ^ key(keyAt), Hashing.word(b, at + 8) ^ key(keyAt + 8));
     }
 
     private static long fold(long x, long y) {

@@ -336,7 +336,7 @@ public final class TypedInput {
     }
 
     private UserException located(UserException e) {
-        return new UserException(e.code(), e.getMessage() + place(), e);
+        return e.withDetail(place());
     }
 
     private String place() {

@@ -1,10 +1,14 @@
 package io.millrace.values.text;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 
-/** UTF-8 by hand: what is well formed, and how wide it looks on a terminal. */
+/** UTF-8: what is well formed, how wide it looks on a terminal, and the texts in the jar. */
 public final class Utf8 {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -21,6 +25,18 @@ public final class Utf8 {
             p += size;
         }
         return true;
+    }
+
+    /** The text of a resource of the jar, named as {@link Class#getResourceAsStream} wants it. */
+    public static String resource(Class<?> beside, String name) {
+        try (InputStream in = beside.getResourceAsStream(name)) {
+            if (in == null) {
+                throw new IllegalStateException(name + " is missing from the jar");
+            }
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Length of the well-formed sequence at {@code p}, or 0. */

@@ -3,9 +3,9 @@ package io.millrace.catalog.access.credential;
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.BCrypt.Version;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
+import io.millrace.values.hash.Hashing;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** What a user's password is compared with: itself, or a hash of it as ClickHouse's {@code users.xml} has them. Never printed. */
@@ -40,8 +40,8 @@ public record Password(Kind kind, String text) implements Secret {
         byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
         return switch (kind) {
             case PLAIN -> password;
-            case SHA256_HEX -> HexFormat.of().formatHex(digest("SHA-256", bytes));
-            case DOUBLE_SHA1_HEX -> HexFormat.of().formatHex(digest("SHA-1", digest("SHA-1", bytes)));
+            case SHA256_HEX -> HexFormat.of().formatHex(Hashing.algorithm("SHA-256").digest(bytes));
+            case DOUBLE_SHA1_HEX -> HexFormat.of().formatHex(Hashing.algorithm("SHA-1").digest(Hashing.algorithm("SHA-1").digest(bytes)));
             case BCRYPT -> throw new IllegalArgumentException("bcrypt needs a salt");
         };
     }
@@ -54,14 +54,6 @@ public record Password(Kind kind, String text) implements Secret {
     @Override
     public boolean isSlow() {
         return kind == Kind.BCRYPT;
-    }
-
-    private static byte[] digest(String algorithm, byte[] bytes) {
-        try {
-            return MessageDigest.getInstance(algorithm).digest(bytes);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has " + algorithm, e);
-        }
     }
 
     @Override

@@ -44,8 +44,7 @@ public final class Constraints {
             try {
                 compile(constraint, entry);
             } catch (UserException e) {
-                throw new UserException(e.code(),
-                        e.getMessage() + ": in constraint " + constraint.name() + " of table " + table, e);
+                throw e.withDetail(": in constraint " + constraint.name() + " of table " + table);
             }
         }
     }

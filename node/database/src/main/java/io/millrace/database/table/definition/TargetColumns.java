@@ -72,7 +72,7 @@ public final class TargetColumns {
             try {
                 return computation.get();
             } catch (UserException e) {
-                throw new UserException(e.code(), e.getMessage() + ": while computing column " + name, e);
+                throw e.withDetail(": while computing column " + name);
             }
         }
     }

@@ -194,9 +194,8 @@ final class ObjectOutput implements InsertOutput {
             failure.addSuppressed(e);
         }
         return left.isEmpty() ? failure
-                : new UserException(failure.code(), failure.getMessage() + ". " + left.size() + " objects were written"
-                        + " and could not be taken back: " + String.join(", ", left.stream().limit(20).toList()),
-                        failure);
+                : failure.withDetail(". " + left.size() + " objects were written"
+                        + " and could not be taken back: " + String.join(", ", left.stream().limit(20).toList()));
     }
 
     @Override

@@ -48,7 +48,7 @@ final class OpenedFile extends InputStream {
         try {
             return reading.get();
         } catch (UserException e) {
-            throw new UserException(e.code(), e.getMessage() + " (in file " + file.path() + ")", e);
+            throw e.withDetail(" (in file " + file.path() + ")");
         }
     }
 

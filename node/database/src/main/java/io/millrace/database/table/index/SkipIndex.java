@@ -89,8 +89,7 @@ public final class SkipIndex implements IndexRecipe {
             try {
                 indexes.add(new SkipIndex(index, new AliasColumns(table), layout, contexts.get()));
             } catch (UserException e) {
-                throw new UserException(e.code(),
-                        e.getMessage() + ": in index " + index.name() + " of table " + table.name(), e);
+                throw e.withDetail(": in index " + index.name() + " of table " + table.name());
             }
         }
         return layout.withIndexes(indexes);

@@ -1,10 +1,9 @@
 package io.millrace.database.table.insert;
 
 import io.millrace.coordination.log.BlockHash;
+import io.millrace.values.hash.Hashing;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /** What makes two blocks the same for one table. Pure. */
 final class BlockHashes {
@@ -16,12 +15,8 @@ final class BlockHashes {
     }
 
     private static BlockHash of(String text) {
-        try {
-            ByteBuffer digest = ByteBuffer
-                    .wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-            return new BlockHash(digest.getLong(), digest.getLong());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        ByteBuffer digest = ByteBuffer
+                .wrap(Hashing.algorithm("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+        return new BlockHash(digest.getLong(), digest.getLong());
     }
 }

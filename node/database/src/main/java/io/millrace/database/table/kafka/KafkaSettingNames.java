@@ -9,12 +9,7 @@ import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.millrace.values.text.Utf8;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -73,15 +68,9 @@ public final class KafkaSettingNames {
     }
 
     private static Set<String> load() {
-        try (InputStream resource = KafkaSettingNames.class.getResourceAsStream("format-settings.txt")) {
-            if (resource == null) {
-                throw new IllegalStateException("format-settings.txt is missing from the jar");
-            }
-            return new BufferedReader(new InputStreamReader(resource, StandardCharsets.UTF_8)).lines()
-                    .filter(line -> !line.isEmpty())
-                    .collect(Collectors.toUnmodifiableSet());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Utf8.resource(KafkaSettingNames.class, "format-settings.txt")
+                .lines()
+                .filter(line -> !line.isEmpty())
+                .collect(Collectors.toUnmodifiableSet());
     }
 }

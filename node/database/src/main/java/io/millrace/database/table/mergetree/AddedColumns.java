@@ -90,8 +90,7 @@ public final class AddedColumns {
         } catch (UserException e) {
             failures.add(e);
             computed.put(column.name(), () -> {
-                throw new UserException(e.code(),
-                        e.getMessage() + ": in the default of column " + column.name() + " of " + table, e);
+                throw e.withDetail(": in the default of column " + column.name() + " of " + table);
             });
         }
     }

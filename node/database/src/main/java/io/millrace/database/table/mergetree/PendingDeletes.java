@@ -74,8 +74,8 @@ final class PendingDeletes {
         try {
             return pending == null ? block : mutator.mutate(block, part, granule, fromRow, pending);
         } catch (UserException e) {
-            throw new UserException(e.code(), e.getMessage() + ": while applying unfinished mutations to part "
-                    + part.name() + "; see system.mutations", e);
+            throw e.withDetail(": while applying unfinished mutations to part "
+                    + part.name() + "; see system.mutations");
         }
     }
 }

@@ -77,8 +77,7 @@ public final class CompiledProjection implements ProjectionRecipe {
                 projections.add(new CompiledProjection(each.name(), query, new ProjectionModes(table, combinesRows),
                         layout, context));
             } catch (UserException e) {
-                throw new UserException(e.code(),
-                        e.getMessage() + ": in projection " + each.name() + " of table " + table.name(), e);
+                throw e.withDetail(": in projection " + each.name() + " of table " + table.name());
             }
         }
         return layout.withProjections(projections);

@@ -21,6 +21,7 @@ import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.column.FloatColumn;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.column.TupleColumn;
+import io.millrace.values.hash.Hashing;
 import io.millrace.values.hash.IntHash;
 import io.millrace.values.hash.MurmurHash;
 import io.millrace.values.hash.SipHash;
@@ -42,7 +43,6 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -84,7 +84,7 @@ public final class HashFunctions implements FunctionFamily {
         digest(r, "SHA512_256", "SHA-512/256", 32);
         r.add("halfMD5", ArgumentCasts.asBytes(type -> true,
                 (a, c) -> Kernels.measureString("halfMD5", a, NumberType.UINT64, (b, from, end) -> {
-                    MessageDigest md5 = algorithm("MD5");
+                    MessageDigest md5 = Hashing.algorithm("MD5");
                     md5.update(b, from, end - from);
                     return Long.reverseBytes((long) LONGS.get(md5.digest(), 0));
                 })));
@@ -259,19 +259,11 @@ public final class HashFunctions implements FunctionFamily {
         }));
     }
 
-    private static MessageDigest algorithm(String name) {
-        try {
-            return MessageDigest.getInstance(name);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has " + name, e);
-        }
-    }
-
     private static void digest(FunctionRegistry.Registration r, String name, String algorithm, int width) {
         r.add(name, ArgumentCasts.asBytes(IpType.IPV6::equals, (a, c) -> {
             takes(TEXT).check(name, a);
             return new Resolved(new FixedStringType(width), (columns, n) -> {
-                MessageDigest digest = algorithm(algorithm);
+                MessageDigest digest = Hashing.algorithm(algorithm);
                 StringInput in = StringInput.of(columns[0]);
                 byte[] out = new byte[width * n];
                 for (int i = 0; i < n; i++) {
