@@ -16,7 +16,6 @@ import io.millrace.values.text.ValueWriter;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
-import io.millrace.values.type.Field;
 import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.Schema;
@@ -73,7 +72,7 @@ public final class AvroRowWriter {
         this.settings = settings;
         this.stringColumns = new StringColumnPattern(settings);
         this.fields = schema.fields().stream().map(field -> map(field.type(), field.name())).toList();
-        this.schemaText = recordJson("row", schema.fields().stream().map(Field::name).toList(), fields).replace('\'',
+        this.schemaText = recordJson("row", schema.names(), fields).replace('\'',
                 '"');
     }
 

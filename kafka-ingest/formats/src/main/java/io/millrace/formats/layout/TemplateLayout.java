@@ -2,7 +2,6 @@ package io.millrace.formats.layout;
 
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
-import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.util.List;
 import java.util.Locale;
@@ -29,7 +28,7 @@ public record TemplateLayout(TextTemplate result, int dataSlot, TextTemplate row
     public static TemplateLayout of(Schema schema, FormatSettings settings, boolean ignoresSpaces) {
         TextTemplate row = TextTemplate.parse(
                 text(settings, FormatSetting.FORMAT_TEMPLATE_ROW, FormatSetting.FORMAT_TEMPLATE_ROW_FORMAT),
-                schema.fields().stream().map(Field::name).toList(), ignoresSpaces);
+                schema.names(), ignoresSpaces);
         if (row.slots().stream().allMatch(slot -> slot.index() < 0)) {
             throw TextTemplate
                     .invalid("the row names no column. Set format_template_row_format or format_template_row");

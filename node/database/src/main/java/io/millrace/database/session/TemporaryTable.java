@@ -13,7 +13,6 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
-import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +66,7 @@ public final class TemporaryTable implements TableSource, AutoCloseable {
 
     /** @throws UserException MEMORY_LIMIT_EXCEEDED (241); INCORRECT_DATA (117) unless the block has exactly the stored columns */
     public void add(Block block) {
-        Schema stored = schemaOf(
+        Schema stored = definition.schemaOf(
                 definition.columns().stream().filter(ColumnDefinition::isStored).map(ColumnDefinition::name).toList());
         if (!block.schema().equals(stored)) {
             throw new UserException(ErrorCode.INCORRECT_DATA,
@@ -81,18 +80,13 @@ public final class TemporaryTable implements TableSource, AutoCloseable {
 
     @Override
     public BlockStream scan(ScanRequest request, QueryContext context) {
-        Schema schema = schemaOf(request.columns());
+        Schema schema = definition.schemaOf(request.columns());
         List<Block> picked = blocks.stream()
                 .map(block -> new Block(schema, request.columns().stream().map(block::column).toList(),
                         block.rowCount()))
                 .toList();
         picked.forEach(block -> context.addRead(block.rowCount(), block.sizeBytes()));
         return BlockStream.of(schema, picked);
-    }
-
-    private Schema schemaOf(List<String> names) {
-        return new Schema(
-                names.stream().map(name -> new Field(name, definition.column(name).orElseThrow().type())).toList());
     }
 
     @Override

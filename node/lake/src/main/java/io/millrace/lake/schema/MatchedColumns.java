@@ -48,7 +48,7 @@ public final class MatchedColumns {
     public MatchedColumns(Schema columns, org.apache.iceberg.Schema table) {
         this.columns = columns;
         this.table = table;
-        requireOthersOptional(table.asStruct(), columns.fields().stream().map(Field::name).toList(), "");
+        requireOthersOptional(table.asStruct(), columns.names(), "");
         for (Field column : columns.fields()) {
             nodes.add(node(column.type(), member(table.asStruct(), column.name(), ""), column.name(), List.of()));
         }

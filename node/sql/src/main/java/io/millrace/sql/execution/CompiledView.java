@@ -136,7 +136,7 @@ public final class CompiledView {
             }
         }
         Block oneRow = new Block(new Schema(List.of()), List.of(), 1);
-        List<Field> fields = written.keySet().stream().map(name -> schema.field(schema.indexOf(name))).toList();
+        List<Field> fields = written.keySet().stream().map(schema::field).toList();
         return new Block(new Schema(fields), CompiledExpressions.compile(List.copyOf(written.values()),
                 fields.stream().map(Field::type).toList(), oneRow.schema(), contexts).apply(oneRow), 1);
     }

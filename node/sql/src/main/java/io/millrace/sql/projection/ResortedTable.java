@@ -22,7 +22,7 @@ public final class ResortedTable extends ProjectedTable {
         super(projection, scan.table().definition(), scan.request()
                 .columns()
                 .stream()
-                .map(name -> projection.schema().field(projection.schema().indexOf(name)))
+                .map(name -> projection.schema().field(name))
                 .toList());
         this.ofKeys = ofKeys;
     }

@@ -57,7 +57,7 @@ public interface BlockStream extends AutoCloseable {
     /** A scan of a table whose rows are one block. */
     static BlockStream scanning(Block rows, ScanRequest request, QueryContext context) {
         Schema all = rows.schema();
-        Schema schema = new Schema(request.columns().stream().map(name -> all.field(all.indexOf(name))).toList());
+        Schema schema = new Schema(request.columns().stream().map(all::field).toList());
         List<Column> columns = request.columns().stream().map(rows::column).toList();
         context.addRead(rows.rowCount(), rows.sizeBytes());
         return of(schema, List.of(new Block(schema, columns, rows.rowCount())));

@@ -43,7 +43,7 @@ public final class KeyedRows implements KeySearch.InMemory {
     public static KeyedRows read(String table, BlockStream stream, List<String> keyNames, boolean keepsLast,
             Allowance allowance) {
         Schema schema = stream.schema();
-        List<Field> keys = keyNames.stream().map(name -> schema.field(schema.indexOf(name))).toList();
+        List<Field> keys = keyNames.stream().map(schema::field).toList();
         KeyIndex index = new KeyIndex(keys.stream().map(key -> TypeTraits.withoutLowCardinality(key.type())).toList());
         long maxBytes = Runtime.getRuntime().maxMemory() / 8;
         long bytes = 0;

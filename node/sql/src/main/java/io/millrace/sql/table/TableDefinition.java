@@ -2,6 +2,7 @@ package io.millrace.sql.table;
 
 import io.millrace.sql.syntax.Expression;
 import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -35,6 +36,20 @@ public record TableDefinition(String database, String name, UUID uuid, String en
 
     public Optional<ColumnDefinition> column(String columnName) {
         return columns.stream().filter(c -> c.name().equals(columnName)).findFirst();
+    }
+
+    /** These columns, in this order. */
+    public Schema schemaOf(List<String> names) {
+        return new Schema(names.stream()
+                .map(each -> new Field(each, column(each).orElseThrow().type()))
+                .toList());
+    }
+
+    public Schema storedSchema() {
+        return new Schema(columns.stream()
+                .filter(ColumnDefinition::isStored)
+                .map(column -> new Field(column.name(), column.type()))
+                .toList());
     }
 
     /** {@code database.name}, as messages name a table. */

@@ -41,7 +41,7 @@ public record SortKey(List<String> names, List<DataType> types, List<Column> col
         List<Column> columns = new ArrayList<>();
         for (String name : columnNames) {
             columns.add(block.column(name));
-            types.add(block.schema().field(block.schema().indexOf(name)).type());
+            types.add(block.schema().field(name).type());
         }
         return new SortKey(columnNames, types, columns);
     }

@@ -40,6 +40,15 @@ public final class Schema {
         return fields.get(position);
     }
 
+    /** @throws IndexOutOfBoundsException when there is no such field */
+    public Field field(String name) {
+        return fields.get(indexOf(name));
+    }
+
+    public List<String> names() {
+        return fields.stream().map(Field::name).toList();
+    }
+
     /** The position of a name, or -1. */
     public int indexOf(String name) {
         return positions.getOrDefault(name, -1);

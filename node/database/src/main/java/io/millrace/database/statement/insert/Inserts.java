@@ -51,7 +51,6 @@ import io.millrace.values.text.ExternalSchemas;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
-import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -325,11 +324,11 @@ public final class Inserts implements StatementTask<Statement.Insert> {
     }
 
     private static Block inOrderOf(Schema target, Block block) {
-        List<String> wanted = target.fields().stream().map(Field::name).toList();
+        List<String> wanted = target.names();
         Schema sent = block.schema();
         if (sent.size() != wanted.size() || wanted.stream().anyMatch(name -> sent.indexOf(name) < 0)) {
             throw new UserException(ErrorCode.INCORRECT_DATA, "The INSERT has the columns " + wanted
-                    + ", but a block has " + sent.fields().stream().map(Field::name).toList());
+                    + ", but a block has " + sent.names());
         }
         return SmallRows.pick(block, wanted);
     }

@@ -11,7 +11,6 @@ import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.storage.call.Service;
 import io.millrace.values.type.Block;
-import io.millrace.values.type.Field;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -47,7 +46,7 @@ record NodeStatement(String text, Principal principal, String database, String q
                 for (Block block = blocks.next(); block != null; block = blocks.next()) {
                     TextRows.of(block).forEach(cells -> rows.add(new Row(cells)));
                 }
-                return new Answer(blocks.schema().fields().stream().map(Field::name).toList(), rows);
+                return new Answer(blocks.schema().names(), rows);
             }
         }
     }

@@ -50,7 +50,7 @@ public final class Constraints {
     }
 
     private void compile(DdlStatement.ConstraintDefinition constraint, TableEntry entry) {
-        Schema stored = Definitions.storedSchema(Definitions.of(entry, List.of()));
+        Schema stored = Definitions.of(entry, List.of()).storedSchema();
         CompiledExpressions condition = CompiledExpressions.compileWithDictionaries(
                 List.of(new AliasColumns(entry).expand(constraint.condition(), "Constraint " + constraint.name())),
                 null, stored, contexts);
@@ -107,7 +107,7 @@ public final class Constraints {
         if (row.column(column).isNull(0)) {
             return "NULL";
         }
-        DataType type = row.schema().field(row.schema().indexOf(column)).type();
+        DataType type = row.schema().field(column).type();
         String text = StringInput
                 .of(Casts.of(type, StringType.STRING, contexts.get().serverZone()).apply(row.column(column)))
                 .string(0);

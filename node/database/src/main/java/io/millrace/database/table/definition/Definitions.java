@@ -47,20 +47,6 @@ public final class Definitions {
                 virtual, table.sortingKey(), table.primaryKey(), table.partitionKey());
     }
 
-    /** These columns of the table, in this order. */
-    public static Schema schema(TableDefinition table, List<String> names) {
-        return new Schema(names.stream()
-                .map(name -> new Field(name, table.column(name).orElseThrow().type()))
-                .toList());
-    }
-
-    public static Schema storedSchema(TableDefinition table) {
-        return new Schema(table.columns().stream()
-                .filter(ColumnDefinition::isStored)
-                .map(column -> new Field(column.name(), column.type()))
-                .toList());
-    }
-
     /** With the types as they were declared, which formats need. */
     public static Schema declaredSchema(List<ColumnDefinition> columns) {
         return new Schema(columns.stream().map(c -> new Field(c.name(), c.declaredType())).toList());

@@ -69,7 +69,7 @@ public final class SmallRows {
     }
 
     public static Schema schema(Schema all, List<String> names) {
-        return new Schema(names.stream().map(name -> all.field(all.indexOf(name))).toList());
+        return new Schema(names.stream().map(all::field).toList());
     }
 
     public static Block pick(Block block, Schema wanted) {

@@ -44,7 +44,7 @@ public final class TargetColumns {
         this.table = table;
         this.zone = zone;
         this.contexts = contexts;
-        this.stored = Definitions.storedSchema(table);
+        this.stored = table.storedSchema();
         this.nested = new NestedArrays(table.columns());
     }
 

@@ -170,7 +170,7 @@ public final class ShardingKey {
     }
 
     private static DataType typeOf(Schema schema, String column) {
-        return TypeTraits.withoutLowCardinality(schema.field(schema.indexOf(column)).type());
+        return TypeTraits.withoutLowCardinality(schema.field(column).type());
     }
 
     public Expression expression() {

@@ -17,7 +17,6 @@ import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
-import io.millrace.values.type.Field;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -94,10 +93,7 @@ record MaterializedViewEngine(TableEntry entry, ServerDefaults server, TableReso
         try {
             return ScopedValue.where(IS_NAMING, true)
                     .call(() -> SelectExecutor.describe(entry.query().orElseThrow(), server.contextOf(entry), resolver))
-                    .fields()
-                    .stream()
-                    .map(Field::name)
-                    .toList();
+                    .names();
         } catch (UserException e) {
             return List.of(); // the rows of the target stay readable when the source is dropped
         }

@@ -111,7 +111,7 @@ public final class MemoryEngine implements TableEngine {
                         .map(each -> SmallRows.pick(older.fit(each.block(), each.table()), request.columns()))
                         .toList();
                 picked.forEach(block -> context.addRead(block.rowCount(), block.sizeBytes()));
-                return BlockStream.of(Definitions.schema(definition, request.columns()), picked);
+                return BlockStream.of(definition.schemaOf(request.columns()), picked);
             }
 
             @Override

@@ -1,6 +1,5 @@
 package io.millrace.database.table.engine;
 
-import io.millrace.database.table.definition.Definitions;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.BlockStream;
@@ -32,6 +31,6 @@ record NoRows(TableDefinition definition, Optional<Query> viewQuery,
 
     @Override
     public BlockStream scan(ScanRequest request, QueryContext context) {
-        return BlockStream.of(Definitions.schema(definition, request.columns()), List.of());
+        return BlockStream.of(definition.schemaOf(request.columns()), List.of());
     }
 }

@@ -117,7 +117,7 @@ public final class InsertPlanner {
             DefinerNeeds.require(definer, view, catalog, List.of());
             T analyzed = analysis.apply(() -> contexts.get().as(definer));
             DefinerNeeds.require(definer, view, catalog,
-                    output.apply(analyzed).fields().stream().map(Field::name).toList());
+                    output.apply(analyzed).names());
             return analyzed;
         } catch (UserException e) {
             throw Definers.explained(view, e);

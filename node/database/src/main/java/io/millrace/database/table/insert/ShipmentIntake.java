@@ -2,7 +2,6 @@ package io.millrace.database.table.insert;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.shard.Topology;
-import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TargetColumns;
@@ -99,7 +98,7 @@ public record ShipmentIntake(Function<UUID, Optional<TableEngine>> engines, Serv
     /** An ALTER may have come since the writer planned its insert. Then the columns are matched by their ids, and converted. */
     Block rowsFor(TableEngine table, Shipment.Load load, List<List<Column>> pieces) {
         TableDefinition definition = table.describe();
-        Schema stored = Definitions.storedSchema(definition);
+        Schema stored = definition.storedSchema();
         boolean isSame = Shipment.StoredColumn.of(table.entry(), stored).equals(load.columns());
         List<Field> fields = new ArrayList<>();
         List<Column> columns = new ArrayList<>();

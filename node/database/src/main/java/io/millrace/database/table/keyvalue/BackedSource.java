@@ -13,7 +13,6 @@ import io.millrace.sql.table.TableSource;
 import io.millrace.values.column.Column;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.ColumnShapes;
-import io.millrace.values.type.Field;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.Schema;
 import java.lang.ref.SoftReference;
@@ -142,10 +141,7 @@ public sealed class BackedSource implements TableSource {
                 List<String> columns = super.parts.meaning()
                         .layout()
                         .schema()
-                        .fields()
-                        .stream()
-                        .map(Field::name)
-                        .toList();
+                        .names();
                 try (BlockStream rows = scan(ScanRequest.of(columns), context)) {
                     cached = new Cached(changeCount,
                             KeyedRows.read(definition().fullName(), rows, super.backing.keys(), false,

@@ -228,7 +228,7 @@ public final class AddedColumns {
         List<Column> values = new ArrayList<>();
         for (String required : expression.requiredColumns()) {
             compute(required, columns, rowCount);
-            fields.add(layout.schema().field(layout.schema().indexOf(required)));
+            fields.add(layout.schema().field(required));
             values.add(Objects.requireNonNull(columns.get(required)));
         }
         columns.put(name, expression.apply(new Block(new Schema(fields), values, rowCount)).getFirst());

@@ -98,7 +98,7 @@ public record DeduplicateRule(List<String> columns) implements MergeRule {
             }
             if (seen == null) {
                 seen = new KeyIndex(columns.stream()
-                        .map(name -> block.schema().field(block.schema().indexOf(name)).type())
+                        .map(name -> block.schema().field(name).type())
                         .toList());
             }
             Allowance.ask(seen.sizeBytes());

@@ -28,7 +28,6 @@ import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.DataType;
-import io.millrace.values.type.Field;
 import java.time.ZoneId;
 import java.util.Collections;
 import java.util.HashMap;
@@ -126,7 +125,7 @@ public final class MergeTreeMutator implements Mutator {
     Block mutate(Block block, VisiblePart part, int granule, int fromRow, List<CompiledMutation> programs) {
         MutatedRows rows = new MutatedRows(new Granule(part, granule), fromRow, fromRow + block.rowCount());
         return matches(programs, rows)
-                ? apply(programs, rows, block.schema().fields().stream().map(Field::name).toList())
+                ? apply(programs, rows, block.schema().names())
                 : block;
     }
 

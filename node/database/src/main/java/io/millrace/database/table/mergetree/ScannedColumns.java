@@ -29,7 +29,7 @@ public final class ScannedColumns {
         Schema all = layout.schema();
         this.stored = wanted.stream().filter(name -> all.indexOf(name) >= 0).toList();
         this.schema = new Schema(wanted.stream()
-                .map(name -> all.indexOf(name) >= 0 ? all.field(all.indexOf(name)) : new Field(name, TEXT))
+                .map(name -> all.indexOf(name) >= 0 ? all.field(name) : new Field(name, TEXT))
                 .toList());
     }
 

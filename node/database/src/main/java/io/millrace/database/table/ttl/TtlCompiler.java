@@ -139,7 +139,7 @@ final class TtlCompiler {
             throw new UserException(ErrorCode.NO_SUCH_COLUMN_IN_TABLE,
                     "A TTL cannot change " + column + ": table " + table.name() + " stores no such column");
         }
-        return schema.field(schema.indexOf(column));
+        return schema.field(column);
     }
 
     private Set<String> keyColumns() {
