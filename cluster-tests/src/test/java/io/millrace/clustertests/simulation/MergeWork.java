@@ -113,7 +113,7 @@ final class MergeWork {
     }
 
     private boolean optimize(TableMerges table) {
-        return table.optimize(new OptimizeRequest(Optional.empty(), dice.oneIn(2), MergeRule.KEEP_ALL, TIMEOUT),
+        return table.optimize(new OptimizeRequest(Optional.empty(), dice.oneIn(2), MergeRule.KEEP_ALL, TIMEOUT, false),
                 Allowance.unlimited());
     }
 

@@ -249,7 +249,8 @@ final class NodeProcess {
         MaintenanceLimits limits = new MaintenanceLimits(Duration.ofMillis(dice.between(700, 4_000)),
                 world.plan().keptEntries(),
                 world.plan().hashWindow());
-        kept.push(untilDone(() -> new LogMaintenance(all, context, new Leases(znodes, ephemerals), limits)));
+        kept.push(untilDone(() -> new LogMaintenance(all, context, new Leases(znodes, ephemerals), "", limits,
+                () -> {})));
         kept.push(new Scrub(all, context, new ScrubLimits(Duration.ofMillis(1_500), 1 << 20)));
         if (isStopping) {
             throw new Stopped();

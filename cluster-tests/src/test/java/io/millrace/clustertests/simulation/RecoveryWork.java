@@ -110,7 +110,8 @@ final class RecoveryWork {
                     process.merges()
                             .find(target.id())
                             .orElseThrow()
-                            .optimize(new OptimizeRequest(Optional.empty(), false, MergeRule.KEEP_ALL, MERGE_TIME),
+                            .optimize(new OptimizeRequest(Optional.empty(), false, MergeRule.KEEP_ALL, MERGE_TIME,
+                                    false),
                                     Allowance.unlimited());
                 }
             } catch (RetriableException | UnknownOutcomeException | SupersededException | UserException e) {

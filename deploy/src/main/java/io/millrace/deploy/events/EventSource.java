@@ -5,9 +5,6 @@ package io.millrace.deploy.events;
  */
 public interface EventSource {
 
-    /** The name by which command lines know this source. */
-    String name();
-
     /** The space that {@link #write} asks for, in bytes; no event is longer. */
     int maxBytes();
 

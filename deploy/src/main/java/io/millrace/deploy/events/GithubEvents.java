@@ -98,11 +98,6 @@ public final class GithubEvents implements EventSource {
     }
 
     @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
     public int maxBytes() {
         return MAX_BYTES;
     }

@@ -27,11 +27,6 @@ public final class UserEvents implements EventSource {
     }
 
     @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
     public int maxBytes() {
         return MAX_BYTES;
     }

@@ -14,10 +14,6 @@ package io.millrace.jmh.growth;
  */
 record GrowthPlan(int nodes, int replicas, int topicPartitions, int logEntries, int flushMs, int cycleMs,
         int seconds, boolean isRouted) {
-    GrowthPlan(int nodes, int replicas, int topicPartitions, int logEntries, int flushMs, int cycleMs, int seconds) {
-        this(nodes, replicas, topicPartitions, logEntries, flushMs, cycleMs, seconds, false);
-    }
-
     GrowthPlan {
         if (nodes < 1 || replicas < 1 || replicas > nodes || topicPartitions < 1 || logEntries < 0 || flushMs < cycleMs
                 || cycleMs < 1

@@ -4,6 +4,7 @@ import io.millrace.deploy.cli.CommandException;
 import io.millrace.storage.s3.S3Address;
 import io.millrace.storage.s3.S3Limits;
 import io.millrace.storage.s3.S3Login;
+import io.millrace.storage.s3.S3Options;
 import io.millrace.storage.s3.S3Store;
 import java.io.File;
 import java.io.IOException;
@@ -101,6 +102,7 @@ public record LocalBucket(String url) {
     public long sizeBytes() {
         LongAdder bytes = new LongAdder();
         try (S3Store objects = new S3Store(S3Address.parse(url + "/"), new S3Login.Anonymous(), Optional.empty(),
+                S3Options.USUAL,
                 S3Limits.USUAL)) {
             objects.list("", object -> bytes.add(object.sizeBytes()));
         }

@@ -9,9 +9,11 @@ import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.storage.store.PartStore;
 import io.millrace.storage.store.Preparation;
 import io.millrace.storage.store.StoredPart;
+import io.millrace.storage.transfer.ClientGuard;
 import io.millrace.storage.transfer.PeerAddress;
 import io.millrace.storage.transfer.RefusedException;
 import io.millrace.storage.transfer.TransferClient;
+import io.millrace.storage.transfer.TransferGuard;
 import io.millrace.storage.transfer.TransferServer;
 import io.millrace.values.type.Block;
 import java.io.IOException;
@@ -36,7 +38,7 @@ public class FetchBenchmark extends Throughput {
     public String events = "github";
 
     private final Teardown teardown = new Teardown();
-    private final TransferClient client = new TransferClient(ScratchNode.CLUSTER, TIMEOUT, TIMEOUT);
+    private final TransferClient client = new TransferClient(ScratchNode.CLUSTER, TIMEOUT, TIMEOUT, ClientGuard.NONE);
     private List<PartFact> parts;
     private PeerAddress origin;
     private PartStore store;
@@ -50,7 +52,8 @@ public class FetchBenchmark extends Throughput {
         parts = write(stages, node.store());
         String host = InetAddress.getLoopbackAddress().getHostAddress();
         TransferServer server = teardown.add(
-                TransferServer.start(host, 0, ScratchNode.CLUSTER, node.replicas().source(), TIMEOUT));
+                TransferServer.start(host, 0, ScratchNode.CLUSTER, node.replicas().source(), TIMEOUT,
+                        TransferGuard.NONE));
         origin = new PeerAddress(host, server.port(), false);
         Scratch scratch = teardown.add(Scratch.of(null));
         store = teardown.add(PartStore.open(scratch.directory(), StoreOptions.DEFAULT));

@@ -5,6 +5,7 @@ import io.millrace.catalog.definition.CatalogMachine;
 import io.millrace.catalog.definition.Completion;
 import io.millrace.database.table.TableLifecycle;
 import io.millrace.database.table.insert.TableWriter;
+import io.millrace.database.table.mergetree.InsertLimits;
 import io.millrace.jmh.workload.Workload;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.execution.SelectExecutor;
@@ -73,7 +74,7 @@ public class QueryBenchmark extends Throughput {
         TableWriter writer = node.tables()
                 .inserts()
                 .writer(catalog.require(QualifiedName.of(Catalog.DEFAULT_DATABASE, "events")),
-                        new TableWriter.Options(false, "", 0, true, TIMEOUT));
+                        new TableWriter.Options(false, "", 0, true, TIMEOUT, true, InsertLimits.NONE));
         blocks.forEach(block -> writer.write(block, null));
     }
 

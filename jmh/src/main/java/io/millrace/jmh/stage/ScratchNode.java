@@ -41,6 +41,7 @@ import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.storage.store.PartStore;
 import io.millrace.storage.table.TableStorage;
+import io.millrace.storage.transfer.ClientGuard;
 import io.millrace.storage.transfer.TransferClient;
 import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.text.FormatSettings;
@@ -75,7 +76,8 @@ final class ScratchNode implements AutoCloseable {
         WriterFence fence = WriterFence.open(znodes, Ticker.SYSTEM, NAME, "installation", "instance", TIMEOUT);
         ReplicaContext context = new ReplicaContext(store, znodes, fence,
                 new Committer(znodes, fence, TIMEOUT, Failpoints.NONE), ephemerals, new Members(znodes, ephemerals),
-                new TransferClient(CLUSTER, TIMEOUT, TIMEOUT), Ticker.SYSTEM, Threads.PLATFORM, InstantSource.system(),
+                new TransferClient(CLUSTER, TIMEOUT, TIMEOUT, ClientGuard.NONE), Ticker.SYSTEM, Threads.PLATFORM,
+                InstantSource.system(),
                 TableStorage.randomPartIds(), Failpoints.NONE,
                 (where, failure) -> System.err.println(where + ": " + failure));
         replicas = teardown.add(new Replicas(context));
@@ -86,7 +88,7 @@ final class ScratchNode implements AutoCloseable {
                 new ServerDefaults(() -> QueryContext.builder(Principal.NODE).build(), ZoneOffset.UTC,
                         FormatSettings.defaults(ZoneOffset.UTC), Path.of("user_files")),
                 new StorageServices(replicas, new BlockInserter(context, TIMEOUT),
-                        new MergeServices(merges, limits, new Counter(), new Counter()),
+                        new MergeServices(merges, limits, new Counter(), new Counter(), Map.of()),
                         new Retention(context, merges,
                                 new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY)),
                         new Macros(Map.of("replica", NAME)), NodeCalls.alone(context.fence().node()),

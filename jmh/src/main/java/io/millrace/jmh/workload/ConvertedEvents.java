@@ -33,11 +33,6 @@ final class ConvertedEvents implements EventSource {
     }
 
     @Override
-    public String name() {
-        return json.name();
-    }
-
-    @Override
     public int maxBytes() {
         return json.maxBytes();
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class GrowthTest {
     private static GrowthFigures shardsOfThree(int nodes) {
-        return GrowthSimulation.run(new GrowthPlan(nodes, 3, nodes * 4, 0, 5000, 25, 5));
+        return GrowthSimulation.run(new GrowthPlan(nodes, 3, nodes * 4, 0, 5000, 25, 5, false));
     }
 
     @Test
@@ -39,8 +39,8 @@ final class GrowthTest {
 
     @Test
     void aBlockReadsAndWritesInProportionToItsReplicasNotToTheirSquare() {
-        GrowthFigures three = GrowthSimulation.run(new GrowthPlan(3, 3, 12, 0, 5000, 25, 5));
-        GrowthFigures thirty = GrowthSimulation.run(new GrowthPlan(30, 30, 120, 0, 5000, 25, 5));
+        GrowthFigures three = GrowthSimulation.run(new GrowthPlan(3, 3, 12, 0, 5000, 25, 5, false));
+        GrowthFigures thirty = GrowthSimulation.run(new GrowthPlan(30, 30, 120, 0, 5000, 25, 5, false));
         assertThat(thirty.readsABlock() / 30).isLessThanOrEqualTo(three.readsABlock() / 3 * 1.5);
         assertThat(thirty.writesABlock() / 30).isLessThanOrEqualTo(three.writesABlock() / 3 * 1.5);
     }

@@ -41,8 +41,4 @@ public record BackupTable(UUID uuid, List<String> partitions, @Stored(last = tru
     public long rowCount() {
         return rows.stream().mapToLong(BackupRows::rowCount).sum();
     }
-
-    public long sizeBytes() {
-        return rows.stream().mapToLong(BackupRows::sizeBytes).sum();
-    }
 }

@@ -190,8 +190,7 @@ final class LoadService implements LoadReport {
     }
 
     private UserException notOpen(UUID table) {
-        Optional<TableEntry> entry = catalog.stagedTable(table)
-                .or(() -> catalog.byUuid(table));
+        Optional<TableEntry> entry = catalog.stagedTable(table).or(() -> catalog.byUuid(table));
         return new UserException(ErrorCode.CANNOT_RESTORE_TABLE, entry.flatMap(tables::reason)
                 .orElse("Table " + entry.map(each -> each.name().toString()).orElse(table.toString())
                         + " was dropped or detached on node " + storage.nodeName()));

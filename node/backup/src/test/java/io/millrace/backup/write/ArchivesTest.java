@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.backup.format.BackupManifest;
 import io.millrace.backup.format.BackupReader;
+import io.millrace.backup.format.BackupRows;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.Catalogs;
@@ -139,7 +140,8 @@ final class ArchivesTest {
         assertThat(names(one.catalog())).containsExactly("t");
         assertThat(names(one.withFeeders())).containsExactly("k", "n", "t", "v1", "v2");
         assertThat(one.ledgers()).extracting(ledger -> ledger.key().group()).containsExactly("k");
-        assertThat(one.table(scene.uuid("t")).sizeBytes()).isEqualTo(1 << 16);
+        assertThat(one.table(scene.uuid("t")).rows().stream().mapToLong(BackupRows::sizeBytes).sum())
+                .isEqualTo(1 << 16);
         assertThat(one.table(scene.uuid("t")).partitions()).containsExactly("2");
         assertThat(one.catalog().functions().byName()).isEmpty();
         assertThat(one.notices()).isEmpty();

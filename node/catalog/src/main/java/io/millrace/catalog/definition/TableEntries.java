@@ -57,7 +57,8 @@ final class TableEntries {
                             + " either ENGINE or an existing table in a TO clause");
         }
         QualifiedName inner = innerName(Objects.requireNonNull(s.name().database()), Objects.requireNonNull(s.uuid()));
-        TableEntry table = table(DdlStatement.CreateTable.of(inner, UUID.nameUUIDFromBytes(("inner/" + s.uuid()).getBytes(StandardCharsets.UTF_8)), s.definition(), s.storage()));
+        UUID uuid = UUID.nameUUIDFromBytes(("inner/" + s.uuid()).getBytes(StandardCharsets.UTF_8));
+        TableEntry table = table(DdlStatement.CreateTable.of(inner, uuid, s.definition(), s.storage()));
         return List.of(table, view(s, inner));
     }
 

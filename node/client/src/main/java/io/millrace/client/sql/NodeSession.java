@@ -37,11 +37,6 @@ public final class NodeSession implements AutoCloseable {
         return connectionWords;
     }
 
-    /** The node's host, as the command line gives it. */
-    public String host() {
-        return options.host();
-    }
-
     /** The node's HTTP interface, as in {@code http://127.0.0.1:8123}. */
     public String url() {
         return SqlConnection.urlOf(options);

@@ -30,8 +30,7 @@ public final class FeedingTables {
             } else if (table.kind() == TableKind.KAFKA) {
                 connect(table.name(), DeadLetterTables.LETTERS);
             }
-            table.passesTo()
-                    .ifPresent(target -> connect(table.name(), target));
+            table.passesTo().ifPresent(target -> connect(table.name(), target));
         });
     }
 

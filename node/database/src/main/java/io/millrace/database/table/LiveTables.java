@@ -3,7 +3,6 @@ package io.millrace.database.table;
 import io.millrace.catalog.access.Principals;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
-import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.definition.Definitions;
@@ -21,7 +20,6 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.ClusterTables;
 import io.millrace.sql.table.FileTables;
-import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
 import io.millrace.sql.table.TopicTables;
@@ -150,14 +148,6 @@ public final class LiveTables implements TableResolver {
         } catch (UserException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
-    }
-
-    /** The columns that an INSERT without a list, or with one, may name, and those that it fills by default. */
-    public TableDefinition definition(TableEntry entry) {
-        if (entry.kind() == TableKind.MATERIALIZED_VIEW) {
-            return definition(catalog.require(entry.target().orElseThrow()));
-        }
-        return liveOf(entry).rows().definition();
     }
 
     /** Empties a table that has no parts, on this node. */

@@ -91,7 +91,7 @@ record ViewCheck(Catalog old, Catalog next, TableServices services, LiveTables l
     private Stream<TableEntry> viewsLeadingTo(QualifiedName table) {
         Map<Optional<QualifiedName>, List<TableEntry>> writers = next.tables()
                 .filter(each -> !each.isDetached())
-                .collect(Collectors.groupingBy(each -> each.passesTo()));
+                .collect(Collectors.groupingBy(TableEntry::passesTo));
         Set<QualifiedName> reached = new HashSet<>(Set.of(table));
         Deque<QualifiedName> open = new ArrayDeque<>(reached);
         List<TableEntry> found = new ArrayList<>();

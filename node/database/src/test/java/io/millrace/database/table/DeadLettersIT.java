@@ -40,6 +40,7 @@ import io.millrace.database.table.insert.LetterReplay;
 import io.millrace.database.table.insert.ReplayPlan;
 import io.millrace.database.table.insert.TableFixture;
 import io.millrace.database.table.insert.TableWriter;
+import io.millrace.database.table.mergetree.InsertLimits;
 import io.millrace.database.table.ttl.Retention;
 import io.millrace.ingest.block.BlockTrace;
 import io.millrace.ingest.block.MessageRows;
@@ -395,7 +396,8 @@ final class DeadLettersIT {
         atStep.put("insert.1.before", () -> { throw new UserException(ErrorCode.MEMORY_LIMIT_EXCEEDED, "no room"); });
         assertThatThrownBy(() -> commit(block(false, "1,1"))).isInstanceOf(UserException.class).hasMessage("no room");
         tables.inserts()
-                .writer(Catalogs.table(catalog, "other"), new TableWriter.Options(false, "", 0, true, TIMEOUT))
+                .writer(Catalogs.table(catalog, "other"),
+                        new TableWriter.Options(false, "", 0, true, TIMEOUT, true, InsertLimits.NONE))
                 .write(select("SELECT 'x' AS id"), null);
         assertThatThrownBy(() -> commit(block(true, "1,1", "2,2"))).isInstanceOf(UserException.class)
                 .hasMessageContaining("view default.v");

@@ -194,13 +194,13 @@ final class LiveTablesTest {
         try (Run run = new Run()) {
             run.lifecycle.start(catalog);
             TableWriter writer = run.tables.inserts()
-                    .writer(entry, new TableWriter.Options(false, "", 0, false, TIMEOUT));
+                    .writer(entry, new TableWriter.Options(false, "", 0, false, TIMEOUT, true, InsertLimits.NONE));
             writer.write(TableFixture.row(Map.of("x", 1L)), null);
             writer.write(TableFixture.row(Map.of("x", 2L)), null);
             BackPressure pressure = new BackPressure("default.a",
                     run.replicas.find(entry.uuid()).orElseThrow().storage().index(),
                     new MergeSettings(100, 1 << 20, 0, 0, 2),
-                    new MergeServices(run.merges, MergeLimits.ofMachine(), new Counter(), new Counter()),
+                    new MergeServices(run.merges, MergeLimits.ofMachine(), new Counter(), new Counter(), Map.of()),
                     Ticker.SYSTEM);
             assertThatThrownBy(() -> pressure.admit(List.of(PartitionIds.ALL), InsertLimits.NONE, true))
                     .isInstanceOf(RetriableException.class)
@@ -295,7 +295,7 @@ final class LiveTablesTest {
         try (Run run = new Run()) {
             run.lifecycle.start(catalog);
             run.tables.inserts()
-                    .writer(table, new TableWriter.Options(false, "", 0, false, TIMEOUT))
+                    .writer(table, new TableWriter.Options(false, "", 0, false, TIMEOUT, true, InsertLimits.NONE))
                     .write(TableFixture.row(Map.of("x", 1L)), null);
             CatalogStep kept = DroppedTables.keep(CatalogMachine.apply(catalog, Catalogs.parse("DROP TABLE default.a")),
                     0);

@@ -22,7 +22,7 @@ public final class ResortedTable extends ProjectedTable {
         super(projection, scan.table().definition(), scan.request()
                 .columns()
                 .stream()
-                .map(name -> projection.schema().field(name))
+                .map(projection.schema()::field)
                 .toList());
         this.ofKeys = ofKeys;
     }

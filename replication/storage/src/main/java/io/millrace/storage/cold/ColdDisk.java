@@ -48,11 +48,6 @@ public final class ColdDisk implements AutoCloseable {
                 Threads.PLATFORM, Ticker.SYSTEM);
     }
 
-    /** Without metrics. */
-    public static ColdDisk open(String name, ObjectStore objects, Optional<CacheSpace> cache) {
-        return open(name, objects, cache, Meters.NONE);
-    }
-
     public static ColdDisk open(String name, ObjectStore objects, Optional<CacheSpace> cache, Threads threads,
             Ticker ticker) {
         return new ColdDisk(name, Optional.of(objects), cache, ColdTimeouts.USUAL, ColdMemory.ofHeap(), Meters.NONE,

@@ -226,7 +226,8 @@ final class MergeScheduler {
         runs.add(new ArrayList<>());
         for (PartRecord part : parts) {
             Optional<VisiblePart> here = index.describe(part.partId());
-            if (!runs.getLast().isEmpty() && !runs.getLast().getLast().fact().coldDisk().equals(part.fact().coldDisk())) {
+            if (!runs.getLast().isEmpty()
+                    && !runs.getLast().getLast().fact().coldDisk().equals(part.fact().coldDisk())) {
                 runs.add(new ArrayList<>());
             }
             if (here.isPresent() && isWithinReach(part.fact()) && !here.get().stored().mergeNotes().isUnsorted()

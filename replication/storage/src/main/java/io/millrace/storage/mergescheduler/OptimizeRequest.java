@@ -14,9 +14,4 @@ import java.util.Optional;
  * @param skipsMerged whether a single part that is the result of a merge is left alone even with FINAL
  */
 public record OptimizeRequest(Optional<String> partition, boolean isFinal, MergeRule extraRule, Duration maxWait,
-        boolean skipsMerged) {
-    /** Skips nothing. */
-    public OptimizeRequest(Optional<String> partition, boolean isFinal, MergeRule extraRule, Duration maxWait) {
-        this(partition, isFinal, extraRule, maxWait, false);
-    }
-}
+        boolean skipsMerged) {}

@@ -64,7 +64,8 @@ record MoveCommit(MoveContext context, MovedTable table, MovedRows rows, String 
         ops.addAll(
                 new JointCommit.Entries(replica.path(), replica.tableId(), guard.structureVersions(), List.of(leaving))
                         .plan(znodes));
-        ops.addAll(new JointCommit.Entries(target.path(), replica.tableId(), Map.of(), LogEntry.PartsAdded.inTurns(token, target.replica(), copies)).plan(znodes));
+        List<LogEntry> entries = List.copyOf(LogEntry.PartsAdded.inTurns(token, target.replica(), copies));
+        ops.addAll(new JointCommit.Entries(target.path(), replica.tableId(), Map.of(), entries).plan(znodes));
         long appliedIndex = replica.view().appliedIndex();
         context.reach(MoveFailpoints.BEFORE_COMMIT);
         try {

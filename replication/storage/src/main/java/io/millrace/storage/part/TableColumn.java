@@ -26,15 +26,7 @@ public record TableColumn(int id, String name, DataType type, @Nullable String d
     }
 
     public TableColumn(int id, String name, DataType type) {
-        this(id, name, type, null);
-    }
-
-    public TableColumn(int id, String name, DataType type, @Nullable String defaultExpression) {
-        this(id, name, type, defaultExpression, ColumnCodec.DEFAULT);
-    }
-
-    public TableColumn(int id, String name, DataType type, @Nullable String defaultExpression, ColumnCodec codec) {
-        this(id, name, type, defaultExpression, codec, 0);
+        this(id, name, type, null, ColumnCodec.DEFAULT, 0);
     }
 
     /** Whether the part has the column, and its values and statistics can be used as they are. */

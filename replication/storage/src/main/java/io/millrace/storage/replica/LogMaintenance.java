@@ -42,10 +42,6 @@ public final class LogMaintenance implements AutoCloseable {
     private final Map<UUID, Long> tidiedAt = new HashMap<>();
     private final Loop loop;
 
-    public LogMaintenance(Replicas replicas, ReplicaContext context, Leases leases, MaintenanceLimits limits) {
-        this(replicas, context, leases, "", limits, () -> {});
-    }
-
     /**
      * @param shard of this node: the lease owner maintains the tables that it has replicas of, so each shard has a lease of its own
      * @param clusterMaintenance maintenance that belongs to no table; may fail as that of a table does, and several nodes may do it at once

@@ -29,10 +29,6 @@ public final class S3Store implements ObjectStore {
     private final S3Limits limits;
     private final Bucket bucket;
 
-    public S3Store(S3Address address, S3Login login, Optional<String> region, S3Limits limits) {
-        this(address, login, region, S3Options.USUAL, limits);
-    }
-
     /** @param region for a host that names none */
     public S3Store(S3Address address, S3Login login, Optional<String> region, S3Options options, S3Limits limits) {
         this.address = address;

@@ -33,11 +33,6 @@ public final class TransferClient implements PartTransfers {
     private final KeptConnections kept = new KeptConnections();
     private final PeerWarnings complaints = new PeerWarnings();
 
-    /** For a cluster without certificates and secret. */
-    public TransferClient(String clusterId, Duration connectTimeout, Duration stallTimeout) {
-        this(clusterId, connectTimeout, stallTimeout, ClientGuard.NONE);
-    }
-
     /** @param stallTimeout how long a peer may send nothing */
     public TransferClient(String clusterId, Duration connectTimeout, Duration stallTimeout, ClientGuard guard) {
         this.clusterId = clusterId;

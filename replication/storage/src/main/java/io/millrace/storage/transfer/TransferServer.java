@@ -46,13 +46,6 @@ public final class TransferServer implements AutoCloseable {
         open.add(listener);
     }
 
-    /** Binds and serves everybody, without TLS. */
-    public static TransferServer start(String host, int port, String clusterId, TransferSource source,
-            Duration idleTimeout)
-            throws IOException {
-        return start(host, port, clusterId, source, idleTimeout, TransferGuard.NONE);
-    }
-
     /**
      * Binds and serves.
      *

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.meter.Meters;
 import io.millrace.storage.medium.PartDirectory;
 import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.medium.PartInput;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ColdFileTest {
     private final MemoryObjects bucket = new MemoryObjects(() -> 0);
     private final ObjectStore objects = bucket.at("");
-    private final ColdDisk disk = ColdDisk.open("s3", objects, Optional.empty());
+    private final ColdDisk disk = ColdDisk.open("s3", objects, Optional.empty(), Meters.NONE);
 
     @AfterEach
     void close() {

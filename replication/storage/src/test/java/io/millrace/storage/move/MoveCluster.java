@@ -7,6 +7,7 @@ import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.MutationCommand;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.Versioned;
@@ -78,7 +79,7 @@ public final class MoveCluster extends MemoryCluster<MoveCluster.Node> {
 
         private Node(String name, MemoryDisk disk) {
             super(MoveCluster.this, name, disk);
-            useColdDisks(List.of(ColdDisk.open("s3", bucket.at(""), Optional.empty())));
+            useColdDisks(List.of(ColdDisk.open("s3", bucket.at(""), Optional.empty(), Meters.NONE)));
             table = replicas
                     .open(new ReplicaSpec(TABLE, TablePath.of(TABLE, shard()), name, KeyValueRecipe.LAYOUT, "k, v"));
             Merges allMerges = startMerges(MergeLimits.of(1, 1 << 28));

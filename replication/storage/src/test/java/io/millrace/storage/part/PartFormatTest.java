@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PartFormatTest {
@@ -240,8 +241,8 @@ class PartFormatTest {
         GranuleStatistics doubles = new GranuleStatistics(NumberType.FLOAT64, 2);
         doubles.add(new DoubleColumn(new double[] {3, Double.NaN, -1}, 0, 3));
         doubles.add(new DoubleColumn(new double[] {3, 5, -1}, 0, 3));
-        assertThat(((DoubleColumn) doubles.min()).copyValues()).containsExactly(Double.NEGATIVE_INFINITY, -1);
-        assertThat(((DoubleColumn) doubles.max()).copyValues()).containsExactly(Double.POSITIVE_INFINITY, 5);
+        assertThat(valuesOf((DoubleColumn) doubles.min())).containsExactly(Double.NEGATIVE_INFINITY, -1);
+        assertThat(valuesOf((DoubleColumn) doubles.max())).containsExactly(Double.POSITIVE_INFINITY, 5);
         GranuleStatistics nullable = new GranuleStatistics(DataTypes.parse("Nullable(Int32)"), 2);
         nullable.add(new NullableColumn(new byte[] {1, 0, 0}, 0, new IntColumn(new int[] {-99, 4, 7}, 0, 3)));
         nullable.add(new NullableColumn(new byte[] {1}, 0, new IntColumn(new int[] {-99}, 0, 1)));
@@ -262,5 +263,9 @@ class PartFormatTest {
         assertThat(manifest.column(34).min()).isNull();
         assertThat(manifest.column(28).type()).isEqualTo(DataTypes.parse("Nullable(Int64)"));
         assertThat(manifest.column(28).min()).isNotNull();
+    }
+
+    private static double[] valuesOf(DoubleColumn column) {
+        return IntStream.range(0, column.rowCount()).mapToDouble(column::valueAt).toArray();
     }
 }

@@ -6,6 +6,7 @@ import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.meter.Meters;
 import io.millrace.storage.cold.ColdDisk;
 import io.millrace.storage.medium.PartDirectory;
 import io.millrace.storage.memory.LayoutRecipe;
@@ -79,7 +80,7 @@ final class ColdCluster extends MemoryCluster<ColdCluster.Node> {
             super(ColdCluster.this, name, disk);
             useColdDisks(Stream.of("s3", "far")
                     .filter(_ -> hasColdDisks)
-                    .map(each -> ColdDisk.open(each, bucket.at(each + "/"), Optional.empty()))
+                    .map(each -> ColdDisk.open(each, bucket.at(each + "/"), Optional.empty(), Meters.NONE))
                     .toList());
             replica = replicas.open(new ReplicaSpec(TestNode.TABLE, TestNode.PATH, name, TestNode.LAYOUT, "a UInt64"));
             merges = startMerges(LIMITS);
@@ -125,7 +126,7 @@ final class ColdCluster extends MemoryCluster<ColdCluster.Node> {
         }
 
         void optimize() {
-            table.optimize(new OptimizeRequest(Optional.empty(), true, MergeRule.KEEP_ALL, TIMEOUT),
+            table.optimize(new OptimizeRequest(Optional.empty(), true, MergeRule.KEEP_ALL, TIMEOUT, false),
                     Allowance.unlimited());
         }
 

@@ -246,7 +246,7 @@ final class HandoversIT {
                 a.hooks.clear();
                 a.table.merges().drop(part -> part.minBlock() == 2, "test", TIMEOUT);
                 a.table.merges()
-                        .optimize(new OptimizeRequest(Optional.empty(), true, MergeRule.KEEP_ALL, TIMEOUT),
+                        .optimize(new OptimizeRequest(Optional.empty(), true, MergeRule.KEEP_ALL, TIMEOUT, false),
                                 Allowance.unlimited());
             });
             a.run(changes -> changes.moveTo(a.other, "all"));

@@ -121,7 +121,7 @@ final class RepairOrderIT {
                 switch (step) {
                     case "insert" -> pieces.add(insert(node, replica));
                     case "merge" ->
-                        table.optimize(new OptimizeRequest(Optional.empty(), true, MergeRule.KEEP_ALL, TIMEOUT),
+                        table.optimize(new OptimizeRequest(Optional.empty(), true, MergeRule.KEEP_ALL, TIMEOUT, false),
                                 Allowance.unlimited());
                     default -> mutate(table, replica);
                 }
@@ -145,7 +145,7 @@ final class RepairOrderIT {
             TableMerges table = merges.register(replica, () -> recipe);
             VisiblePart first = insert(node, replica);
             VisiblePart second = insert(node, replica);
-            table.optimize(new OptimizeRequest(Optional.empty(), true, MergeRule.KEEP_ALL, TIMEOUT),
+            table.optimize(new OptimizeRequest(Optional.empty(), true, MergeRule.KEEP_ALL, TIMEOUT, false),
                     Allowance.unlimited());
             PartFact missing = replica.storage().partSet().getFirst().fact();
             long laterMutation = missing.mutatedUpTo() + 100;

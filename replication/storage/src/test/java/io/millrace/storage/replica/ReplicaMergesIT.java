@@ -87,7 +87,8 @@ final class ReplicaMergesIT {
         }
 
         boolean optimize(MergeRule rule) {
-            return table.optimize(new OptimizeRequest(Optional.empty(), true, rule, TIMEOUT), Allowance.unlimited());
+            return table.optimize(new OptimizeRequest(Optional.empty(), true, rule, TIMEOUT, false),
+                    Allowance.unlimited());
         }
 
         void refuseFetches() {
@@ -215,7 +216,7 @@ final class ReplicaMergesIT {
             a.insert(2);
             await(() -> !a.replica.changes().livePeers().isEmpty());
             OptimizeRequest impatient = new OptimizeRequest(Optional.empty(), true, MergeRule.KEEP_ALL,
-                    Duration.ofMillis(500));
+                    Duration.ofMillis(500), false);
             assertFails(ErrorCode.TIMEOUT_EXCEEDED, () -> a.table.optimize(impatient, Allowance.unlimited()));
             b.hooks.clear();
             assertThat(a.optimize(MergeRule.KEEP_ALL)).isTrue();

@@ -21,7 +21,9 @@ import io.millrace.storage.table.InsertRows;
 import io.millrace.storage.table.PartitionIds;
 import io.millrace.storage.table.RowPartitions;
 import io.millrace.storage.table.TableStorage;
+import io.millrace.storage.transfer.ClientGuard;
 import io.millrace.storage.transfer.TransferClient;
+import io.millrace.storage.transfer.TransferGuard;
 import io.millrace.storage.transfer.TransferServer;
 import io.millrace.values.column.LongColumnBuilder;
 import io.millrace.values.type.Block;
@@ -69,12 +71,14 @@ final class TestNode implements AutoCloseable {
         store = PartStore.open(directory, StoreOptions.DEFAULT, failpoints, InstantSource.system());
         context = new ReplicaContext(store, znodes, fence,
                 new Committer(znodes, fence, Duration.ofMinutes(1), failpoints),
-                ephemerals, members, new TransferClient("cluster", Duration.ofSeconds(20), Duration.ofSeconds(20)),
+                ephemerals, members, new TransferClient("cluster", Duration.ofSeconds(20), Duration.ofSeconds(20),
+                        ClientGuard.NONE),
                 ticker, Threads.PLATFORM, java.time.InstantSource.system(),
                 TableStorage.randomPartIds(), failpoints,
                 (where, failure) -> faults.add(failure));
         replicas = new Replicas(context);
-        server = TransferServer.start("127.0.0.1", 0, "cluster", replicas.source(), Duration.ofSeconds(30));
+        server = TransferServer.start("127.0.0.1", 0, "cluster", replicas.source(), Duration.ofSeconds(30),
+                TransferGuard.NONE);
         members.register(NodeInfo.of(name, "installation-" + name, fence.instanceId(), "test", 0,
                 Map.of("transfer", "127.0.0.1:" + server.port()), Map.of()));
         inserter = new BlockInserter(context, Duration.ofMinutes(1));

@@ -38,7 +38,8 @@ final class S3StoreIT extends ObjectStoreContract {
     }
 
     private static ObjectStore open(String url, String secret) {
-        return new S3Store(S3Address.parse(url), new S3Login.Keys(SeaweedFs.KEY, secret, ""), Optional.empty(), SMALL);
+        return new S3Store(S3Address.parse(url), new S3Login.Keys(SeaweedFs.KEY, secret, ""), Optional.empty(),
+                S3Options.USUAL, SMALL);
     }
 
     @Test

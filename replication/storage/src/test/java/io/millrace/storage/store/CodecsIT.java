@@ -57,7 +57,7 @@ class CodecsIT {
 
     /** Writes and verifies a part with one column. */
     private long storedBytes(ColumnCodec codec, long[] values, int granuleCount) {
-        TableLayout layout = new TableLayout(0, List.of(new TableColumn(0, "v", NumberType.INT64, null, codec)),
+        TableLayout layout = new TableLayout(0, List.of(new TableColumn(0, "v", NumberType.INT64, null, codec, 0)),
                 List.of());
         PartSpec spec = new PartSpec(new PartId(1, ++partCount), new UUID(1, 1), "all", layout, 1, List.of());
         try (Preparation preparation = store.begin("merge"); StreamedPart result = preparation.stream(spec)) {

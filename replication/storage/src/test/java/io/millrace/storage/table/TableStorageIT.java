@@ -7,6 +7,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
+import io.millrace.storage.part.ColumnCodec;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
@@ -292,7 +293,7 @@ class TableStorageIT {
         TableStorage table = TableStorage.open(store, TABLE, SMALL_LAYOUT);
         publish(table, table.prepare("a", small(1, 1, 2)), 1);
         List<TableColumn> columns = new ArrayList<>(SMALL_LAYOUT.columns());
-        columns.add(new TableColumn(2, "s", DataTypes.parse("Nullable(Int64)"), "7"));
+        columns.add(new TableColumn(2, "s", DataTypes.parse("Nullable(Int64)"), "7", ColumnCodec.DEFAULT, 0));
         TableLayout next = new TableLayout(1, columns, List.of("k"));
         table.updateLayout(next);
         try (PartSnapshot snapshot = table.snapshot()) {

@@ -7,6 +7,7 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.memory.MemoryZooKeeper;
+import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
@@ -194,7 +195,7 @@ final class LogAdoptionTest {
     @Test
     void aColdPartThatOnlyThisNodeHasKeepsItsPlaceAndItsObjectAndAMoveInDoubtIsNoInsert() {
         try (ColdDisks disks = new ColdDisks(
-                List.of(ColdDisk.open("s3", new MemoryObjects(() -> 0).at(""), Optional.empty())))) {
+                List.of(ColdDisk.open("s3", new MemoryObjects(() -> 0).at(""), Optional.empty(), Meters.NONE)))) {
             store.coldParts().use(disks);
             PartId moved;
             PartId inDoubt;
@@ -218,7 +219,7 @@ final class LogAdoptionTest {
     @Test
     void aPreparedColdPartFromAnotherShardIsKeptLikeAnInsert() {
         try (ColdDisks disks = new ColdDisks(
-                List.of(ColdDisk.open("s3", new MemoryObjects(() -> 0).at(""), Optional.empty())))) {
+                List.of(ColdDisk.open("s3", new MemoryObjects(() -> 0).at(""), Optional.empty(), Meters.NONE)))) {
             store.coldParts().use(disks);
             PartId arrived;
             try (TableStorage table = TableStorage.open(store, TABLE, LAYOUT)) {

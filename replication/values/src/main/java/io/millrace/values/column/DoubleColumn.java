@@ -1,7 +1,6 @@
 package io.millrace.values.column;
 
 import io.millrace.values.allowance.Allowance;
-import java.util.Arrays;
 
 /**
  * 64-bit values.
@@ -34,11 +33,6 @@ public record DoubleColumn(double[] values, int offset, int rowCount) implements
             out[i] = values[offset + rows[i]];
         }
         return new DoubleColumn(out, 0, count);
-    }
-
-    /** A copy of the values in this view. */
-    public double[] copyValues() {
-        return Arrays.copyOfRange(values, offset, offset + rowCount);
     }
 
     @Override

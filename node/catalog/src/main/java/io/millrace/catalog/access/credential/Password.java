@@ -41,7 +41,10 @@ public record Password(Kind kind, String text) implements Secret {
         return switch (kind) {
             case PLAIN -> password;
             case SHA256_HEX -> HexFormat.of().formatHex(Hashing.algorithm("SHA-256").digest(bytes));
-            case DOUBLE_SHA1_HEX -> HexFormat.of().formatHex(Hashing.algorithm("SHA-1").digest(Hashing.algorithm("SHA-1").digest(bytes)));
+            case DOUBLE_SHA1_HEX -> {
+                MessageDigest sha1 = Hashing.algorithm("SHA-1");
+                yield HexFormat.of().formatHex(sha1.digest(sha1.digest(bytes)));
+            }
             case BCRYPT -> throw new IllegalArgumentException("bcrypt needs a salt");
         };
     }

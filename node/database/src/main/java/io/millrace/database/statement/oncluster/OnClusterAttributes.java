@@ -148,6 +148,6 @@ record OnClusterAttributes(Kind kind, Principal principal, String database, Stri
     /** The table that had this name. */
     Optional<TableEntry> now(QualifiedName name, Catalog catalog) {
         return Optional.ofNullable(tables.get(name.inDatabase(database)))
-                .flatMap(uuid -> catalog.byUuid(uuid));
+                .flatMap(catalog::byUuid);
     }
 }

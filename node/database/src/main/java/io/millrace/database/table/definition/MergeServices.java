@@ -14,11 +14,6 @@ import java.util.Map;
 public record MergeServices(Merges merges, MergeLimits limits, Counter delayedInserts,
         Counter rejectedInserts, Map<String, String> tableDefaults) {
 
-    public MergeServices(Merges merges, MergeLimits limits, Counter delayedInserts,
-            Counter rejectedInserts) {
-        this(merges, limits, delayedInserts, rejectedInserts, Map.of());
-    }
-
     public MergeServices withDefaults(Map<String, String> settings) {
         return new MergeServices(merges, limits, delayedInserts, rejectedInserts, Map.copyOf(settings));
     }
@@ -28,6 +23,7 @@ public record MergeServices(Merges merges, MergeLimits limits, Counter delayedIn
                 meters.counter("ClickHouseProfileEvents_DelayedInserts",
                         "Blocks that were delayed because a partition has too many parts."),
                 meters.counter("ClickHouseProfileEvents_RejectedInserts",
-                        "Times that a block was refused because a partition has too many parts."));
+                        "Times that a block was refused because a partition has too many parts."),
+                Map.of());
     }
 }

@@ -15,8 +15,8 @@ final class BlockHashes {
     }
 
     private static BlockHash of(String text) {
-        ByteBuffer digest = ByteBuffer
-                .wrap(Hashing.algorithm("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+        byte[] hash = Hashing.algorithm("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+        ByteBuffer digest = ByteBuffer.wrap(hash);
         return new BlockHash(digest.getLong(), digest.getLong());
     }
 }

@@ -82,11 +82,6 @@ public final class TableWriter implements InsertWriter {
      */
     public record Options(boolean deduplicate, String token, long maxPartitions, boolean optimize, Duration timeout,
             boolean deduplicateInViews, InsertLimits limits) {
-        /** With the default of the other settings. */
-        public Options(boolean deduplicate, String token, long maxPartitions, boolean optimize, Duration timeout) {
-            this(deduplicate, token, maxPartitions, optimize, timeout, true, InsertLimits.NONE);
-        }
-
         public Options withDeduplication(boolean isOn, String otherToken) {
             return new Options(isOn, otherToken, maxPartitions, optimize, timeout, deduplicateInViews, limits);
         }

@@ -42,6 +42,7 @@ import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.insert.TableFixture;
 import io.millrace.database.table.insert.TableWriter;
+import io.millrace.database.table.mergetree.InsertLimits;
 import io.millrace.database.table.mutation.MutationPlanner;
 import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.sql.execution.SelectExecutor;
@@ -168,7 +169,7 @@ final class RetentionTest {
 
     private void insert(String query) {
         tables.inserts()
-                .writer(table(), new TableWriter.Options(false, "", 100, true, TIMEOUT))
+                .writer(table(), new TableWriter.Options(false, "", 100, true, TIMEOUT, true, InsertLimits.NONE))
                 .write(select(query), null);
     }
 
@@ -211,7 +212,8 @@ final class RetentionTest {
     @Test
     void coldPartsHaveTheirOwnRoundsSoThatNoOtherWaitsForTheBucket() {
         MemoryObjects bucket = new MemoryObjects(() -> 0);
-        try (ColdDisks disks = new ColdDisks(List.of(ColdDisk.open("s3", bucket.at(""), Optional.empty())))) {
+        try (ColdDisks disks = new ColdDisks(List.of(ColdDisk.open("s3", bucket.at(""), Optional.empty(),
+                Meters.NONE)))) {
             store.coldParts().use(disks);
             var _ = members.clusterId("cluster");
             create("", "TTL d + 100", "");

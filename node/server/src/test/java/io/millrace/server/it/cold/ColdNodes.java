@@ -10,6 +10,7 @@ import io.millrace.storage.object.ObjectStore;
 import io.millrace.storage.s3.S3Address;
 import io.millrace.storage.s3.S3Limits;
 import io.millrace.storage.s3.S3Login;
+import io.millrace.storage.s3.S3Options;
 import io.millrace.storage.s3.S3Store;
 import io.millrace.storage.s3.SeaweedFs;
 import java.io.IOException;
@@ -36,7 +37,7 @@ final class ColdNodes implements AutoCloseable {
         this.directory = directory;
         s3 = new SeaweedFs(directory.resolve("s3"));
         bucket = new S3Store(S3Address.parse(s3.url("cold")), new S3Login.Keys(SeaweedFs.KEY, SeaweedFs.SECRET, ""),
-                Optional.empty(), S3Limits.USUAL);
+                Optional.empty(), S3Options.USUAL, S3Limits.USUAL);
         zooKeeper = EmbeddedZooKeeper.start(directory.resolve("zookeeper"), "127.0.0.1", 0);
         first = start("n1", storage());
         second = start("n2", storage());

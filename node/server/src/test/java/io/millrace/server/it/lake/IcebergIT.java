@@ -9,6 +9,7 @@ import io.millrace.server.main.TestNode;
 import io.millrace.storage.s3.S3Address;
 import io.millrace.storage.s3.S3Limits;
 import io.millrace.storage.s3.S3Login;
+import io.millrace.storage.s3.S3Options;
 import io.millrace.storage.s3.S3Store;
 import io.millrace.storage.s3.SeaweedFs;
 import java.net.http.HttpResponse;
@@ -122,7 +123,7 @@ final class IcebergIT {
                 insert)).isEmpty();
         try (S3Store house = new S3Store(S3Address.parse(s3.url("house")),
                 new S3Login.Keys(SeaweedFs.KEY, SeaweedFs.SECRET, ""),
-                Optional.empty(), S3Limits.USUAL)) {
+                Optional.empty(), S3Options.USUAL, S3Limits.USUAL)) {
             assertThat(house.find("big").orElseThrow().version()).as("the tag of two pieces").endsWith("-2");
         }
         assertThat(node.ask("s3_uri_style=virtual_hosted", "CREATE TABLE styled (id Int64) ENGINE = IcebergS3(house)"))

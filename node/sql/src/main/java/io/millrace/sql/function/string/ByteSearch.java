@@ -3,7 +3,6 @@ package io.millrace.sql.function.string;
 import io.millrace.sql.function.string.RegexpProgram.Kind;
 import io.millrace.sql.function.string.RegexpProgram.Step;
 import io.millrace.values.allowance.Allowance;
-import io.millrace.values.text.FieldText;
 import io.millrace.values.text.Utf8;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -131,7 +130,7 @@ final class ByteSearch implements RegularExpression.Search {
             // Not a switch: its jump table is predicted worse than these tests.
             Kind kind = step.kind();
             if (kind == Kind.TEXT) {
-                at = FieldText.after(step.bytes(), text, at, end);
+                at = afterText(step.bytes(), at);
             } else if (kind == Kind.ONE) {
                 at = at < end && step.bytes()[text[at] & 0xFF] != 0 ? at + characterLength(at) : NONE;
             } else if (kind == Kind.MANY) {
@@ -170,6 +169,18 @@ final class ByteSearch implements RegularExpression.Search {
         long before = pairs[(int) (pair >>> 6)];
         pairs[(int) (pair >>> 6)] = before | 1L << pair;
         return (before & 1L << pair) == 0;
+    }
+
+    private int afterText(byte[] wanted, int at) {
+        if (wanted.length > end - at) {
+            return NONE;
+        }
+        for (int i = 0; i < wanted.length; i++) {
+            if (text[at + i] != wanted[i]) {
+                return NONE;
+            }
+        }
+        return at + wanted.length;
     }
 
     private int afterMany(int number, Step step, int start) {
