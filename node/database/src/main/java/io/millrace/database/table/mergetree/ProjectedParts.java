@@ -58,7 +58,7 @@ record ProjectedParts(MergeTreeSource table, CompiledProjection projection) impl
     }
 
     private Field stored(String column) {
-        return projection.schema().field(column);
+        return projection.schema().field(schema().indexOf(column));
     }
 
     @Override
