@@ -168,7 +168,7 @@ public final class Readiness implements NodeHealth {
         String reading = "the log of " + name(catalog, replica.tableId()) + " is being read";
         waitingFor = reading;
         ReplicaSummary view = replica.view();
-        if (view.phase() == ReplicaPhase.GONE || view.phase() == ReplicaPhase.CLOSED) {
+        if (view.phase().isOver()) {
             return true;
         }
         // A replica that has not compared its disk with the log may only seem to be at its end.
@@ -265,7 +265,7 @@ public final class Readiness implements NodeHealth {
             String problem = !reason.isEmpty() ? "Replication delay is unknown: " + reason
                     : parts == null ? "" : parts + " missing";
             long delaySeconds = parts == null ? 0 : TimeUnit.NANOSECONDS.toSeconds(ticker.nanoTime() - parts.sinceNs);
-            table(now.catalog.catalog(), replica.tableId()).ifPresent(table -> delays
+            now.catalog.catalog().byUuid(replica.tableId()).ifPresent(table -> delays
                     .add(new ReplicaDelay(table.database(), table.name().name(), delaySeconds, delaySeconds, problem)));
         }
         return delays;
@@ -300,11 +300,7 @@ public final class Readiness implements NodeHealth {
     }
 
     static String name(Catalog catalog, UUID table) {
-        return table(catalog, table).map(entry -> entry.name().toString()).orElse("table " + table);
-    }
-
-    private static Optional<TableEntry> table(Catalog catalog, UUID id) {
-        return catalog.tables().filter(table -> table.uuid().equals(id)).findFirst();
+        return catalog.byUuid(table).map(entry -> entry.name().toString()).orElse("table " + table);
     }
 
     /** Parts of one table that are not here, and since when. */

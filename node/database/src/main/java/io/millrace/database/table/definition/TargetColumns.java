@@ -44,7 +44,7 @@ public final class TargetColumns {
         this.table = table;
         this.zone = zone;
         this.contexts = contexts;
-        this.stored = Definitions.storedSchema(table);
+        this.stored = table.storedSchema();
         this.nested = new NestedArrays(table.columns());
     }
 
@@ -72,7 +72,7 @@ public final class TargetColumns {
             try {
                 return computation.get();
             } catch (UserException e) {
-                throw new UserException(e.code(), e.getMessage() + ": while computing column " + name, e);
+                throw e.withDetail(": while computing column " + name);
             }
         }
     }

@@ -82,11 +82,6 @@ public final class TableWriter implements InsertWriter {
      */
     public record Options(boolean deduplicate, String token, long maxPartitions, boolean optimize, Duration timeout,
             boolean deduplicateInViews, InsertLimits limits) {
-        /** With the default of the other settings. */
-        public Options(boolean deduplicate, String token, long maxPartitions, boolean optimize, Duration timeout) {
-            this(deduplicate, token, maxPartitions, optimize, timeout, true, InsertLimits.NONE);
-        }
-
         public Options withDeduplication(boolean isOn, String otherToken) {
             return new Options(isOn, otherToken, maxPartitions, optimize, timeout, deduplicateInViews, limits);
         }
@@ -214,7 +209,7 @@ public final class TableWriter implements InsertWriter {
         try (PreparedWrites insert = prepare(UUID.randomUUID() + tokenEnding, routed, hashes, optimize)) {
             CommitOutcome outcome = commit(insert);
             isCommitted = true;
-            hasMetOtherRows = results(outcome).stream()
+            hasMetOtherRows = outcome.targets().stream()
                     .anyMatch(result -> result instanceof TargetResult.AlreadyThere there
                             && !there.existingToken().endsWith(tokenEnding));
             wasRepeated = isRepeat(outcome, hasMetOtherRows);
@@ -246,16 +241,8 @@ public final class TableWriter implements InsertWriter {
         }
     }
 
-    private static List<? extends TargetResult> results(CommitOutcome outcome) {
-        return switch (outcome) {
-            case CommitOutcome.Duplicate duplicate -> duplicate.targets();
-            case CommitOutcome.Committed committed -> committed.targets();
-            case CommitOutcome.Fenced _,CommitOutcome.Overtaken _,CommitOutcome.TableGone _ -> List.of();
-        };
-    }
-
     private static boolean isRepeat(CommitOutcome outcome, boolean staysDropped) {
-        List<? extends TargetResult> targets = results(outcome);
+        List<? extends TargetResult> targets = outcome.targets();
         return !targets.isEmpty() && targets.getFirst() instanceof TargetResult.AlreadyThere first
                 && (staysDropped || first.droppedPartitions().isEmpty());
     }

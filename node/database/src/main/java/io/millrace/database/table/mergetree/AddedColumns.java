@@ -90,8 +90,7 @@ public final class AddedColumns {
         } catch (UserException e) {
             failures.add(e);
             computed.put(column.name(), () -> {
-                throw new UserException(e.code(),
-                        e.getMessage() + ": in the default of column " + column.name() + " of " + table, e);
+                throw e.withDetail(": in the default of column " + column.name() + " of " + table);
             });
         }
     }
@@ -229,7 +228,7 @@ public final class AddedColumns {
         List<Column> values = new ArrayList<>();
         for (String required : expression.requiredColumns()) {
             compute(required, columns, rowCount);
-            fields.add(layout.schema().field(layout.schema().indexOf(required)));
+            fields.add(layout.schema().field(required));
             values.add(Objects.requireNonNull(columns.get(required)));
         }
         columns.put(name, expression.apply(new Block(new Schema(fields), values, rowCount)).getFirst());
