@@ -95,7 +95,8 @@ final class Feed {
             case TupleColumn c -> {
                 to.beginRecord();
                 for (int i = 0; i < c.elements().size(); i++) {
-                    int field = ((TupleType) to.type()).hasNames() ? to.fieldIndex(((TupleType) type).nameAt(i)) : i;
+                    TupleType target = (TupleType) to.type();
+                    int field = target.hasNames() ? target.names().indexOf(((TupleType) type).nameAt(i)) : i;
                     if (field >= 0) {
                         put(type.innerTypes().get(i), c.elements().get(i), row, to.field(field));
                     }

@@ -287,11 +287,6 @@ public final class TypedInput {
         require(values instanceof TupleColumnBuilder, "a record");
     }
 
-    /** The index of a field, or -1 if the type has no such field. Fields without names are called "1", "2" and so on. */
-    public int fieldIndex(String field) {
-        return fieldNames.indexOf(field);
-    }
-
     /** @param index from 0 */
     public TypedInput field(int index) {
         if (index >= fieldNames.size()) {

@@ -107,29 +107,26 @@ public final class DataTypeParser {
     }
 
     private String word() {
+        return run("_", "a type name is missing");
+    }
+
+    /** Letters, digits and the given signs; at least one. */
+    private String run(String signs, String ifMissing) {
         skipSpace();
         int start = at;
-        while (at < text.length() && (Character.isLetterOrDigit(text.charAt(at)) || text.charAt(at) == '_')) {
+        while (at < text.length()
+                && (Character.isLetterOrDigit(text.charAt(at)) || signs.indexOf(text.charAt(at)) >= 0)) {
             at++;
         }
         if (start == at) {
-            throw syntax("a type name is missing");
+            throw syntax(ifMissing);
         }
         return text.substring(start, at);
     }
 
     /** A name or a number, as it is written. */
     public String token() {
-        skipSpace();
-        int start = at;
-        while (at < text.length()
-                && (Character.isLetterOrDigit(text.charAt(at)) || "_.+-".indexOf(text.charAt(at)) >= 0)) {
-            at++;
-        }
-        if (start == at) {
-            throw syntax("a name or a number is missing");
-        }
-        return text.substring(start, at);
+        return run("_.+-", "a name or a number is missing");
     }
 
     public int integer() {
@@ -196,19 +193,16 @@ public final class DataTypeParser {
     }
 
     public void open(String name) {
-        if (!peek('(')) {
+        if (!skip('(')) {
             throw new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
-                    name + " data type family needs arguments: "
-                            + text);
+                    name + " data type family needs arguments: " + text);
         }
-        at++;
     }
 
     public void close() {
-        if (!peek(')')) {
+        if (!skip(')')) {
             throw syntax("')' is missing");
         }
-        at++;
     }
 
     public boolean comma() {

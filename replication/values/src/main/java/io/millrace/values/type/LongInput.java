@@ -26,7 +26,7 @@ public final class LongInput {
 
     public static LongInput of(Column column, boolean signed) {
         if (column instanceof ConstColumn c) {
-            return new LongInput(of(c.single(), signed).copy(1), 0, 0);
+            return new LongInput(new long[] {of(c.single(), signed).at(0)}, 0, 0);
         }
         int n = column.rowCount();
         return switch (column) {
@@ -82,13 +82,5 @@ public final class LongInput {
 
     public long at(int row) {
         return values[offset + row * step];
-    }
-
-    private long[] copy(int rowCount) {
-        long[] out = new long[rowCount];
-        for (int i = 0; i < rowCount; i++) {
-            out[i] = at(i);
-        }
-        return out;
     }
 }

@@ -26,12 +26,10 @@ public final class TypeTraits {
 
     /** Nullable(type) where there is such a type; an array stays as it is. */
     public static DataType asNullable(DataType type) {
-        return switch (type) {
-            case NullableType n -> n;
-            case LowCardinalityType lc -> lc.inner() instanceof NullableType ? lc
-                    : new LowCardinalityType(new NullableType(lc.inner()));
-            default -> type.canBeNullable() ? new NullableType(type) : type;
-        };
+        if (type instanceof LowCardinalityType lc) {
+            return lc.isNullable() ? lc : new LowCardinalityType(new NullableType(lc.inner()));
+        }
+        return type.canBeNullable() ? new NullableType(type) : type;
     }
 
     /** Without LowCardinality at any depth. */

@@ -116,7 +116,7 @@ final class DecimalCasts {
         for (DataType t : types) {
             if (t instanceof DecimalType d) {
                 scale = Math.max(scale, d.scale());
-                digits = Math.max(digits, maxPrecision(d) - d.scale());
+                digits = Math.max(digits, d.maxPrecision() - d.scale());
             } else if (NumberRules.isFloating(t)) {
                 return NumberType.FLOAT64;
             } else {
@@ -133,15 +133,6 @@ final class DecimalCasts {
             throw NoCommonType.of(types, "some of them have no lossless conversion to Decimal");
         }
         return new DecimalType(precision <= 9 ? 9 : precision <= 18 ? 18 : precision <= 38 ? 38 : 76, scale);
-    }
-
-    private static int maxPrecision(DecimalType d) {
-        return switch (d.widthBytes()) {
-            case 4 -> 9;
-            case 8 -> 18;
-            case 16 -> 38;
-            default -> 76;
-        };
     }
 
     /** From integers and decimals, while the result fits a long. */

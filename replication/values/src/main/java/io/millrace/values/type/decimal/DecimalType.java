@@ -32,6 +32,11 @@ public record DecimalType(int precision, int scale) implements DataType {
         return precision <= 9 ? 4 : precision <= 18 ? 8 : precision <= 38 ? 16 : 32;
     }
 
+    /** The greatest precision of its width. */
+    public int maxPrecision() {
+        return precision <= 9 ? 9 : precision <= 18 ? 18 : precision <= 38 ? 38 : 76;
+    }
+
     @Override
     public String text() {
         return "Decimal(" + precision + ", " + scale + ")";

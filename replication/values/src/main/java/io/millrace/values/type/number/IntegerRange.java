@@ -45,9 +45,11 @@ public final class IntegerRange {
      */
     public void check(byte[] b, int from, int endExclusive, long wrapped, boolean isNegative) {
         if (!wraps && !holds(b, from, endExclusive, wrapped, isNegative)) {
-            throw new ParseFailure(ErrorCode.ARGUMENT_OUT_OF_BOUND, "Value "
-                    + ParseFailure.shown(b, from, endExclusive, 100) + " is out of range of type " + typeName + ": "
-                    + text(false) + " to " + text(true) + " (input_format_integer_overflow = 'wrap' cuts it off)",
+            throw new ParseFailure(ErrorCode.ARGUMENT_OUT_OF_BOUND,
+                    "Value " + ParseFailure.shown(b, from, endExclusive, 100) + " is out of range of type " + typeName
+                            + ": " + (type.isSigned() ? ~max : 0) + " to "
+                            + Long.toUnsignedString(isLongUnsigned ? -1 : max)
+                            + " (input_format_integer_overflow = 'wrap' cuts it off)",
                     endExclusive);
         }
     }
@@ -71,12 +73,5 @@ public final class IntegerRange {
         }
         long limit = isNegative ? type.isSigned() ? max + 1 : 0 : max;
         return Long.compareUnsigned(wrapped, limit) <= 0;
-    }
-
-    private String text(boolean ofMax) {
-        if (!ofMax) {
-            return type.isSigned() ? Long.toString(-max - 1) : "0";
-        }
-        return isLongUnsigned ? Long.toUnsignedString(-1) : Long.toString(max);
     }
 }
