@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Finds the field for one column, and builds the steps to it. */
 final class CapnMatcher {
@@ -92,7 +91,7 @@ final class CapnMatcher {
         if (field.byDefault().isCompound() && !isOutput) {
             throw unsupported("the default of field " + field.name() + " is a list or a struct");
         }
-        if (field.tag() != CapnField.NO_TAG && isOutput && (optionalValue(owner) == null || path.size() > 1)) {
+        if (field.tag() != CapnField.NO_TAG && isOutput && (owner.optionalValue() == null || path.size() > 1)) {
             throw unsupported("the field " + field.name()
                     + " is in a union. Only a whole union of a value and Void can be written");
         }
@@ -131,7 +130,7 @@ final class CapnMatcher {
 
     private CapnStep wholeStruct(CapnField field, DataType plain) {
         CapnStruct struct = field.type().resolveStruct();
-        CapnField optional = optionalValue(struct);
+        CapnField optional = struct.optionalValue();
         if (optional != null) {
             return step(struct, List.of(optional), plain);
         }
@@ -164,17 +163,6 @@ final class CapnMatcher {
         return Stream.of(Spelling.values())
                 .flatMap(spelling -> struct.fields().stream().filter(field -> spelling.matches(name, field)))
                 .findFirst();
-    }
-
-    /** The value, if the struct is only a union of a value and Void. */
-    private static @Nullable CapnField optionalValue(CapnStruct struct) {
-        List<CapnField> values = struct.fields()
-                .stream()
-                .filter(field -> field.type().kind() != CapnType.Kind.VOID)
-                .toList();
-        return struct.fields().size() == 2 && values.size() == 1 && values.getFirst().tag() != CapnField.NO_TAG
-                ? values.getFirst()
-                : null;
     }
 
     private UserException mismatch(CapnField field, DataType type) {

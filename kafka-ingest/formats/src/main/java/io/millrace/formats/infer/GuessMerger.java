@@ -201,9 +201,6 @@ final class GuessMerger {
 
     /** Versions of one schema. */
     private static @Nullable Guess declared(DataType a, DataType b) {
-        if (a.equals(b)) {
-            return new Guess.Declared(a);
-        }
         try {
             return new Guess.Declared(Supertype.of(List.of(a, b)));
         } catch (UserException e) {

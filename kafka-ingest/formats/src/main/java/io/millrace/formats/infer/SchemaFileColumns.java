@@ -130,13 +130,8 @@ final class SchemaFileColumns {
         if (struct.fields().stream().allMatch(field -> field.tag() == CapnField.NO_TAG)) {
             return tuple(fields(struct, depth));
         }
-        List<CapnField> values = struct.fields()
-                .stream()
-                .filter(field -> field.type().kind() != CapnType.Kind.VOID)
-                .toList();
-        DataType only = struct.fields().size() == 2 && values.size() == 1
-                ? type(name, values.getFirst().type(), depth + 1)
-                : null;
+        CapnField value = struct.optionalValue();
+        DataType only = value == null ? null : type(name, value.type(), depth + 1);
         if (only == null || !only.canBeNullable()) {
             throw new UserException(ErrorCode.CAPN_PROTO_BAD_TYPE,
                     "The field " + name + " is a union, but not of Void and a plain type");

@@ -4,7 +4,6 @@ import io.millrace.formats.layout.BlockEncoder;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
-import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.Shape;
@@ -87,8 +86,7 @@ public final class NativeEncoder implements BlockEncoder {
             if (block.rowCount() == 0) {
                 continue;
             }
-            Column c = block.column(i);
-            column(sent.valueType(), c instanceof ConstColumn k ? k.copyFull() : c, out);
+            column(sent.valueType(), Columns.full(block.column(i)), out);
         }
     }
 

@@ -2,6 +2,7 @@ package io.millrace.formats.output;
 
 import io.millrace.formats.arrow.ArrowWriter;
 import io.millrace.formats.avro.AvroContainerWriter;
+import io.millrace.formats.capnproto.CapnRowOutput;
 import io.millrace.formats.layout.BlockEncoder;
 import io.millrace.formats.layout.HeaderLines;
 import io.millrace.formats.layout.JsonColumnsKind;
@@ -83,12 +84,7 @@ public final class OutputFormats {
             case "jsoncompacteachrow" -> new JsonEachRowEncoder(schema, settings, true, false, header);
             case "jsoncompactstringseachrow" -> new JsonEachRowEncoder(schema, settings, true, true, header);
             case "rowbinary" -> new RowBinaryEncoder(schema, settings, header);
-            default -> {
-                if (header != HeaderLines.NONE) {
-                    throw unknown(name);
-                }
-                yield plain(name, lower, schema, settings);
-            }
+            default -> plain(name, lower, schema, settings);
         };
     }
 
@@ -99,10 +95,8 @@ public final class OutputFormats {
             case "rawblob" -> new DelimitedEncoder(schema, settings, Notation.RAW_BYTES, HeaderLines.NONE);
             case "lineasstring" -> new DelimitedEncoder(schema, settings, Notation.TSV_RAW, HeaderLines.NONE);
             case "values" -> new ValuesEncoder(schema, settings);
-            case "json" -> new JsonEncoder(schema, settings, false, false);
-            case "jsonstrings" -> new JsonEncoder(schema, settings, false, true);
-            case "jsoncompact" -> new JsonEncoder(schema, settings, true, false);
-            case "jsoncompactstrings" -> new JsonEncoder(schema, settings, true, true);
+            case "json", "jsonstrings", "jsoncompact", "jsoncompactstrings" ->
+                new JsonEncoder(schema, settings, lower.contains("compact"), lower.contains("strings"));
             case "jsoneachrow", "jsonlines", "jsonl", "ndjson" ->
                 new JsonEachRowEncoder(schema, settings, false, false, HeaderLines.NONE);
             case "jsonstringseachrow" -> new JsonEachRowEncoder(schema, settings, false, true, HeaderLines.NONE);
@@ -114,7 +108,7 @@ public final class OutputFormats {
             case "protobufsingle" -> new ProtobufEncoder(schema, settings, ProtobufFraming.SINGLE);
             case "protobuflist" -> new ProtobufEncoder(schema, settings, ProtobufFraming.LIST);
             case "protobufconfluent" -> new ProtobufEncoder(schema, settings, ProtobufFraming.CONFLUENT);
-            case "capnproto" -> new CapnProtoEncoder(schema, settings);
+            case "capnproto" -> new CapnRowOutput(schema, settings);
             case "msgpack" -> new MsgPackOutput(schema, settings);
             case "bsoneachrow" -> new BsonOutput(schema, settings);
             case "jsoncolumns" -> new JsonColumnsEncoder(schema, settings, JsonColumnsKind.NAMED);
@@ -125,17 +119,13 @@ public final class OutputFormats {
             case "xml" -> new XmlEncoder(schema, settings);
             case "markdown", "md" -> new MarkdownEncoder(schema, settings);
             case "vertical" -> new VerticalEncoder(schema, settings);
-            case "pretty", "prettymonoblock" -> new PrettyEncoder(schema, settings, PrettyGrid.Style.FULL, true);
-            case "prettynoescapes", "prettynoescapesmonoblock" ->
-                new PrettyEncoder(schema, settings, PrettyGrid.Style.FULL, false);
-            case "prettycompact", "prettycompactmonoblock" ->
-                new PrettyEncoder(schema, settings, PrettyGrid.Style.COMPACT, true);
-            case "prettycompactnoescapes", "prettycompactnoescapesmonoblock" ->
-                new PrettyEncoder(schema, settings, PrettyGrid.Style.COMPACT, false);
-            case "prettyspace", "prettyspacemonoblock" ->
-                new PrettyEncoder(schema, settings, PrettyGrid.Style.SPACE, true);
-            case "prettyspacenoescapes", "prettyspacenoescapesmonoblock" ->
-                new PrettyEncoder(schema, settings, PrettyGrid.Style.SPACE, false);
+            case "pretty", "prettymonoblock", "prettynoescapes", "prettynoescapesmonoblock" ->
+                new PrettyEncoder(schema, settings, PrettyGrid.Style.FULL, !lower.contains("noescapes"));
+            case "prettycompact", "prettycompactmonoblock", "prettycompactnoescapes",
+                    "prettycompactnoescapesmonoblock" ->
+                new PrettyEncoder(schema, settings, PrettyGrid.Style.COMPACT, !lower.contains("noescapes"));
+            case "prettyspace", "prettyspacemonoblock", "prettyspacenoescapes", "prettyspacenoescapesmonoblock" ->
+                new PrettyEncoder(schema, settings, PrettyGrid.Style.SPACE, !lower.contains("noescapes"));
             case "avro" -> new AvroContainerWriter(schema, settings);
             case "avroconfluent" -> new AvroConfluentEncoder(schema, settings);
             case "orc" -> new OrcWriter(schema, settings);
@@ -143,11 +133,7 @@ public final class OutputFormats {
             case "arrow" -> new ArrowWriter(schema.fields(), settings, false);
             case "arrowstream" -> new ArrowWriter(schema.fields(), settings, true);
             case "native" -> new NativeEncoder(schema, settings, 0);
-            default -> throw unknown(name);
+            default -> throw new UserException(ErrorCode.UNKNOWN_FORMAT, "Unknown format " + name);
         };
-    }
-
-    private static UserException unknown(String name) {
-        return new UserException(ErrorCode.UNKNOWN_FORMAT, "Unknown format " + name);
     }
 }

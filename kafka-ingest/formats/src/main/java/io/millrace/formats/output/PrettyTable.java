@@ -7,6 +7,7 @@ import io.millrace.values.text.Integers;
 import io.millrace.values.text.Utf8;
 import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 
 /** Draws rows as a table. Made for one drawing. */
@@ -67,23 +68,12 @@ final class PrettyTable {
 
     /** Columns the table takes. */
     int widthWithNumbers() {
-        int total = 1 + numberWidth;
-        for (int width : widths) {
-            total += width + 3;
-        }
-        return total;
+        return 1 + numberWidth + Arrays.stream(widths).sum() + 3 * widths.length;
     }
 
     /** Whether a value is drawn on several lines. */
     boolean hasMultilineValues() {
-        for (PrettyRow row : rows) {
-            for (byte[] cell : row.cells()) {
-                if (lineEnd(cell, 0) < cell.length) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        return rows.stream().flatMap(row -> row.cells().stream()).anyMatch(cell -> lineEnd(cell, 0) < cell.length);
     }
 
     private int cellWidth(byte[] text, int prefix) {

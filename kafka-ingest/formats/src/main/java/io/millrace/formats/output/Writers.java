@@ -16,10 +16,7 @@ public final class Writers {
 
     public Writers(Schema schema, FormatSettings settings, boolean validUtf8) {
         FormatSettings all = validUtf8 ? settings.with(FormatSetting.OUTPUT_FORMAT_JSON_VALIDATE_UTF8, "1") : settings;
-        this.fields = new ValueWriter[schema.size()];
-        for (int i = 0; i < fields.length; i++) {
-            fields[i] = schema.field(i).type().newWriter(all);
-        }
+        this.fields = schema.fields().stream().map(field -> field.type().newWriter(all)).toArray(ValueWriter[]::new);
     }
 
     /** Takes the block whose rows are to be written next. */

@@ -10,9 +10,13 @@ import io.millrace.values.text.TextEscapes;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 
 /** XML. */
 final class XmlEncoder implements BlockEncoder {
+    /** A column whose name is not a valid XML name gets the tag "field". */
+    private static final Pattern TAG = Pattern.compile("[A-Za-z_][\\w.-]*");
+
     private final Schema schema;
     private final Writers writers;
     private final String[] tags;
@@ -23,22 +27,10 @@ final class XmlEncoder implements BlockEncoder {
         this.schema = schema;
         this.writers = new Writers(schema, settings, true);
         this.statisticsWanted = settings.isOn(FormatSetting.OUTPUT_FORMAT_WRITE_STATISTICS);
-        this.tags = new String[schema.size()];
-        for (int i = 0; i < tags.length; i++) {
-            tags[i] = isTag(schema.field(i).name()) ? schema.field(i).name() : "field";
-        }
-    }
-
-    /** A column whose name is not a valid XML name gets the tag "field". */
-    private static boolean isTag(String name) {
-        for (int i = 0; i < name.length(); i++) {
-            char c = name.charAt(i);
-            boolean letter = c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c == '_';
-            if (!letter && (i == 0 || !(c >= '0' && c <= '9' || c == '-' || c == '.'))) {
-                return false;
-            }
-        }
-        return true;
+        this.tags = schema.fields()
+                .stream()
+                .map(field -> TAG.matcher(field.name()).matches() ? field.name() : "field")
+                .toArray(String[]::new);
     }
 
     @Override
