@@ -79,12 +79,7 @@ public record AggregateUse(String name, List<String> parameters, List<DataType> 
             case DateTimeType t -> new DateTimeType(null);
             case DateTime64Type t -> new DateTime64Type(0, null);
             case BoolType t -> NumberType.UINT8;
-            case DecimalType t -> new DecimalType(switch (t.widthBytes()) {
-                case 4 -> 9;
-                case 8 -> 18;
-                case 16 -> 38;
-                default -> 76;
-            }, t.scale());
+            case DecimalType t -> new DecimalType(t.maxPrecision(), t.scale());
             case TupleType t -> new TupleType(t.elements().stream().map(AggregateUse::inLayout).toList());
             default -> type.mapInnerTypes(AggregateUse::inLayout);
         };

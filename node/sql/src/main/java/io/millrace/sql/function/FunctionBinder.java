@@ -5,8 +5,6 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DictionaryColumn;
-import io.millrace.values.column.NullableColumn;
-import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
@@ -17,6 +15,7 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.nothing.NothingType;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Resolves a function and puts around its kernel what most functions have in common: constants, dictionaries, NULLs. */
@@ -59,37 +58,24 @@ public final class FunctionBinder {
             FunctionContext context) {
         List<Argument> plain = arguments.stream().map(Argument::withoutLowCardinality).toList();
         Resolved inner = withNulls(definition, plain, context);
-        int dictionaries = 0;
-        int constants = 0;
-        int at = -1;
-        for (int i = 0; i < arguments.size(); i++) {
-            if (arguments.get(i).isConstant()) {
-                constants++;
-            } else if (arguments.get(i).type() instanceof LowCardinalityType) {
-                dictionaries++;
-                at = i;
-            }
-        }
-        boolean any = arguments.stream().anyMatch(a -> a.type() instanceof LowCardinalityType);
-        boolean alone = dictionaries <= 1 && dictionaries + constants == arguments.size();
-        boolean wraps = any && alone && inner.type().canBeLowCardinality()
-                && !definition.has(Trait.PLAIN_RESULT)
-                && !definition.has(Trait.VOLATILE);
-        boolean[] isLow = new boolean[arguments.size()];
-        boolean anyInside = false;
-        for (int i = 0; i < isLow.length; i++) {
-            isLow[i] = !TypeTraits.withoutLowCardinality(arguments.get(i).type()).equals(arguments.get(i).type());
-            anyInside |= isLow[i];
-        }
-        if (!anyInside) {
+        if (plain.equals(arguments)) {
             return inner;
         }
-        if (!wraps) {
+        boolean[] isLow = new boolean[arguments.size()];
+        for (int i = 0; i < isLow.length; i++) {
+            isLow[i] = !plain.get(i).type().equals(arguments.get(i).type());
+        }
+        List<Argument> varying = arguments.stream().filter(a -> !a.isConstant()).toList();
+        Predicate<Argument> isCoded = a -> a.type() instanceof LowCardinalityType;
+        boolean alone = varying.size() <= 1 && varying.stream().allMatch(isCoded)
+                && arguments.stream().anyMatch(isCoded);
+        if (!alone || !inner.type().canBeLowCardinality() || definition.has(Trait.PLAIN_RESULT)
+                || definition.has(Trait.VOLATILE)) {
             return new Resolved(inner.type(),
                     (columns, rowCount) -> inner.kernel().apply(undictionaried(columns, isLow), rowCount));
         }
         LowCardinalityType type = new LowCardinalityType(inner.type());
-        int dictionaryAt = at;
+        int dictionaryAt = varying.isEmpty() ? -1 : arguments.indexOf(varying.getFirst());
         return new Resolved(type, (columns, rowCount) -> {
             DictionaryColumn source = dictionaryAt >= 0 && columns[dictionaryAt] instanceof DictionaryColumn d ? d
                     : null;
@@ -101,7 +87,7 @@ public final class FunctionBinder {
             int entries = source.dictionary().rowCount();
             Column[] over = new Column[columns.length];
             for (int i = 0; i < columns.length; i++) {
-                over[i] = i == dictionaryAt ? entries(source)
+                over[i] = i == dictionaryAt ? Casts.entries(source)
                         : new ConstColumn(Columns.full(ColumnShapes.withoutDictionary(columns[i]).slice(0, 1)),
                                 entries);
             }
@@ -120,15 +106,6 @@ public final class FunctionBinder {
         return out;
     }
 
-    private static Column entries(DictionaryColumn column) {
-        if (!column.isNullable()) {
-            return column.dictionary();
-        }
-        byte[] mask = new byte[column.dictionary().rowCount()];
-        mask[0] = 1;
-        return new NullableColumn(mask, 0, column.dictionary());
-    }
-
     private static Resolved withNulls(FunctionDefinition definition, List<Argument> arguments,
             FunctionContext context) {
         if (definition.has(Trait.HANDLES_NULLS) || arguments.stream().noneMatch(a -> a.type().isNullable())) {
@@ -139,11 +116,8 @@ public final class FunctionBinder {
         }
         List<Argument> plain = arguments.stream().map(Argument::withoutNullable).toList();
         Resolved inner = definition.function().resolve(plain, context);
-        if (definition.has(Trait.KEEPS_NULLS) && !TypeTraits.asNullable(inner.type()).isNullable()) {
-            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Nested type " + inner.type().text()
-                    + " cannot be inside Nullable type");
-        }
-        DataType type = TypeTraits.asNullable(inner.type());
+        DataType type = definition.has(Trait.KEEPS_NULLS) ? Signatures.nullable(inner.type())
+                : TypeTraits.asNullable(inner.type());
         boolean guarded = definition.has(Trait.MAY_THROW) || !type.isNullable();
         return new Resolved(type, (columns, rowCount) -> overNulls(inner, type, columns, rowCount, guarded));
     }

@@ -69,10 +69,14 @@ public final class Signatures {
         }
     }
 
-    public static void number(String name, List<Argument> arguments, int index) {
-        if (!NumberRules.isNumber(argument(name, arguments, index).type())) {
-            throw illegal(name, arguments, index);
+    /** @throws UserException ILLEGAL_TYPE_OF_ARGUMENT (43) if the type cannot be made Nullable */
+    public static DataType nullable(DataType type) {
+        DataType nullable = TypeTraits.asNullable(type);
+        if (!nullable.isNullable()) {
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                    "Nested type " + type.text() + " cannot be inside Nullable type");
         }
+        return nullable;
     }
 
     public static DataType element(String name, List<Argument> arguments, int index) {

@@ -1,6 +1,7 @@
 package io.millrace.sql.function;
 
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.nothing.NothingType;
@@ -29,6 +30,9 @@ public record Takes(List<Predicate<DataType>> types, int least, int most) {
     public static final Predicate<DataType> TIME = TimeType::isTime;
     /** DateTime or DateTime64. */
     public static final Predicate<DataType> INSTANT = type -> TimeType.isTime(type) && !(type instanceof DateType);
+    /** What can be true, false or NULL. */
+    public static final Predicate<DataType> CONDITION = type -> NumberRules.isNumber(TypeTraits.plain(type))
+            || NothingType.isNothing(type);
     public static final Predicate<DataType> ARRAY = ArrayType.class::isInstance;
     public static final Predicate<DataType> ANYTHING = type -> true;
 

@@ -3,9 +3,9 @@ package io.millrace.sql.aggregate.basic;
 import io.millrace.sql.aggregate.Accumulator;
 import io.millrace.sql.aggregate.state.StateBytes;
 import io.millrace.sql.aggregate.state.StateInput;
+import io.millrace.sql.function.Kernels;
 import io.millrace.values.column.Column;
 import io.millrace.values.text.ByteSink;
-import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
 import java.util.Arrays;
@@ -66,10 +66,8 @@ final class DoubleSum extends Accumulator {
 
     @Override
     protected Column finish(int groupCount) {
-        double[] out = new double[groupCount];
         // Merged parts store these sums, and the bits of a NaN depend on the processor.
-        Arrays.setAll(out, g -> Double.isNaN(sums[g]) ? Double.NaN : sums[g]);
-        return ColumnShapes.ofDoubles(result, out, groupCount);
+        return Kernels.doubles(result, groupCount, g -> Double.isNaN(sums[g]) ? Double.NaN : sums[g]);
     }
 
     @Override

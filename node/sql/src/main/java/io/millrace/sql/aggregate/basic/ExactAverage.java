@@ -3,6 +3,7 @@ package io.millrace.sql.aggregate.basic;
 import io.millrace.sql.aggregate.Accumulator;
 import io.millrace.sql.aggregate.state.ElementCodec;
 import io.millrace.sql.aggregate.state.StateInput;
+import io.millrace.sql.function.Kernels;
 import io.millrace.values.column.Column;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.ColumnShapes;
@@ -13,7 +14,6 @@ import io.millrace.values.type.time.TimeType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
-import java.util.Arrays;
 
 /** avg of all but floating-point numbers: the sum is exact, and only the result is rounded. */
 final class ExactAverage extends Accumulator {
@@ -96,10 +96,8 @@ final class ExactAverage extends Accumulator {
             }
             return ColumnShapes.ofDoubles(NumberType.FLOAT64, out, groupCount);
         }
-        long[] out = new long[groupCount];
         // Of no rows: 1970.
-        Arrays.setAll(out, g -> counts.count(g) == 0 ? 0 : rounded(sums.sum(g), counts.count(g)));
-        return ColumnShapes.ofLongs(type, out, groupCount);
+        return Kernels.longs(type, groupCount, g -> counts.count(g) == 0 ? 0 : rounded(sums.sum(g), counts.count(g)));
     }
 
     /** Halves go to the even neighbour, as in ClickHouse. */

@@ -3,9 +3,9 @@ package io.millrace.sql.aggregate.basic;
 import io.millrace.sql.aggregate.Accumulator;
 import io.millrace.sql.aggregate.state.StateBytes;
 import io.millrace.sql.aggregate.state.StateInput;
+import io.millrace.sql.function.Kernels;
 import io.millrace.values.column.Column;
 import io.millrace.values.text.ByteSink;
-import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.number.NumberType;
@@ -94,9 +94,7 @@ final class FloatAverage extends Accumulator {
 
     @Override
     protected Column finish(int groupCount) {
-        double[] out = new double[groupCount];
-        Arrays.setAll(out, g -> sums[g] / weights[g]);
-        return ColumnShapes.ofDoubles(NumberType.FLOAT64, out, groupCount);
+        return Kernels.doubles(NumberType.FLOAT64, groupCount, g -> sums[g] / weights[g]);
     }
 
     @Override

@@ -29,11 +29,11 @@ public final class CollectingAggregates {
     public static List<AggregateDefinition> definitions() {
         return List.of(
                 define("groupArray", use -> collecting(use, ValueList::new), TAKES_PARAMETERS).alias("array_agg"),
-                define("groupArrayLast", CollectingAggregates::last, TAKES_PARAMETERS),
+                define("groupArrayLast", use -> bounded(use, LastValues::new), TAKES_PARAMETERS),
                 define("groupUniqArray", use -> collecting(use, UniqueValues::new), TAKES_PARAMETERS),
                 define("topK", CollectingAggregates::topK, TAKES_PARAMETERS),
                 define("topKWeighted", CollectingAggregates::weightedTopK, TAKES_PARAMETERS),
-                define("groupArraySorted", CollectingAggregates::sorted, TAKES_PARAMETERS),
+                define("groupArraySorted", use -> bounded(use, LeastValues::new), TAKES_PARAMETERS),
                 define("uniqExact", CollectingAggregates::uniqExact, NEVER_NULL),
                 define("uniq", use -> counting(use, () -> new Uniq(use.types(), Uniq.PRECISION, false)), NEVER_NULL),
                 define("uniqCombined", CollectingAggregates::likeUniq, NEVER_NULL, TAKES_PARAMETERS),
@@ -72,11 +72,6 @@ public final class CollectingAggregates {
         return use.function(new ArrayType(type), () -> accumulator.apply(type, most));
     }
 
-    private static AggregateFunction last(AggregateUse use) {
-        requireCount(use);
-        return collecting(use, LastValues::new);
-    }
-
     private static AggregateFunction topK(AggregateUse use) {
         DataType type = use.onlyType();
         use.requireParameters(0, 2);
@@ -98,16 +93,12 @@ public final class CollectingAggregates {
         return topK(use.withTypes(use.types().subList(0, 1)));
     }
 
-    private static AggregateFunction sorted(AggregateUse use) {
-        requireCount(use);
-        return collecting(use, LeastValues::new);
-    }
-
-    private static void requireCount(AggregateUse use) {
+    private static AggregateFunction bounded(AggregateUse use, BiFunction<DataType, Long, Accumulator> accumulator) {
         if (use.parameters().isEmpty()) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     use.name() + " needs the number of values as its parameter");
         }
+        return collecting(use, accumulator);
     }
 
     /** The parameter is the precision: the sample has at most 2^(precision - 1) hashes. */

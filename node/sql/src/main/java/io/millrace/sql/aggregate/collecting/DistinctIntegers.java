@@ -3,9 +3,9 @@ package io.millrace.sql.aggregate.collecting;
 import io.millrace.sql.aggregate.Accumulator;
 import io.millrace.sql.aggregate.SlidingState;
 import io.millrace.sql.aggregate.state.StateInput;
+import io.millrace.sql.function.Kernels;
 import io.millrace.values.column.Column;
 import io.millrace.values.text.ByteSink;
-import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.number.NumberType;
@@ -102,9 +102,7 @@ final class DistinctIntegers extends DistinctCount implements SlidingState.Sourc
 
     @Override
     protected Column finish(int groupCount) {
-        long[] out = new long[groupCount];
-        Arrays.setAll(out, group -> sets[group] == null ? 0 : sets[group].size());
-        return ColumnShapes.ofLongs(NumberType.UINT64, out, groupCount);
+        return Kernels.longs(NumberType.UINT64, groupCount, group -> sets[group] == null ? 0 : sets[group].size());
     }
 
     @Override

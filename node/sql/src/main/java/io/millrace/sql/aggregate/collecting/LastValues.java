@@ -4,9 +4,8 @@ import io.millrace.sql.aggregate.Accumulator;
 import io.millrace.sql.aggregate.state.ElementCodec;
 import io.millrace.sql.aggregate.state.StateBytes;
 import io.millrace.sql.aggregate.state.StateInput;
-import io.millrace.values.column.ArrayColumn;
+import io.millrace.sql.function.Kernels;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.DataType;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.List;
 
 /** groupArrayLast: the last values of each group in a ring. As in ClickHouse, the result is in the order of the ring. */
 final class LastValues extends Accumulator {
+    private final DataType type;
     private final long most;
     private final ElementCodec codec;
     private final List<List<byte[]>> rings = new ArrayList<>();
@@ -22,6 +22,7 @@ final class LastValues extends Accumulator {
     private long heldBytes;
 
     LastValues(DataType type, long most) {
+        this.type = type;
         this.most = most;
         this.codec = ElementCodec.ofList(type);
     }
@@ -94,15 +95,8 @@ final class LastValues extends Accumulator {
 
     @Override
     protected Column finish(int groupCount) {
-        ColumnBuilder elements = codec.shape().newBuilder(groupCount);
-        int[] offsets = new int[groupCount + 1];
-        for (int g = 0; g < groupCount; g++) {
-            for (byte[] value : rings.get(g)) {
-                codec.decode(value, 0, value.length, elements);
-            }
-            offsets[g + 1] = elements.rowCount();
-        }
-        return new ArrayColumn(offsets, 0, groupCount, elements.build());
+        return Kernels.arrays(type, groupCount,
+                (group, out) -> rings.get(group).forEach(value -> codec.decode(value, 0, value.length, out)));
     }
 
     @Override

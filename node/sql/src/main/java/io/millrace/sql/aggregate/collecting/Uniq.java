@@ -3,11 +3,11 @@ package io.millrace.sql.aggregate.collecting;
 import io.millrace.sql.aggregate.Accumulator;
 import io.millrace.sql.aggregate.state.StateBytes;
 import io.millrace.sql.aggregate.state.StateInput;
+import io.millrace.sql.function.Kernels;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.hash.IntHash;
 import io.millrace.values.text.ByteSink;
-import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.number.NumberType;
 import java.nio.ByteBuffer;
@@ -162,9 +162,7 @@ final class Uniq extends DistinctCount {
 
     @Override
     protected Column finish(int groupCount) {
-        long[] out = new long[groupCount];
-        Arrays.setAll(out, g -> estimate(sizes[g], degrees[g]));
-        return ColumnShapes.ofLongs(NumberType.UINT64, out, groupCount);
+        return Kernels.longs(NumberType.UINT64, groupCount, g -> estimate(sizes[g], degrees[g]));
     }
 
     /** ClickHouse's estimate: a checksum fills the unknown low bits, and collisions of hashes are made up for. */

@@ -6,14 +6,13 @@ import io.millrace.sql.aggregate.state.ElementCodec;
 import io.millrace.sql.aggregate.state.GroupedSet;
 import io.millrace.sql.aggregate.state.StateInput;
 import io.millrace.sql.aggregate.state.ValueLayout;
+import io.millrace.sql.function.Kernels;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.Shape;
 import io.millrace.values.hash.SipHash;
 import io.millrace.values.text.ByteSink;
-import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.number.NumberType;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -102,9 +101,7 @@ final class UniqExact extends DistinctCount implements SlidingState.Source {
     @Override
     protected Column finish(int groupCount) {
         GroupedSet all = keys.entryCount() == 0 ? unhashed : hashAll();
-        long[] out = new long[groupCount];
-        Arrays.setAll(out, all::size);
-        return ColumnShapes.ofLongs(NumberType.UINT64, out, groupCount);
+        return Kernels.longs(NumberType.UINT64, groupCount, all::size);
     }
 
     @Override

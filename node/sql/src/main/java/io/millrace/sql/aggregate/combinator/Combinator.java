@@ -6,6 +6,7 @@ import io.millrace.sql.aggregate.AggregateSignature;
 import io.millrace.sql.aggregate.AggregateUse;
 import io.millrace.sql.aggregate.ArrayElements;
 import io.millrace.sql.aggregate.basic.ExtremeRows;
+import io.millrace.sql.function.Takes;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
@@ -16,7 +17,6 @@ import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.nothing.NothingType;
-import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.state.AggregateName;
 import io.millrace.values.type.state.StateFunctions;
 import io.millrace.values.type.state.StateType;
@@ -104,7 +104,7 @@ public enum Combinator {
     }
 
     private static AggregateFunction conditional(AggregateFunction nested, DataType condition) {
-        if (!NumberRules.isNumber(TypeTraits.plain(condition)) && !NothingType.isNothing(condition)) {
+        if (!Takes.CONDITION.test(condition)) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                     "Illegal type " + condition.text() + " of last argument for aggregate function with If suffix");
         }

@@ -142,9 +142,7 @@ final class TimingSketch implements QuantileSketch {
             left -= bins[bin];
             if (left <= 0) {
                 int step = bin - STEPS_START;
-                int shown = step < 0 ? bin
-                        : STEPS_START + step * STEP + (int) (IntHash.hash32(step, 0) % STEP) - STEP / 2;
-                return shown;
+                return step < 0 ? bin : STEPS_START + step * STEP + (int) (IntHash.hash32(step, 0) % STEP) - STEP / 2;
             }
         }
         return END;

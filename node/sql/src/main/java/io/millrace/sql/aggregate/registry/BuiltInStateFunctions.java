@@ -43,20 +43,16 @@ public final class BuiltInStateFunctions implements StateFunctions {
     @Override
     public SimpleStateType simpleStateType(AggregateName function, DataType valueType) {
         AggregateName name = inType(function);
-        DataType result = AggregateRegistry.builtIn().bind(requireSimple(name), List.of(valueType)).type();
+        if (!SIMPLE.contains(name.name())) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "SimpleAggregateFunction does not support " + name.name()
+                    + "; it supports " + String.join(", ", SIMPLE));
+        }
+        DataType result = AggregateRegistry.builtIn().bind(name, List.of(valueType)).type();
         if (!result.shape().equals(TypeTraits.withoutLowCardinality(valueType).shape())) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "Aggregate function " + name.name() + " returns "
                     + result.text() + ", so its SimpleAggregateFunction cannot store " + valueType.text());
         }
         return new SimpleStateType(name, valueType);
-    }
-
-    private static AggregateName requireSimple(AggregateName function) {
-        if (!SIMPLE.contains(function.name())) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS, "SimpleAggregateFunction does not support "
-                    + function.name() + "; it supports " + String.join(", ", SIMPLE));
-        }
-        return function;
     }
 
     /** The name that ClickHouse shows in a type. */

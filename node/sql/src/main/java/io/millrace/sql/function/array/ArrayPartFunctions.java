@@ -7,6 +7,7 @@ import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Takes;
 import io.millrace.sql.function.Trait;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.cast.Supertype;
@@ -26,6 +27,7 @@ import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Parts of arrays, and arrays made longer or moved: arraySlice, arrayResize, arrayRotateLeft and the like. */
 public final class ArrayPartFunctions implements FunctionFamily {
@@ -54,13 +56,9 @@ public final class ArrayPartFunctions implements FunctionFamily {
 
     /** Where NULL is allowed: a missing start is the array's, a missing length leads to its end. */
     private static Resolved slice(List<Argument> a) {
-        Signatures.count("arraySlice", a, 2, 3);
+        Predicate<DataType> place = t -> NothingType.isNothing(t) || NumberRules.isInteger(TypeTraits.plain(t));
+        Takes.takes(Takes.ARRAY, place).optional(place).check("arraySlice", a);
         ArrayType type = new ArrayType(Signatures.element("arraySlice", a, 0));
-        for (int i = 1; i < a.size(); i++) {
-            if (!NothingType.isNothing(a.get(i).type()) && !NumberRules.isInteger(TypeTraits.plain(a.get(i).type()))) {
-                throw Signatures.illegal("arraySlice", a, i);
-            }
-        }
         return new Resolved(type, (columns, n) -> {
             ArrayColumn array = ColumnShapes.compact(columns[0]);
             LongInput offset = plainIntegers(columns, a, 1);
@@ -148,10 +146,8 @@ public final class ArrayPartFunctions implements FunctionFamily {
     }
 
     private static Resolved rotate(String name, List<Argument> a, int direction) {
-        Signatures.count(name, a, 2);
-        DataType element = Signatures.element(name, a, 0);
-        Signatures.integer(name, a, 1);
-        ArrayType type = new ArrayType(element);
+        Takes.takes(Takes.ARRAY, Takes.INTEGER).check(name, a);
+        ArrayType type = new ArrayType(Signatures.element(name, a, 0));
         return new Resolved(type, (columns, n) -> {
             ArrayColumn array = ColumnShapes.compact(columns[0]);
             LongInput places = Kernels.integers(columns, a, 1);

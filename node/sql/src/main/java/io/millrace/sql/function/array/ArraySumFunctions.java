@@ -40,11 +40,6 @@ public final class ArraySumFunctions implements FunctionFamily {
         }
     }
 
-    private static UserException illegal(DataType type) {
-        return new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
-                "array aggregation function cannot be performed on type " + type.text());
-    }
-
     private static DecimalType widest(DecimalType type) {
         return new DecimalType(type.precision() > 38 ? 76 : 38, type.scale());
     }
@@ -73,7 +68,8 @@ public final class ArraySumFunctions implements FunctionFamily {
             }
             NumberType number = NumberRules.number(lambdaType);
             if (number == null && !(lambdaType instanceof DecimalType)) {
-                throw illegal(lambdaType);
+                throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                        "array aggregation function cannot be performed on type " + lambdaType.text());
             }
             if (this != SUM || number != null && number.isFloating()) {
                 return NumberType.FLOAT64;

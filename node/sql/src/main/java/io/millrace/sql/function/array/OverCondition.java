@@ -1,15 +1,13 @@
 package io.millrace.sql.function.array;
 
 import io.millrace.sql.function.HigherOrderFunction;
+import io.millrace.sql.function.Takes;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
-import io.millrace.values.type.TypeTraits;
-import io.millrace.values.type.nothing.NothingType;
-import io.millrace.values.type.number.NumberRules;
 import java.util.function.UnaryOperator;
 
 /** A function whose lambda is a condition on each element. */
@@ -22,7 +20,7 @@ record OverCondition(UnaryOperator<DataType> resultOfElement, Body body, boolean
 
     @Override
     public DataType resultType(String name, DataType lambdaType, DataType elementType) {
-        if (!NumberRules.isNumber(TypeTraits.plain(lambdaType)) && !NothingType.isNothing(lambdaType)) {
+        if (!Takes.CONDITION.test(lambdaType)) {
             throw new UserException(
                     ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                     "Unexpected type of filter column: the lambda of " + name + " returns " + lambdaType.text()

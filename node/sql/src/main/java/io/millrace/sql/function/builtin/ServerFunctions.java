@@ -95,10 +95,9 @@ final class ServerFunctions implements FunctionFamily {
             boolean isPretty = c.settings().get(QuerySettings.PRINT_PRETTY_TYPE_NAMES);
             return Kernels.constantString(isPretty ? type.prettyText(0) : type.text());
         }, Trait.SEES_DECLARED_TYPES, Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY);
-        r.add("isConstant", (a, c) -> {
-            Signatures.count("isConstant", a, 1);
-            return Kernels.constantLong(Kernels.UINT8, a.getFirst().isConstant() ? 1 : 0);
-        }, Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY);
+        r.add("isConstant", Takes.takes(Takes.ANYTHING),
+                (a, c) -> Kernels.constantLong(Kernels.UINT8, a.getFirst().isConstant() ? 1 : 0), Trait.HANDLES_NULLS,
+                Trait.HANDLES_LOW_CARDINALITY);
         r.add("ignore", (a, c) -> Kernels.constantLong(Kernels.UINT8, 0), Trait.HANDLES_NULLS,
                 Trait.HANDLES_LOW_CARDINALITY);
         r.add("throwIf", (a, c) -> throwIf(a), Trait.MAY_THROW);
@@ -193,16 +192,14 @@ final class ServerFunctions implements FunctionFamily {
         }
         String value = c.settings().text(KnownSettings.get().find(name));
         try {
-            long whole = Long.parseLong(value);
-            return Kernels.constantLong(NumberType.UINT64, whole);
+            return Kernels.constantLong(NumberType.UINT64, Long.parseLong(value));
         } catch (NumberFormatException e) {
             return Kernels.constantString(SecretText.shown(name, value)); // a setting of text
         }
     }
 
     private static Resolved throwIf(List<Argument> a) {
-        Signatures.count("throwIf", a, 1, 3);
-        Signatures.number("throwIf", a, 0);
+        Takes.takes(NumberRules::isNumber).optional(Takes.ANYTHING).optional(Takes.ANYTHING).check("throwIf", a);
         String message = a.size() > 1 ? Signatures.constantString("throwIf", a, 1)
                 : "Value passed to 'throwIf' function is non-zero";
         DataType type = a.getFirst().type();

@@ -87,12 +87,8 @@ public final class ConversionFunctions implements FunctionFamily {
                 Trait.ANY_CASE);
         r.add("_CAST", (a, c) -> castTo("_CAST", a, c, false), Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY,
                 Trait.MAY_THROW);
-        r.add("toLowCardinality", (a, c) -> {
-            Signatures.count("toLowCardinality", a, 1);
+        r.add("toLowCardinality", takes(t -> t instanceof LowCardinalityType || t.canBeLowCardinality()), (a, c) -> {
             DataType from = a.getFirst().type();
-            if (!(from instanceof LowCardinalityType) && !from.canBeLowCardinality()) {
-                throw Signatures.illegal("toLowCardinality", a, 0);
-            }
             return cast(from, from instanceof LowCardinalityType ? from : new LowCardinalityType(from), c);
         }, Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY);
         r.add("materialize", takes(ANYTHING),

@@ -75,12 +75,9 @@ public final class IpNetworkFunctions implements FunctionFamily {
 
     /** NULL is in no network, and an address is in no network of the other kind. */
     private static Resolved inRange(List<Argument> a) {
-        Signatures.count(IN_RANGE, a, 2);
+        Takes.takes(t -> TypeTraits.plain(t) == StringType.STRING || TypeTraits.plain(t) instanceof IpType, Takes.TEXT)
+                .check(IN_RANGE, a);
         DataType type = TypeTraits.plain(a.getFirst().type());
-        if (type != StringType.STRING && !(type instanceof IpType)) {
-            throw Signatures.illegal(IN_RANGE, a, 0);
-        }
-        Signatures.string(IN_RANGE, a, 1);
         return new Resolved(Kernels.UINT8, (columns, n) -> {
             Column values = ColumnShapes.withoutNulls(columns[0]);
             StringInput texts = type == StringType.STRING ? StringInput.of(values) : null;

@@ -45,11 +45,10 @@ import java.util.stream.IntStream;
 public final class DynamicFunctions implements FunctionFamily {
     @Override
     public void register(FunctionRegistry.Registration r) {
-        r.add("dynamicType", (a, c) -> typeNames(a), Trait.HANDLES_NULLS);
-        r.add("dynamicElement", (a, c) -> {
-            check("dynamicElement", a, 2);
-            return SchemalessSubcolumns.ofType(DataTypes.parse(Signatures.constantString("dynamicElement", a, 1)))
-                    .ofFirstArgument();
+        r.add("dynamicType", Takes.takes(DynamicType.class::isInstance), (a, c) -> typeNames(), Trait.HANDLES_NULLS);
+        r.add("dynamicElement", Takes.takes(DynamicType.class::isInstance, Takes.ANYTHING), (a, c) -> {
+            DataType type = DataTypes.parse(Signatures.constantString("dynamicElement", a, 1));
+            return SchemalessSubcolumns.ofType(type).ofFirstArgument();
         }, Trait.HANDLES_NULLS, Trait.PLAIN_RESULT);
         r.add("variantType", Takes.takes(VariantType.class::isInstance),
                 (a, c) -> memberNames((VariantType) a.getFirst().type()), Trait.HANDLES_NULLS);
@@ -85,15 +84,7 @@ public final class DynamicFunctions implements FunctionFamily {
         }, Trait.HANDLES_NULLS);
     }
 
-    private static void check(String name, List<Argument> a, int count) {
-        Signatures.count(name, a, count);
-        if (!(a.getFirst().type() instanceof DynamicType)) {
-            throw Signatures.illegal(name, a, 0);
-        }
-    }
-
-    private static Resolved typeNames(List<Argument> a) {
-        check("dynamicType", a, 1);
+    private static Resolved typeNames() {
         return new Resolved(new LowCardinalityType(StringType.STRING), (columns, n) -> {
             DynamicGroups groups = new DynamicGroups(columns[0]);
             Column names = Kernels.strings(groups.size(),

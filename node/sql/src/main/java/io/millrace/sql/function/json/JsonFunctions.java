@@ -2,7 +2,7 @@ package io.millrace.sql.function.json;
 
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.ArgumentCasts;
-import io.millrace.sql.function.FunctionBinder;
+import io.millrace.sql.function.Composition;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
@@ -39,7 +39,6 @@ import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
@@ -301,16 +300,8 @@ public final class JsonFunctions implements FunctionFamily {
         Signatures.count("JSONKey", a, 2, Integer.MAX_VALUE);
         Signatures.integer("JSONKey", a, a.size() - 1);
         Resolved names = listing("JSONKey", a.subList(0, a.size() - 1), '{');
-        Resolved pick = FunctionBinder.bind("arrayElement",
-                List.of(new Argument(names.type(), null), new Argument(a.getLast().type(),
-                        null)),
-                c);
-        return new Resolved(StringType.STRING,
-                (columns, n) -> pick.kernel()
-                        .apply(new Column[] {names.kernel()
-                                .apply(Arrays
-                                        .copyOf(columns, columns.length - 1), n),
-                            columns[columns.length - 1]}, n));
+        Composition.Term keys = new Composition.Term(new Argument(names.type(), null), names.kernel());
+        return Composition.of(f -> f.call("arrayElement", keys, f.argument(a.size() - 1))).resolve(a, c);
     }
 
     private static Resolved toJson(List<Argument> a, FunctionContext c) {

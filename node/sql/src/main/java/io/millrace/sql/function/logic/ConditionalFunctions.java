@@ -12,6 +12,7 @@ import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Takes;
 import io.millrace.sql.function.Trait;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.cast.Supertype;
@@ -53,24 +54,16 @@ public final class ConditionalFunctions implements FunctionFamily {
         r.add("assumeNotNull", (a, c) -> assumeNotNull(a), RAW);
         r.add("toNullable", (a, c) -> toNullable(a, c), RAW);
         r.add("defaultValueOfArgumentType", takes(ANYTHING), (a, c) -> Kernels.defaults(a.getFirst().type()), RAW);
-        r.add("defaultValueOfTypeName", (a, c) -> {
-            Signatures.count("defaultValueOfTypeName", a, 1);
-            return Kernels.defaults(DataTypes.parse(Signatures.constantString("defaultValueOfTypeName", a, 0)));
-        }, RAW);
-        r.add("isZeroOrNull", (a, c) -> {
-            Signatures.count("isZeroOrNull", a, 1);
-            DataType type = a.getFirst().type();
-            if (!NumberRules.isNumber(TypeTraits.plain(type)) && !NothingType.isNothing(type)) {
-                throw Signatures.illegal("isZeroOrNull", a, 0);
+        r.add("defaultValueOfTypeName", takes(ANYTHING),
+                (a, c) -> Kernels.defaults(DataTypes.parse(Signatures.constantString("defaultValueOfTypeName", a, 0))),
+                RAW);
+        r.add("isZeroOrNull", takes(Takes.CONDITION), (a, c) -> new Resolved(NumberType.UINT8, (columns, n) -> {
+            byte[] truths = LogicFunctions.truths(columns[0], a.getFirst().type(), n);
+            for (int i = 0; i < n; i++) {
+                truths[i] = (byte) (truths[i] == 1 ? 0 : 1);
             }
-            return new Resolved(NumberType.UINT8, (columns, n) -> {
-                byte[] truths = LogicFunctions.truths(columns[0], type, n);
-                for (int i = 0; i < n; i++) {
-                    truths[i] = (byte) (truths[i] == 1 ? 0 : 1);
-                }
-                return ColumnShapes.ofBytes(truths, n);
-            });
-        }, RAW);
+            return ColumnShapes.ofBytes(truths, n);
+        }), RAW);
         r.add("greatest", (a, c) -> extreme("greatest", a, c, 1), Trait.ANY_CASE, Trait.HANDLES_NULLS);
         r.add("least", (a, c) -> extreme("least", a, c, -1), Trait.ANY_CASE, Trait.HANDLES_NULLS);
     }
@@ -203,8 +196,7 @@ public final class ConditionalFunctions implements FunctionFamily {
             return Kernels.defaults(NothingType.NULL);
         }
         List<DataType> types = new ArrayList<>(kept.stream().map(Argument::type).toList());
-        boolean total = closed;
-        for (int i = 0; i < types.size() - 1 && total; i++) {
+        for (int i = 0; i < types.size() - 1 && closed; i++) {
             types.set(i, TypeTraits.withoutNullable(types.get(i)));
         }
         DataType type = CastSettings.commonOrVariant(types, context);
@@ -236,7 +228,8 @@ public final class ConditionalFunctions implements FunctionFamily {
         }
         Resolved test = FunctionBinder.bind("equals", a, context);
         // An array cannot be NULL and becomes empty. ClickHouse rejects it, but stored views may have it.
-        DataType type = a.getFirst().type() instanceof ArrayType array ? array : nullable(a.getFirst().type());
+        DataType type = a.getFirst().type() instanceof ArrayType array ? array
+                : Signatures.nullable(a.getFirst().type());
         Conversion widen = Casts.of(a.getFirst().type(), type, context.serverZone());
         return new Resolved(type, (columns, n) -> {
             byte[] same = LogicFunctions.truths(test.kernel().apply(columns, n), test.type(), n);
@@ -281,19 +274,10 @@ public final class ConditionalFunctions implements FunctionFamily {
         });
     }
 
-    private static DataType nullable(DataType type) {
-        DataType nullable = TypeTraits.asNullable(type);
-        if (!nullable.isNullable()) {
-            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
-                    "Nested type " + type.text() + " cannot be inside Nullable type");
-        }
-        return nullable;
-    }
-
     private static Resolved toNullable(List<Argument> a, FunctionContext context) {
         Signatures.count("toNullable", a, 1);
         DataType from = a.getFirst().type();
-        DataType type = nullable(from);
+        DataType type = Signatures.nullable(from);
         Conversion widen = Casts.of(from, type, context.serverZone());
         boolean mask = type instanceof NullableType && !from.isNullable();
         return new Resolved(type, (columns, n) -> mask && !(columns[0] instanceof ConstColumn)

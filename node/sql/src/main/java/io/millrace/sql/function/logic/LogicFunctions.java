@@ -5,6 +5,7 @@ import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Takes;
 import io.millrace.sql.function.Trait;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
@@ -37,15 +38,11 @@ public final class LogicFunctions implements FunctionFamily {
         r.add("and", (a, c) -> chain("and", a), Trait.HANDLES_NULLS, Trait.PLAIN_RESULT, Trait.ANY_CASE);
         r.add("or", (a, c) -> chain("or", a), Trait.HANDLES_NULLS, Trait.PLAIN_RESULT, Trait.ANY_CASE);
         r.add("xor", (a, c) -> chain("xor", a), Trait.HANDLES_NULLS, Trait.PLAIN_RESULT, Trait.ANY_CASE);
-        r.add("not", (a, c) -> not(a), Trait.ANY_CASE);
+        r.add("not", Takes.takes(NumberRules::isNumber), (a, c) -> not(a), Trait.ANY_CASE);
     }
 
     private static Resolved not(List<Argument> a) {
-        Signatures.count("not", a, 1);
         DataType type = a.getFirst().type();
-        if (!NumberRules.isNumber(type)) {
-            throw Signatures.illegal("not", a, 0);
-        }
         return new Resolved(type == BoolType.BOOL ? BoolType.BOOL : NumberType.UINT8, (columns, n) -> {
             byte[] out = truths(columns[0], type, n);
             for (int i = 0; i < n; i++) {
@@ -57,22 +54,19 @@ public final class LogicFunctions implements FunctionFamily {
 
     private static Resolved chain(String name, List<Argument> a) {
         Signatures.count(name, a, 2, Integer.MAX_VALUE);
-        boolean nullable = false;
-        boolean anyBool = false;
         for (int i = 0; i < a.size(); i++) {
             DataType type = a.get(i).type();
-            if (!NumberRules.isNumber(TypeTraits.plain(type)) && !NothingType.isNothing(type)) {
+            if (!Takes.CONDITION.test(type)) {
                 throw new UserException(
                         ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                         "Illegal type (" + type.text() + ") of "
                                 + (i + 1) + " argument of function " + name);
             }
-            nullable |= type.isNullable();
-            anyBool |= TypeTraits.plain(type) == BoolType.BOOL;
         }
+        boolean masked = a.stream().anyMatch(each -> each.type().isNullable());
+        boolean anyBool = a.stream().anyMatch(each -> TypeTraits.plain(each.type()) == BoolType.BOOL);
         DataType plain = anyBool ? BoolType.BOOL : NumberType.UINT8;
-        DataType type = nullable ? new NullableType(plain) : plain;
-        boolean masked = nullable;
+        DataType type = masked ? new NullableType(plain) : plain;
         return new Resolved(type, (columns, n) -> {
             byte[] out = truths(columns[0], a.getFirst().type(), n);
             for (int k = 1; k < columns.length; k++) {

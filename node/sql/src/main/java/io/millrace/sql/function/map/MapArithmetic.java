@@ -1,7 +1,7 @@
 package io.millrace.sql.function.map;
 
 import io.millrace.sql.function.Argument;
-import io.millrace.sql.function.FunctionBinder;
+import io.millrace.sql.function.Composition;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
@@ -13,7 +13,6 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.TupleColumn;
@@ -31,7 +30,6 @@ import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
-import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -160,20 +158,16 @@ public final class MapArithmetic implements FunctionFamily {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                     "Function " + SERIES + " needs integers as keys and values, got " + type.text());
         }
-        Conversion toKey = a.size() > lastIndex ? exactly(a, lastIndex, type.key(), c) : null;
+        Kernel toKey = a.size() > lastIndex ? exactly(a, lastIndex, type.key(), c) : null;
         return result(isMap, type, (columns, n) -> populated(type,
                 isMap ? ColumnShapes.compact(columns[0])
                         : MapFunctions.zip(SERIES, columns[0], columns[1], ErrorCode.BAD_ARGUMENTS),
-                toKey == null ? null : LongInput.of(toKey.apply(columns[lastIndex]), type.key())));
+                toKey == null ? null : LongInput.of(toKey.apply(columns, n), type.key())));
     }
 
-    private static Conversion exactly(List<Argument> a, int index, DataType to, FunctionContext c) {
+    private static Kernel exactly(List<Argument> a, int index, DataType to, FunctionContext c) {
         Signatures.integer(SERIES, a, index);
-        Column name = ColumnShapes.string(to.text());
-        Kernel cast = FunctionBinder
-                .bind("accurateCast", List.of(a.get(index), new Argument(StringType.STRING, name)), c)
-                .kernel();
-        return column -> cast.apply(new Column[] {column, new ConstColumn(name, column.rowCount())}, column.rowCount());
+        return Composition.of(f -> f.call("accurateCast", f.argument(index), f.text(to.text()))).resolve(a, c).kernel();
     }
 
     private static Column populated(MapType type, ArrayColumn maps, @Nullable LongInput lastKeys) {

@@ -9,6 +9,7 @@ import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.ScalarFunction;
 import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Takes;
 import io.millrace.sql.function.Trait;
 import io.millrace.values.text.Integers;
 import io.millrace.values.type.ColumnShapes;
@@ -17,7 +18,6 @@ import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.decimal.DecimalType;
-import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.time.DateTime64Type;
@@ -32,17 +32,14 @@ import java.util.function.LongBinaryOperator;
 
 /** The arithmetic operators, on numbers, decimals and times. */
 public final class ArithmeticFunctions implements FunctionFamily {
-    /** The result type of two number types. */
-    private interface Rule extends BinaryOperator<NumberType> {}
-
     @Override
     public void register(FunctionRegistry.Registration r) {
         operator(r, "plus", (a, c) -> sum("plus", a, 1));
         operator(r, "minus", (a, c) -> sum("minus", a, -1));
         operator(r, "multiply", (a, c) -> binary("multiply", a, NumberRules::sum, BasicOperation.MULTIPLY::resolve));
         r.add("divide", WideArithmetic.withAddresses((a, c) -> divide(a)));
-        r.add("negate", (a, c) -> negate(a));
-        r.add("abs", (a, c) -> abs(a), Trait.ANY_CASE);
+        r.add("negate", takes(Takes.NUMBER), (a, c) -> negate(a));
+        r.add("abs", takes(Takes.NUMBER), (a, c) -> abs(a), Trait.ANY_CASE);
         operator(r, "bitAnd", (a, c) -> bits("bitAnd", a, (x, y) -> x & y));
         operator(r, "bitOr", (a, c) -> bits("bitOr", a, (x, y) -> x | y));
         operator(r, "bitXor", (a, c) -> bits("bitXor", a, (x, y) -> x ^ y));
@@ -124,7 +121,7 @@ public final class ArithmeticFunctions implements FunctionFamily {
         return longs(new DecimalType(18, most), a, (x, y) -> x * up - y * upOther);
     }
 
-    private static Resolved binary(String name, List<Argument> a, Rule rule,
+    private static Resolved binary(String name, List<Argument> a, BinaryOperator<NumberType> rule,
             BiFunction<NumberType, List<Argument>, Resolved> kernel) {
         Signatures.count(name, a, 2);
         if (a.get(0).type() instanceof DecimalType || a.get(1).type() instanceof DecimalType) {
@@ -139,33 +136,24 @@ public final class ArithmeticFunctions implements FunctionFamily {
     }
 
     private static Resolved negate(List<Argument> a) {
-        Signatures.count("negate", a, 1);
         if (a.getFirst().type() instanceof WideIntegerType wide) {
             return WideArithmetic.negate(wide, a);
         }
         if (a.getFirst().type() instanceof DecimalType d) {
             return DecimalArithmetic.unary(d, java.math.BigInteger::negate);
         }
-        NumberType number = NumberRules.number(a.getFirst().type());
-        if (number == null) {
-            throw Signatures.illegal("negate", a, 0);
-        }
-        NumberType type = NumberRules.negation(number);
+        NumberType type = NumberRules.negation(BitFunctions.type(a, 0));
         return type.isFloating() ? doubles(type, a, (x, y) -> -x) : longs(type, a, (x, y) -> -x);
     }
 
     private static Resolved abs(List<Argument> a) {
-        Signatures.count("abs", a, 1);
         if (a.getFirst().type() instanceof WideIntegerType wide) {
             return WideArithmetic.abs(wide, a);
         }
         if (a.getFirst().type() instanceof DecimalType d) {
             return DecimalArithmetic.unary(d, java.math.BigInteger::abs);
         }
-        NumberType number = NumberRules.number(a.getFirst().type());
-        if (number == null) {
-            throw Signatures.illegal("abs", a, 0);
-        }
+        NumberType number = BitFunctions.type(a, 0);
         NumberType type = NumberRules.absolute(number);
         return type.isFloating() ? doubles(type, a, (x, y) -> Math.abs(x))
                 : longs(type, a, number.isSigned() ? (x, y) -> Math.abs(x) : (x, y) -> x);
@@ -186,17 +174,15 @@ public final class ArithmeticFunctions implements FunctionFamily {
 
     /** One or two long-backed arguments; for one the operator's second operand is 0. */
     public static Resolved longs(DataType type, List<Argument> a, LongBinaryOperator operator) {
-        DataType first = a.getFirst().type();
-        DataType second = a.size() > 1 ? a.get(1).type() : BoolType.BOOL;
         return new Resolved(type, (columns, n) -> {
-            LongInput x = LongInput.of(columns[0], first);
+            LongInput x = LongInput.of(columns[0], a.get(0).type());
             long[] out = new long[n];
             if (a.size() == 1) {
                 for (int i = 0; i < n; i++) {
                     out[i] = operator.applyAsLong(x.at(i), 0);
                 }
             } else {
-                LongInput y = LongInput.of(columns[1], second);
+                LongInput y = LongInput.of(columns[1], a.get(1).type());
                 for (int i = 0; i < n; i++) {
                     out[i] = operator.applyAsLong(x.at(i), y.at(i));
                 }
@@ -207,17 +193,15 @@ public final class ArithmeticFunctions implements FunctionFamily {
 
     /** One or two numeric arguments; for one the operator's second operand is 0. */
     static Resolved doubles(DataType type, List<Argument> a, DoubleBinaryOperator operator) {
-        DataType first = a.getFirst().type();
-        DataType second = a.size() > 1 ? a.get(1).type() : BoolType.BOOL;
         return new Resolved(type, (columns, n) -> {
-            DoubleInput x = DoubleInput.of(columns[0], first);
+            DoubleInput x = DoubleInput.of(columns[0], a.get(0).type());
             double[] out = new double[n];
             if (a.size() == 1) {
                 for (int i = 0; i < n; i++) {
                     out[i] = operator.applyAsDouble(x.at(i), 0);
                 }
             } else {
-                DoubleInput y = DoubleInput.of(columns[1], second);
+                DoubleInput y = DoubleInput.of(columns[1], a.get(1).type());
                 for (int i = 0; i < n; i++) {
                     out[i] = operator.applyAsDouble(x.at(i), y.at(i));
                 }

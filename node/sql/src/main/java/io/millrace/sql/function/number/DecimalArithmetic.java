@@ -171,12 +171,7 @@ final class DecimalArithmetic {
     }
 
     private static int precision(DataType type) {
-        return switch (type instanceof DecimalType d ? d.widthBytes() : 4) {
-            case 4 -> 9;
-            case 8 -> 18;
-            case 16 -> 38;
-            default -> MAX_PRECISION;
-        };
+        return type instanceof DecimalType d ? d.maxPrecision() : 9;
     }
 
     static BigInteger value(Column column, DataType type, int row) {

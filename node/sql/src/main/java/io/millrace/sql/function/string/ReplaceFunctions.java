@@ -27,15 +27,8 @@ public final class ReplaceFunctions implements FunctionFamily {
     private static final int MAX_KEPT_PATTERNS = 256;
 
     /** Of a replacement: a text, and the group that follows it. */
-    private static final class Piece {
-        final byte[] text;
-        final int group;
-
-        Piece(StringBuilder text, int group) {
-            this.text = ByteText.encode(text.toString());
-            this.group = group;
-        }
-    }
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Piece(byte[] text, int group) {}
 
     /** Replaces the first or all matches of a pattern. An empty pattern replaces nothing. Immutable. */
     private static final class Substitution {
@@ -151,11 +144,11 @@ public final class ReplaceFunctions implements FunctionFamily {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS, "Substitution '\\" + escaped
                         + "' in replacement argument is invalid, regexp has only " + groupCount + " capturing groups");
             }
-            pieces.add(new Piece(text, escaped - '0'));
+            pieces.add(new Piece(ByteText.encode(text.toString()), escaped - '0'));
             text.setLength(0);
             i++;
         }
-        pieces.add(new Piece(text, NO_GROUP));
+        pieces.add(new Piece(ByteText.encode(text.toString()), NO_GROUP));
         return pieces;
     }
 

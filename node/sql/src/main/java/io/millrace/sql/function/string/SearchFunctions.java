@@ -146,33 +146,31 @@ public final class SearchFunctions implements FunctionFamily {
 
     private static void position(FunctionRegistry.Registration r, Letters letters) {
         String name = "position" + letters.suffix();
-        r.add(name, takes(TEXT, TEXT).optional(INTEGER), (a, c) -> {
-            return new Resolved(NumberType.UINT64, (columns, n) -> {
-                StringInput text = StringInput.of(columns[0]);
-                StringInput part = StringInput.of(columns[1]);
-                if (a.size() == 2 && part.isConstant() && letters == Letters.BYTES) {
-                    return positions(text, part.copy(0), n);
+        r.add(name, takes(TEXT, TEXT).optional(INTEGER), (a, c) -> new Resolved(NumberType.UINT64, (columns, n) -> {
+            StringInput text = StringInput.of(columns[0]);
+            StringInput part = StringInput.of(columns[1]);
+            if (a.size() == 2 && part.isConstant() && letters == Letters.BYTES) {
+                return positions(text, part.copy(0), n);
+            }
+            if (a.size() == 2 && part.isConstant() && letters == Letters.ASCII_ANY_CASE) {
+                return positions(AsciiCase.lower(text, n), AsciiCase.lower(part, 1).copy(0), n);
+            }
+            LongInput start = a.size() == 3 ? Kernels.integers(columns, a, 2) : null;
+            return Kernels.longs(NumberType.UINT64, n, row -> {
+                long from = start == null ? 0 : Math.max(0, start.at(row) - 1);
+                if (letters == Letters.BYTES && from <= text.length(row)) {
+                    int at = TextSearch.indexOf(text.bytes(), text.start(row) + (int) from, text.end(row),
+                            part.bytes(), part.start(row), part.end(row));
+                    return at < 0 ? 0 : at - text.start(row) + 1;
                 }
-                if (a.size() == 2 && part.isConstant() && letters == Letters.ASCII_ANY_CASE) {
-                    return positions(AsciiCase.lower(text, n), AsciiCase.lower(part, 1).copy(0), n);
+                String t = letters.read(text, row);
+                if (from > t.codePointCount(0, t.length())) {
+                    return 0;
                 }
-                LongInput start = a.size() == 3 ? Kernels.integers(columns, a, 2) : null;
-                return Kernels.longs(NumberType.UINT64, n, row -> {
-                    long from = start == null ? 0 : Math.max(0, start.at(row) - 1);
-                    if (letters == Letters.BYTES && from <= text.length(row)) {
-                        int at = TextSearch.indexOf(text.bytes(), text.start(row) + (int) from, text.end(row),
-                                part.bytes(), part.start(row), part.end(row));
-                        return at < 0 ? 0 : at - text.start(row) + 1;
-                    }
-                    String t = letters.read(text, row);
-                    if (from > t.codePointCount(0, t.length())) {
-                        return 0;
-                    }
-                    int at = TextSearch.indexOf(t, letters.read(part, row), t.offsetByCodePoints(0, (int) from));
-                    return at < 0 ? 0 : t.codePointCount(0, at) + 1;
-                });
+                int at = TextSearch.indexOf(t, letters.read(part, row), t.offsetByCodePoints(0, (int) from));
+                return at < 0 ? 0 : t.codePointCount(0, at) + 1;
             });
-        }, Trait.ANY_CASE);
+        }), Trait.ANY_CASE);
     }
 
     private static Column positions(StringInput text, byte[] part, int rowCount) {

@@ -30,6 +30,7 @@ import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.ip.IpType;
+import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
@@ -290,9 +291,7 @@ public final class StringFunctions implements FunctionFamily {
             throw new UserException(ErrorCode.TOO_FEW_ARGUMENTS_FOR_FUNCTION,
                     "Number of arguments for function char can't be 0, should be at least 1");
         }
-        for (int i = 0; i < a.size(); i++) {
-            Signatures.number("char", a, i);
-        }
+        takes(NumberRules::isNumber).orMore().check("char", a);
         return new Resolved(StringType.STRING, (columns, n) -> {
             DoubleInput[] codes = Kernels.numbers(columns, a);
             return Kernels.strings(n, (row, out) -> {

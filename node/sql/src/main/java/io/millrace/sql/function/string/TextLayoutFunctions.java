@@ -1,6 +1,5 @@
 package io.millrace.sql.function.string;
 
-import static io.millrace.sql.function.Takes.INTEGER;
 import static io.millrace.sql.function.Takes.TEXT;
 import static io.millrace.sql.function.Takes.takes;
 
@@ -23,7 +22,6 @@ import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.LongInput;
-import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
@@ -74,11 +72,9 @@ public final class TextLayoutFunctions implements FunctionFamily {
 
     private static Resolved bar(List<Argument> a) {
         Signatures.count("bar", a, 3, 4);
-        for (Argument argument : a) {
-            if (!NumberRules.isAnyNumber(argument.type()) && !(argument.type() instanceof DecimalType)) {
-                throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
-                        "All arguments for function bar must be numeric");
-            }
+        if (!a.stream().map(Argument::type).allMatch(Takes.NUMBER)) {
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                    "All arguments for function bar must be numeric");
         }
         return new Resolved(StringType.STRING, (columns, n) -> {
             DoubleInput[] in = Kernels.numbers(columns, a);

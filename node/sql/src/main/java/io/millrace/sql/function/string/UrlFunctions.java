@@ -13,6 +13,7 @@ import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /** Parts of URLs, found without checking the whole for validity. */
@@ -22,11 +23,6 @@ public final class UrlFunctions implements FunctionFamily {
     private static final Pattern ADDRESS = Pattern.compile("[0-9.]+");
     private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
     private static final Pattern BETWEEN_PARAMETERS = Pattern.compile("[&;#]");
-
-    /** From a URL to a part of it. */
-    interface Part {
-        String of(String url);
-    }
 
     @Override
     public void register(FunctionRegistry.Registration r) {
@@ -70,35 +66,33 @@ public final class UrlFunctions implements FunctionFamily {
         TextEditFunctions.map(r, "decodeURLComponent", (b, from, end, out) -> decode(b, from, end, out, false));
         TextEditFunctions.map(r, "decodeURLFormComponent", (b, from, end, out) -> decode(b, from, end, out, true));
         TextEditFunctions.map(r, "encodeURLComponent", UrlFunctions::encode);
-        r.add("extractURLParameter", takes(TEXT, TEXT), (a, c) -> {
-            return new Resolved(StringType.STRING, (columns, n) -> {
-                StringInput url = StringInput.of(columns[0]);
-                StringInput name = StringInput.of(columns[1]);
-                return Kernels.strings(n, (row, out) -> {
-                    String wanted = name.latin1(row) + "=";
-                    for (String parameter : parameters(url.latin1(row))) {
-                        if (parameter.startsWith(wanted)) {
-                            SearchFunctions.put(out, parameter.substring(wanted.length()));
-                            return;
-                        }
+        r.add("extractURLParameter", takes(TEXT, TEXT), (a, c) -> new Resolved(StringType.STRING, (columns, n) -> {
+            StringInput url = StringInput.of(columns[0]);
+            StringInput name = StringInput.of(columns[1]);
+            return Kernels.strings(n, (row, out) -> {
+                String wanted = name.latin1(row) + "=";
+                for (String parameter : parameters(url.latin1(row))) {
+                    if (parameter.startsWith(wanted)) {
+                        SearchFunctions.put(out, parameter.substring(wanted.length()));
+                        return;
                     }
-                });
+                }
             });
-        });
+        }));
         list(r, "extractURLParameters", parameter -> parameter);
         list(r, "extractURLParameterNames", parameter -> parameter.substring(0, Math.max(0, parameter.indexOf('='))));
     }
 
-    static void part(FunctionRegistry.Registration r, String name, Part part) {
+    static void part(FunctionRegistry.Registration r, String name, UnaryOperator<String> part) {
         TextEditFunctions.map(r, name, (b, from, end, out) ->
-                SearchFunctions.put(out, part.of(SearchFunctions.latin1(b, from, end))));
+                SearchFunctions.put(out, part.apply(SearchFunctions.latin1(b, from, end))));
     }
 
-    private static void list(FunctionRegistry.Registration r, String name, Part part) {
+    private static void list(FunctionRegistry.Registration r, String name, UnaryOperator<String> part) {
         r.add(name, takes(TEXT), (a, c) -> SplitFunctions.pieces(0, (url, row, out) -> {
             for (String parameter : parameters(url.latin1(row))) {
                 if (parameter.indexOf('=') >= 0) {
-                    out.append(part.of(parameter).getBytes(StandardCharsets.ISO_8859_1));
+                    out.append(part.apply(parameter).getBytes(StandardCharsets.ISO_8859_1));
                 }
             }
         }));

@@ -7,6 +7,7 @@ import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Takes;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.conversion.ConversionFunctions;
 import io.millrace.values.calendar.CivilDate;
@@ -17,17 +18,19 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.text.Integers;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
-import io.millrace.values.type.decimal.DecimalType;
-import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.wide.WideIntegerType;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Dates and times from their parts. An invalid part gives the type's zero. */
 public final class MakeTimeFunctions implements FunctionFamily {
     private static final long MAX_SECONDS = 0xFFFFFFFFL;
+    private static final Predicate<DataType> PART = Takes.NUMBER.and(type -> !(type instanceof WideIntegerType));
+    private static final Takes SIX_PARTS = Takes.takes(PART, PART, PART, PART, PART, PART);
 
     @Override
     public void register(FunctionRegistry.Registration r) {
@@ -35,14 +38,6 @@ public final class MakeTimeFunctions implements FunctionFamily {
         r.add("makeDate32", (a, c) -> date("makeDate32", a, DateType.DATE32, 1900, 120_529));
         r.add("makeDateTime", (a, c) -> dateTime(a, c));
         r.add("makeDateTime64", (a, c) -> dateTime64(a, c), Trait.MAY_THROW);
-    }
-
-    private static void numbers(String name, List<Argument> a, int count) {
-        for (int i = 0; i < Math.min(count, a.size()); i++) {
-            if (!NumberRules.isNumber(a.get(i).type()) && !(a.get(i).type() instanceof DecimalType)) {
-                throw Signatures.illegal(name, a, i);
-            }
-        }
     }
 
     /** Fractions are cut; a value far outside any calendar is clamped to one that is still invalid. */
@@ -65,8 +60,7 @@ public final class MakeTimeFunctions implements FunctionFamily {
 
     /** Of year, month and day, or of year and day of the year. */
     private static Resolved date(String name, List<Argument> a, DataType type, int leastYear, long lastDay) {
-        Signatures.count(name, a, 2, 3);
-        numbers(name, a, 3);
+        new Takes(List.of(PART), 2, 3).check(name, a);
         return new Resolved(type, (columns, n) -> {
             int[][] parts = parts(columns, a, a.size(), n);
             return Kernels.longs(type, n, row -> {
@@ -90,8 +84,7 @@ public final class MakeTimeFunctions implements FunctionFamily {
     }
 
     private static Resolved dateTime(List<Argument> a, FunctionContext c) {
-        Signatures.count("makeDateTime", a, 6, 7);
-        numbers("makeDateTime", a, 6);
+        SIX_PARTS.optional(Takes.ANYTHING).check("makeDateTime", a);
         ZoneId given = ConversionFunctions.zone("makeDateTime", a, 6);
         DataType type = new DateTimeType(given);
         return new Resolved(type, (columns, n) -> {
@@ -107,8 +100,7 @@ public final class MakeTimeFunctions implements FunctionFamily {
 
     /** With a fraction in ticks, a precision and a zone. */
     private static Resolved dateTime64(List<Argument> a, FunctionContext c) {
-        Signatures.count("makeDateTime64", a, 6, 9);
-        numbers("makeDateTime64", a, 7);
+        SIX_PARTS.optional(PART).optional(Takes.ANYTHING).optional(Takes.ANYTHING).check("makeDateTime64", a);
         long precision = a.size() > 7 ? Signatures.constantInteger("makeDateTime64", a, 7) : 3;
         if (precision < 0 || precision > 9) {
             throw new UserException(ErrorCode.ARGUMENT_OUT_OF_BOUND,
