@@ -37,7 +37,8 @@ public final class EndToEnd {
         try (Teardown teardown = new Teardown()) {
             EncodedEvents events = options.format.open(options.workload, teardown::add);
             decodeAlone = DecodeAlone.rowsPerCpuSecond(events);
-            System.err.println(String.format(Locale.ROOT, "decode alone, warm, one thread: %,.0f rows per CPU-second", decodeAlone));
+            System.err.println(String.format(Locale.ROOT, "decode alone, warm, one thread: %,.0f rows per CPU-second",
+                    decodeAlone));
             Scratch scratch = teardown.add(Scratch.of(options.node.keep));
             if (options.recording != null) {
                 options.node.recordFlight(options.recording);

@@ -51,7 +51,8 @@ record TopicResult(String name, long rows, long payloadBytes, double wallSeconds
                 .number("payload_bytes", payloadBytes)
                 .number("wall_seconds", wallSeconds)
                 .number("rows_per_second", Math.round(rowsPerSecond()))
-                .raw("steady_rows_per_second", Double.isNaN(steadyRowsPerSecond) ? "null" : Long.toString(Math.round(steadyRowsPerSecond)))
+                .raw("steady_rows_per_second",
+                        Double.isNaN(steadyRowsPerSecond) ? "null" : Long.toString(Math.round(steadyRowsPerSecond)))
                 .number("megabytes_per_second", megabytesPerSecond())
                 .number("node_cpu_seconds", nodeCpuSeconds)
                 .number("node_cpu_seconds_since_start", nodeCpuSecondsSinceStart)

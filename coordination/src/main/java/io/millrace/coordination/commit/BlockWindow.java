@@ -106,8 +106,7 @@ public final class BlockWindow {
         if (ages.values().stream().noneMatch(age -> age.writtenAtMs() < nowMs - maxAge.toMillis())) {
             return Long.MIN_VALUE;
         }
-        znodes.multiOrRetryLater(
-                List.of(sameLife, new ZnodeOp.SetData(table.blocks(), "", Znodes.ANY_VERSION)),
+        znodes.multiOrRetryLater(List.of(sameLife, new ZnodeOp.SetData(table.blocks(), "", Znodes.ANY_VERSION)),
                 "pruning of " + table + " was interrupted; it continues in the next run");
         return znodes.read(table.blocks())
                 .map(written -> Math.min(nowMs, written.writtenAtMs()) - maxAge.toMillis())

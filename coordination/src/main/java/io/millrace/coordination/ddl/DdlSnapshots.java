@@ -98,8 +98,7 @@ public final class DdlSnapshots {
     }
 
     private List<String> apply(List<ZnodeOp> ops) {
-        return znodes.multiOrRetryLater(
-                ops,
+        return znodes.multiOrRetryLater(ops,
                 "another node is also writing the DDL log snapshot, or the connection was lost;"
                         + " the next truncation retries");
     }

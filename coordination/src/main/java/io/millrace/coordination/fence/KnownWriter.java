@@ -37,8 +37,8 @@ public record KnownWriter(String node, String installationId, String instanceId,
         List<KnownWriter> out = new ArrayList<>();
         znodes.readExisting(nodes, WriterRecord::path).forEach((node, znode) -> {
             WriterRecord record = WriterRecord.CODEC.parse(znode.text(), WriterRecord.ROOT);
-            out.add(new KnownWriter(
-                    node, record.installationId(), record.instanceId(), record.formatLevel(), znode.version()));
+            out.add(new KnownWriter(node,
+                    record.installationId(), record.instanceId(), record.formatLevel(), znode.version()));
         });
         return out;
     }

@@ -135,8 +135,8 @@ public record ClusterQueue(Znodes znodes, WriterFence fence) {
     public Map<String, ShardProgress> progress(long number, List<String> shards) {
         Map<String, ShardProgress> byShard = new LinkedHashMap<>();
         znodes.readExisting(shards, shard -> QueueEntry.progressPath(number, shard))
-                .forEach((shard, znode) -> byShard.put(
-                        shard, ShardProgress.CODEC.parse(znode.text(), QueueEntry.progressPath(number, shard))));
+                .forEach((shard, znode) -> byShard.put(shard,
+                        ShardProgress.CODEC.parse(znode.text(), QueueEntry.progressPath(number, shard))));
         return byShard;
     }
 
@@ -188,7 +188,7 @@ public record ClusterQueue(Znodes znodes, WriterFence fence) {
     }
 
     private void delete(Stream<String> paths) {
-        List<ZnodeOp> ops = paths.<ZnodeOp>map(path -> new ZnodeOp.Delete(path, Znodes.ANY_VERSION)).toList();
+        List<ZnodeOp> ops = paths.<ZnodeOp> map(path -> new ZnodeOp.Delete(path, Znodes.ANY_VERSION)).toList();
         znodes.multiOrRetryLater(ops, "old orders may still be there");
     }
 }

@@ -147,8 +147,9 @@ public final class Latency {
             }
             for (int i = 1; i <= options.rounds; i++) {
                 Round round = round(i, options.seconds, sql);
-                System.err.println(String.format(Locale.ROOT, "round %d: p99 %.0f ms on its node, %.0f ms on all nodes", i,
-                        round.firstNodeP99(), round.allNodesP99()));
+                System.err.println(
+                        String.format(Locale.ROOT, "round %d: p99 %.0f ms on its node, %.0f ms on all nodes", i,
+                                round.firstNodeP99(), round.allNodesP99()));
                 rounds.add(round);
             }
         }

@@ -174,7 +174,8 @@ public final class ReplicationCost {
 
     /** Two columns a topic: of the ingesting node, and of one that fetches. */
     private static TextTable threadTable(List<Cost> costs) {
-        return ThreadUsage.table(costs.stream().flatMap(each -> Stream.of(each.name() + ", ingesting", "fetching")).toList(),
+        return ThreadUsage.table(
+                costs.stream().flatMap(each -> Stream.of(each.name() + ", ingesting", "fetching")).toList(),
                 costs.stream().flatMap(each -> Stream.of(each.ingestingThreads(), each.fetchingThreads())).toList(),
                 LEAST_SHOWN_SECONDS);
     }
@@ -229,7 +230,8 @@ public final class ReplicationCost {
         }
         List<Long> assigned = NodeSql.ofEach(cluster, NodeSql.ASSIGNED + " WHERE table = '" + topic + "_queue'");
         if (Collections.frequency(assigned, 1L) != 1) {
-            throw new CommandException("one node was to read the topic, but the nodes have these partitions: " + assigned);
+            throw new CommandException(
+                    "one node was to read the topic, but the nodes have these partitions: " + assigned);
         }
         double ingesting = 0;
         double fetching = 0;

@@ -33,7 +33,8 @@ public final class Verdicts {
     }
 
     private static String text(double value) {
-        return value < 10 && value != Math.rint(value) ? String.format(Locale.ROOT, "%.3f", value) : Numbers.whole(value);
+        return value < 10 && value != Math.rint(value) ? String.format(Locale.ROOT, "%.3f", value)
+                : Numbers.whole(value);
     }
 
     /** Prints the table, and returns the command's exit status. */

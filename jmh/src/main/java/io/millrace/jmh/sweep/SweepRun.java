@@ -128,7 +128,8 @@ final class SweepRun {
         TopicReading.Stored stored = reading.finish(sql);
         sql.run("DROP TABLE " + DATABASE + "." + reading.table());
         return new Reading(variant, round, payload(variant), after.cpuSeconds() - before.cpuSeconds(), broker,
-                arrivals.lastSeconds(), sql.numbers(NodeSql.INSERTED_PARTS).getFirst() - partsBefore, stored.sizeBytes(), after.peakBytes());
+                arrivals.lastSeconds(), sql.numbers(NodeSql.INSERTED_PARTS).getFirst() - partsBefore,
+                stored.sizeBytes(), after.peakBytes());
     }
 
     /** By a fresh node with that heap. */

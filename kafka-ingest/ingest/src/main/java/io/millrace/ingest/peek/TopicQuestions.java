@@ -134,8 +134,8 @@ final class TopicQuestions implements AutoCloseable {
         bounds.forEach((partition, log) -> counts.merge(partition.topic(), log.endOffsetExclusive() - log.startOffset(),
                 Long::sum));
         List<String> names = topics.stream().map(MetadataResponseTopic::name).toList();
-        Map<String, Map<String, String>> configs =
-                names.isEmpty() ? Map.of() : KafkaConnection.cleanupSettings(names, this::ask);
+        Map<String, Map<String, String>> configs = names.isEmpty() ? Map.of()
+                : KafkaConnection.cleanupSettings(names, this::ask);
         return topics.stream().map(topic -> {
             Map<String, String> own = configs.getOrDefault(topic.name(), Map.of());
             String policy = own.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "");

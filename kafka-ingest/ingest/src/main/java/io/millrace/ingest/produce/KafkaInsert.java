@@ -139,8 +139,8 @@ public final class KafkaInsert {
 
     private UserException interrupted(Exception cause) {
         Thread.currentThread().interrupt();
-        return new UserException(
-                ErrorCode.QUERY_WAS_CANCELLED, "INSERT into topic " + topic + " was interrupted", cause);
+        return new UserException(ErrorCode.QUERY_WAS_CANCELLED,
+                "INSERT into topic " + topic + " was interrupted", cause);
     }
 
     private UserException failed(Throwable cause) {

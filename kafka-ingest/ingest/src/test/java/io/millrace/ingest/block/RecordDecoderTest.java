@@ -40,7 +40,8 @@ final class RecordDecoderTest {
         BlockBuilder rows = new BlockBuilder(new Schema(List.of(new Field("n", NumberType.UINT8))), 1);
         Message message = Message
                 .of(new ConsumerRecord<ByteBuffer, ByteBuffer>("t", 0, 0, null, ByteBuffer.allocate(1)));
-        assertThatThrownBy(() -> new RecordDecoder(new FailingDecoder(failure), 0, List.of(), new ChangedTimes(), new UnknownFields()).decode("t", message, rows))
+        assertThatThrownBy(() -> new RecordDecoder(new FailingDecoder(failure), 0, List.of(), new ChangedTimes(),
+                new UnknownFields()).decode("t", message, rows))
                 .isInstanceOfSatisfying(UserException.class, e -> assertThat(e.code()).isEqualTo(code));
         assertThat(rows.rowCount()).isZero();
     }

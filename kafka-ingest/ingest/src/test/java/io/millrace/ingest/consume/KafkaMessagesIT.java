@@ -208,7 +208,8 @@ final class KafkaMessagesIT extends BrokerFixture {
                 parsed(Map.of("kafka_handle_error_mode", SettingValue.string("stream"))))) {
             try (KafkaTableReader reader = KafkaTableReader.open(parsed,
                     new KafkaClientConfig(KafkaSection.EMPTY, parsed), "queue", TestNode.SCHEMA, Set.of("id"),
-                    new RecordDecoder(decoder, 0, List.of(), new ChangedTimes(), new UnknownFields()), node.ledgers(), WAIT)) {
+                    new RecordDecoder(decoder, 0, List.of(), new ChangedTimes(), new UnknownFields()), node.ledgers(),
+                    WAIT)) {
                 assertThatThrownBy(reader::next)
                         .isInstanceOfSatisfying(UserException.class,
                                 e -> assertThat(e.code()).isEqualTo(ErrorCode.NETWORK_ERROR))

@@ -117,12 +117,15 @@ final class LoopFixture {
                 new KafkaTableConsumer.Identity(node, "process", "db", "queue", TestNode.SCHEMA),
                 new Subscription("group", List.of(TOPIC), PositionPolicy.of(policy, PositionSettings.NONE), ledgers,
                         topicIds, pins),
-                new BlockRules("queue", TestNode.SCHEMA, () -> new RecordDecoder(decoder, 0, List.of(), new ChangedTimes(), new UnknownFields()), mode, skipBroken, limits,
+                new BlockRules("queue", TestNode.SCHEMA,
+                        () -> new RecordDecoder(decoder, 0, List.of(), new ChangedTimes(), new UnknownFields()), mode,
+                        skipBroken, limits,
                         sink),
                 new Timing(world.ticker(), InstantSource.fixed(Instant.EPOCH), random, Duration.ofMillis(500),
                         Duration.ofMillis(500), TUNING),
                 pauses, Threads.PLATFORM, Failpoints.NONE, world.memory());
-        this.log = new ConsumerLog("db", "queue", 0, "client", InstantSource.fixed(Instant.EPOCH), ConsumerMeters.of(Meters.NONE));
+        this.log = new ConsumerLog("db", "queue", 0, "client", InstantSource.fixed(Instant.EPOCH),
+                ConsumerMeters.of(Meters.NONE));
         Executor executor = task -> {
             if (isByHand) {
                 commits.add(task);

@@ -39,7 +39,8 @@ abstract class FetcherFixture implements SideChannel {
         ConsumerConfig config = new ConsumerConfig(properties);
         TopicMetadata metadata = new TopicMetadata(config, new LogContext(), this);
         brokers.informs(metadata);
-        return new BrokerFetcher(config, metadata, _ -> new FetchNetwork(brokers, new ApiVersions(), new Metrics(), null),
+        return new BrokerFetcher(config, metadata,
+                _ -> new FetchNetwork(brokers, new ApiVersions(), new Metrics(), null),
                 brokers.time);
     }
 

@@ -47,7 +47,8 @@ record OffsetCase(BackupManifest backup, RestorePlan plan, RestoreSettings setti
                 reader.read(backup.withFeeders(), backup.shardNames()),
                 reader.read(plan.before(), shards),
                 reader.read(plan.after(), shards),
-                plan.tables().stream()
+                plan.tables()
+                        .stream()
                         .filter(RestoredTable::isStaged)
                         .collect(Collectors.toMap(RestoredTable::name, table -> table)),
                 backup.ledgers().stream().collect(Collectors.groupingBy(BackupLedger::kafkaTable)));

@@ -133,7 +133,8 @@ final class RewindChoice {
                     .map(group -> new Rewind(table, group, source, saved.stream().findFirst().orElse(group), topics))
                     .toList();
         }
-        List<Rewind> byShard = facts.backup().shardNames()
+        List<Rewind> byShard = facts.backup()
+                .shardNames()
                 .stream()
                 .filter(source.groups()::containsKey)
                 .flatMap(shard -> Stream.ofNullable(table.groups().get(facts.plan().shardOf(shard)))

@@ -156,7 +156,8 @@ record BackupChoice(Catalog catalog, Map<QualifiedName, Chosen> tables, Map<Stri
                 lines.add(
                         "Of Iceberg table " + table.name() + ", only the rows that are not in its lake yet are saved");
             }
-            table.passesTo().filter(other -> !tables.containsKey(other))
+            table.passesTo()
+                    .filter(other -> !tables.containsKey(other))
                     .ifPresent(
                             other -> lines.add("The rows of " + table.name() + " are in " + other
                                     + ", which is not in this backup"));

@@ -27,7 +27,7 @@ record ColumnMentions(TableEntry table, String column) {
             case Expression.FunctionCall f ->
                 new Expression.FunctionCall(f.name(), f.parameters(), all(f.arguments(), to));
             case Expression.Lambda l -> lambda(l, to);
-            case Expression.Aliased _, Expression.Cast _, Expression.ArrayExpression _, Expression.TupleExpression _ ->
+            case Expression.Aliased _,Expression.Cast _,Expression.ArrayExpression _,Expression.TupleExpression _ ->
                 SyntaxTrees.replaceBelow(expression, Expression.class, each -> renamed(each, to));
             default -> expression; // constants and subqueries
         };

@@ -75,9 +75,7 @@ public final class Completion {
             case DdlStatement.AlterTable s -> alter(s);
             case DdlStatement.DeleteFrom s ->
                 new DdlStatement.DeleteFrom(full(s.name()), null, s.partition(), s.where());
-            case DdlStatement.CreateDatabase _, DdlStatement.CreateFunction _, DdlStatement.DropFunction _,
-                    DdlStatement.CreateNamedCollection _, DdlStatement.AlterNamedCollection _,
-                    DdlStatement.DropNamedCollection _, AccessStatement _ ->
+            case DdlStatement.CreateDatabase _,DdlStatement.CreateFunction _,DdlStatement.DropFunction _,DdlStatement.CreateNamedCollection _,DdlStatement.AlterNamedCollection _,DdlStatement.DropNamedCollection _,AccessStatement _ ->
                 statement;
         };
     }

@@ -10,8 +10,8 @@ final class TableEdits {
 
     static TableEntry withColumns(TableEntry table, List<CatalogColumn> columns, int nextColumnId) {
         DdlStatement.CreateTableOrView old = table.statement();
-        DdlStatement.TableElements elements =
-                old.definition().withColumns(columns.stream().map(CatalogColumn::written).toList());
+        DdlStatement.TableElements elements = old.definition()
+                .withColumns(columns.stream().map(CatalogColumn::written).toList());
         return new TableEntry(edited(table, elements, old.storage()), table.kind(), columns, nextColumnId,
                 table.schemaVersion() + 1, table.isDetached());
     }

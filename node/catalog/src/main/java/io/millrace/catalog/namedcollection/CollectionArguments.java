@@ -45,8 +45,8 @@ public final class CollectionArguments {
 
     /** For {@code allow_named_collection_override_by_default = 0}. As in ClickHouse, the SETTINGS clause is not checked. */
     public static void requireOverridable(DdlStatement statement, Map<String, NamedCollection> collections) {
-        DdlStatement.Engine engine =
-                statement instanceof DdlStatement.CreateTableOrView s ? s.storage().engine() : null;
+        DdlStatement.Engine engine = statement instanceof DdlStatement.CreateTableOrView s ? s.storage().engine()
+                : null;
         if (engine != null) {
             name(engine).map(collections::get)
                     .ifPresent(collection -> overrides(engine)

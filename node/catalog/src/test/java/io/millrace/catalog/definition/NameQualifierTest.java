@@ -12,9 +12,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class NameQualifierTest {
     @ParameterizedTest
     @ValueSource(strings = {"SELECT 1 FROM $", "SELECT 1 WHERE 1 IN $", "SELECT 1 ORDER BY (SELECT n FROM $)",
-            "SELECT 1 LIMIT (SELECT n FROM $)", "SELECT 1 LIMIT 1 OFFSET (SELECT n FROM $)",
-            "SELECT 1 LIMIT (SELECT n FROM $) BY (SELECT n FROM $)", "SELECT topK((SELECT n FROM $))(1)",
-            "SELECT topK((SELECT n FROM $))(1) OVER ()"})
+        "SELECT 1 LIMIT (SELECT n FROM $)", "SELECT 1 LIMIT 1 OFFSET (SELECT n FROM $)",
+        "SELECT 1 LIMIT (SELECT n FROM $) BY (SELECT n FROM $)", "SELECT topK((SELECT n FROM $))(1)",
+        "SELECT topK((SELECT n FROM $))(1) OVER ()"})
     void aTableGetsItsDatabaseInEveryClause(String text) {
         assertThat(NameQualifier.qualify(query(text.replace("$", "t")), "d", Set.of("t")))
                 .isEqualTo(query(text.replace("$", "d.t")));

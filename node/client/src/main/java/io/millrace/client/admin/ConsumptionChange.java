@@ -47,8 +47,8 @@ final class ConsumptionChange {
 
     Round<SeekConsumptionResponse> seek() {
         SeekConsumptionRequest request = seekRequest();
-        Function<AdminClient, SeekConsumptionResponse> seek =
-                client -> client.admin(stub -> stub.seekConsumption(request));
+        Function<AdminClient, SeekConsumptionResponse> seek = client -> client
+                .admin(stub -> stub.seekConsumption(request));
         if (!options.isAll || !request.hasOffset()) {
             return nodes.askFirst(seek);
         }

@@ -26,8 +26,8 @@ final class SqlOptionsTest {
 
     @Test
     void takesBothSpellingsOfAnOption() {
-        SqlOptions options =
-                parse(List.of("-h", "n1", "--port=9", "-u", "me", "--format", "CSV", "-q", "SELECT 1", "-n"));
+        SqlOptions options = parse(
+                List.of("-h", "n1", "--port=9", "-u", "me", "--format", "CSV", "-q", "SELECT 1", "-n"));
         assertThat(options.host()).isEqualTo("n1");
         assertThat(options.port()).isEqualTo(9);
         assertThat(options.user()).isEqualTo("me");

@@ -38,7 +38,8 @@ final class MutationTables {
                 latest_fail_error_code_name String
                 done_replicas Array(String)
                 """,
-                (sink, _) -> node.forEachReplica((table, replica) -> rows(table, replica.storage().index(), history, sink)));
+                (sink, _) -> node
+                        .forEachReplica((table, replica) -> rows(table, replica.storage().index(), history, sink)));
     }
 
     private static void rows(TableEntry table, PartIndex index, MergeHistory history, RowSink sink) {

@@ -114,9 +114,9 @@ final class PartTables {
                 max_block_number Nullable(Int64)
                 level Nullable(UInt32)
                 """, (sink, scan) -> node.forEachReplica((t, replica) -> {
-                    foldersOf(t, new DetachedParts(storage.files(), t.uuid()), sink);
-                    damagedPartsOf(t, replica, sink);
-                }));
+            foldersOf(t, new DetachedParts(storage.files(), t.uuid()), sink);
+            damagedPartsOf(t, replica, sink);
+        }));
     }
 
     private static void foldersOf(TableEntry table, DetachedParts detached, RowSink sink) {

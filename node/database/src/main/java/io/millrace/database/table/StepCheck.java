@@ -54,7 +54,7 @@ record StepCheck(TableServices services, LiveTables tables) {
                     new AlterCheck(e.before(), e.after(), services, tables).run(before, step.next(),
                             tables.engine(e.after().uuid()).orElse(null));
                 }
-                case Effect.Detached _, Effect.Dropped _, Effect.Renamed _ -> {
+                case Effect.Detached _,Effect.Dropped _,Effect.Renamed _ -> {
                     // Always possible. The step has checked the names.
                 }
             }

@@ -12,8 +12,7 @@ import java.time.Duration;
  */
 public record Availability(int toleratedParts, Duration handover, Duration unfinished) {
     static Availability parse(ConfigNode root) {
-        return new Availability(
-                (int) NodeConfigParser.number(root, "ready_missing_parts", 0, 0, Integer.MAX_VALUE),
+        return new Availability((int) NodeConfigParser.number(root, "ready_missing_parts", 0, 0, Integer.MAX_VALUE),
                 Duration.ofSeconds(NodeConfigParser.number(root, "shutdown_handover", 0, 0, 3600)),
                 Duration.ofSeconds(NodeConfigParser.number(root, "shutdown_wait_unfinished", 5, 0, 3600)));
     }

@@ -15,8 +15,8 @@ import java.util.Set;
  * {@code clickhouse-keys.txt}, are ignored and reported. Any other key is refused, because a misspelt one would be silently ignored.
  */
 public final class ConfigKeys {
-    private static final Set<String> CLICKHOUSE =
-            Set.of(Utf8.resource(ConfigKeys.class, "clickhouse-keys.txt").split("\n"));
+    private static final Set<String> CLICKHOUSE = Set
+            .of(Utf8.resource(ConfigKeys.class, "clickhouse-keys.txt").split("\n"));
     /** Sections where something stands between section and key: a user's name, or {@code server} and {@code client}. */
     private static final Set<String> NAMED_BETWEEN = Set.of("users", "openSSL");
 

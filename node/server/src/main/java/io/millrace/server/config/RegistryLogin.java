@@ -70,7 +70,9 @@ public record RegistryLogin(String url, Source source, Map<String, String> heade
 
     /** The longest URL comes first. */
     static List<RegistryLogin> parse(ConfigNode root) {
-        return root.section("schema_registries").children().stream()
+        return root.section("schema_registries")
+                .children()
+                .stream()
                 .map(entry -> of("schema_registries." + entry.name() + ".", entry))
                 .sorted(Comparator.comparingInt(login -> -login.url().length()))
                 .toList();

@@ -265,8 +265,11 @@ public final class Readiness implements NodeHealth {
             String problem = !reason.isEmpty() ? "Replication delay is unknown: " + reason
                     : parts == null ? "" : parts + " missing";
             long delaySeconds = parts == null ? 0 : TimeUnit.NANOSECONDS.toSeconds(ticker.nanoTime() - parts.sinceNs);
-            now.catalog.catalog().byUuid(replica.tableId()).ifPresent(table -> delays
-                    .add(new ReplicaDelay(table.database(), table.name().name(), delaySeconds, delaySeconds, problem)));
+            now.catalog.catalog()
+                    .byUuid(replica.tableId())
+                    .ifPresent(table -> delays
+                            .add(new ReplicaDelay(table.database(), table.name().name(), delaySeconds, delaySeconds,
+                                    problem)));
         }
         return delays;
     }

@@ -189,7 +189,7 @@ public final class Authentication {
             return directory.get();
         } catch (UserException e) {
             throw e.withDetail(". Until then, only users of its configuration can log in,"
-                            + " with the right password");
+                    + " with the right password");
         }
     }
 

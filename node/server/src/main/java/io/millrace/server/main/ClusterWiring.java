@@ -75,8 +75,8 @@ final class ClusterWiring {
 
         stored = new StoredCatalog(start.store().space("catalog"));
         known = new ClusterMemory(start.store().space(ClusterMemory.SPACE));
-        Adoption adoption =
-                new Adoption(znodes, start.store(), known, stored, config.nodeName(), macros, start.failpoints());
+        Adoption adoption = new Adoption(znodes, start.store(), known, stored, config.nodeName(), macros,
+                start.failpoints());
         adopted = unlessRescued(adoption::run).flatMap(warnings -> warnings);
         onDisk = stored.load().orElse(Catalog.EMPTY);
         Journal journal = new Journal(start.store());

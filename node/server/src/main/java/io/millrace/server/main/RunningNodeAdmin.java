@@ -169,8 +169,7 @@ record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker,
         List<ReplicaStatus> all = own.registry().list();
         long logEnd = own.log().lastIndex().orElse(-1);
         return all.stream()
-                .map(status -> Answers.replica(
-                        status,
+                .map(status -> Answers.replica(status,
                         logEnd,
                         status.replica().equals(own.replica()) ? Optional.of(own.view()) : Optional.empty()))
                 .toList();

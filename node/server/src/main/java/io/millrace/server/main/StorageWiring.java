@@ -32,8 +32,8 @@ record StorageWiring(ReplicaContext context, Replicas replicas, TransferPorts tr
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     static StorageWiring open(Startup start, ClusterWiring cluster) {
-        TransferClient client =
-                new TransferClient(cluster.clusterId, CONNECT_TIMEOUT, STALL_TIMEOUT, start.peerGuard());
+        TransferClient client = new TransferClient(cluster.clusterId, CONNECT_TIMEOUT, STALL_TIMEOUT,
+                start.peerGuard());
         Committer committer = new Committer(cluster.znodes, cluster.fence, ClusterWiring.OPERATION_TIMEOUT,
                 start.failpoints());
         ReplicaContext context = new ReplicaContext(start.store(), cluster.znodes, cluster.fence, committer,

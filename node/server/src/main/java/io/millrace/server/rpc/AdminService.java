@@ -111,8 +111,8 @@ final class AdminService extends AdminGrpc.AdminImplBase {
             // The owner can commit what it has read first.
             TopicPartitionRef partition = scope.orElseThrow();
             Assignment before = here.getFirst();
-            OptionalLong committed =
-                    before.hasCommitted() ? OptionalLong.of(before.getCommitted()) : OptionalLong.empty();
+            OptionalLong committed = before.hasCommitted() ? OptionalLong.of(before.getCommitted())
+                    : OptionalLong.empty();
             source.seekConsumption(table, partition, request.getOffset());
             LOG.info("consumption of {} sent to another offset by the admin RPC: {} from {} to {}", table, partition,
                     committed, request.getOffset());

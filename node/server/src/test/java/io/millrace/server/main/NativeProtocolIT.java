@@ -275,8 +275,9 @@ final class NativeProtocolIT {
 
     private static TcpServer server(String yaml) throws IOException {
         NodeConfig other = NodeConfigParser.parse(ConfigFiles.load(Files.writeString(dir.resolve("other.yaml"), yaml)));
-        return TcpServer.start(new TcpServices(() -> other, ConfiguredLogins.ofThisMachine(), new Admission(other.http()),
-                new FakeQueryService()), Optional.empty(), Meters.NONE);
+        return TcpServer
+                .start(new TcpServices(() -> other, ConfiguredLogins.ofThisMachine(), new Admission(other.http()),
+                        new FakeQueryService()), Optional.empty(), Meters.NONE);
     }
 
     @Test

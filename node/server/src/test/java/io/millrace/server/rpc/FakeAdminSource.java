@@ -200,9 +200,8 @@ public final class FakeAdminSource implements AdminSource {
         requireGithub(table);
         return rpcAddresses.keySet()
                 .stream()
-                .map(name -> Answers.replica(
-                        new ReplicaStatus(name, new ReplicaState(name, 41,
-                                differing.contains(name) ? "ffff" : "abcdef0123456789abcdef"), true),
+                .map(name -> Answers.replica(new ReplicaStatus(name, new ReplicaState(name, 41,
+                        differing.contains(name) ? "ffff" : "abcdef0123456789abcdef"), true),
                         42,
                         name.equals(node) ? Optional.of(
                                 new ReplicaSummary(ReplicaPhase.FOLLOWING, 41, "", "", 2, "lost a peer"))
@@ -233,7 +232,7 @@ public final class FakeAdminSource implements AdminSource {
                 new ContentChecksum(number, 2), "00112233445566778899aabbccddeeff", 2,
                 List.of(new SourceRange("topicid", "github", 0, 10_000 * (number - 1), 10_000 * number)));
         return new PartRecord(TABLE_ID, state == PartState.PREPARED ? fact : fact.at(number), state, "token",
-                        state == PartState.PREPARED ? "" : "node1", STARTED.toEpochMilli());
+                state == PartState.PREPARED ? "" : "node1", STARTED.toEpochMilli());
     }
 
     @Override

@@ -154,7 +154,8 @@ final class FillAxes {
     }
 
     private UserException refusal(String problem) {
-        return binder.scope().error(
-                ErrorCode.INVALID_WITH_FILL_EXPRESSION, "WITH FILL over a key of type " + type.text() + ": " + problem);
+        return binder.scope()
+                .error(ErrorCode.INVALID_WITH_FILL_EXPRESSION,
+                        "WITH FILL over a key of type " + type.text() + ": " + problem);
     }
 }

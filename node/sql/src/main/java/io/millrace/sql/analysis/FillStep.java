@@ -81,8 +81,8 @@ final class FillStep {
     }
 
     private UserException notSelected(String name) {
-        return scope.error(
-                ErrorCode.UNKNOWN_IDENTIFIER, "INTERPOLATE uses " + name + ", which is not a column of the result");
+        return scope.error(ErrorCode.UNKNOWN_IDENTIFIER,
+                "INTERPOLATE uses " + name + ", which is not a column of the result");
     }
 
     private void require(boolean holds, String message) {

@@ -134,8 +134,7 @@ final class SelectAnalyzer {
                 && analyzer.context().settings().get(QuerySettings.ENABLE_POSITIONAL_ARGUMENTS)) {
             int place = i.value().intValue() < 0 ? items.size() + i.value().intValue() + 1 : i.value().intValue();
             if (place < 1 || place > items.size()) {
-                throw scope.error(
-                        ErrorCode.BAD_ARGUMENTS,
+                throw scope.error(ErrorCode.BAD_ARGUMENTS,
                         "Positional argument number " + i.value() + " is out of bounds. Expected in range [1, "
                                 + items.size() + "]");
             }

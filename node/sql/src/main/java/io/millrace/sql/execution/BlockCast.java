@@ -88,7 +88,7 @@ public final class BlockCast {
                 columns.add(Columns.full(conversions[i].apply(block.column(sources[i]))));
             } catch (UserException e) {
                 throw e.withDetail(": while converting source column " + source.field(sources[i])
-                                .name() + " to destination column " + to.name());
+                        .name() + " to destination column " + to.name());
             }
         }
         return new Block(target, columns, block.rowCount());

@@ -262,7 +262,7 @@ public sealed interface Bound {
 
     default List<Bound> children() {
         return switch (this) {
-            case Slot _, Constant _, Parameter _ -> List.of();
+            case Slot _,Constant _,Parameter _ -> List.of();
             case Call c -> c.arguments();
             case HigherOrder h -> Stream.concat(h.arrays().stream(), Stream.of(h.body())).toList();
             case Membership m -> m.values();

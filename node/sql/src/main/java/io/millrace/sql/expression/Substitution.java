@@ -34,7 +34,7 @@ public final class Substitution {
 
     private Bound rebuilt(Bound expression) {
         return switch (expression) {
-            case Bound.Slot _, Bound.Constant _, Bound.Parameter _ -> expression;
+            case Bound.Slot _,Bound.Constant _,Bound.Parameter _ -> expression;
             case Bound.Call c -> c.arguments().isEmpty() ? c
                     : new Bound.Call(c.function(), all(c.arguments()), c.type(), c.kernel(), c.origin());
             case Bound.HigherOrder h -> new Bound.HigherOrder(h.name(), h.function(), h.parameters(), apply(h.body()),

@@ -102,8 +102,7 @@ public final class Signatures {
             throw illegal(name, arguments, index);
         }
         if (!argument.isConstant()) {
-            throw new UserException(
-                    ErrorCode.ILLEGAL_COLUMN,
+            throw new UserException(ErrorCode.ILLEGAL_COLUMN,
                     "Argument " + (index + 1) + " of function " + name + " must be a constant " + kind);
         }
         return argument;

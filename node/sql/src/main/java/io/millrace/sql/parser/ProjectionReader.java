@@ -40,8 +40,7 @@ final class ProjectionReader {
     }
 
     private static UserException refusal(String name) {
-        return SyntaxErrors.because(
-                "projection " + name
-                        + " may have only WITH, SELECT, WHERE, and a plain GROUP BY or an ascending ORDER BY");
+        return SyntaxErrors.because("projection " + name
+                + " may have only WITH, SELECT, WHERE, and a plain GROUP BY or an ascending ORDER BY");
     }
 }

@@ -28,8 +28,7 @@ final class SystemReader {
     private static final String NAME = "(?s)[^.,].*";
     private static final String REBALANCE_USAGE = "SYSTEM STOP SHARD REBALANCE, or"
             + " SYSTEM START SHARD REBALANCE [TABLE t, ...] [REMOVE SHARD 'name', ...] [KEEP SHARD 'name', ...]";
-    private static final String SEEK_USAGE =
-            "SYSTEM SEEK table [TOPIC 'name'] [PARTITION n] TO EARLIEST | LATEST | OFFSET n | TIMESTAMP 'time'";
+    private static final String SEEK_USAGE = "SYSTEM SEEK table [TOPIC 'name'] [PARTITION n] TO EARLIEST | LATEST | OFFSET n | TIMESTAMP 'time'";
     private static final List<String> MODIFIERS = List.of("STRICT", "LIGHTWEIGHT", "PULL", "FROM", "TABLE", "DATABASE",
             "ZKPATH", "ALL", "IF", "EXISTS");
 

@@ -10,10 +10,10 @@ import java.util.List;
 
 /** The pass: each rule in turn walks the plan once. Then steps move to the shards of spread tables. Stateless. */
 public final class Rules {
-    private static final Rule DROP_UNUSED_COLUMNS =
-            new Rule(new DropUnusedColumns(), QuerySettings.QUERY_PLAN_REMOVE_UNUSED_COLUMNS);
-    private static final Rule MERGE_EXPRESSIONS =
-            new Rule(new MergeExpressions(), QuerySettings.QUERY_PLAN_MERGE_EXPRESSIONS);
+    private static final Rule DROP_UNUSED_COLUMNS = new Rule(new DropUnusedColumns(),
+            QuerySettings.QUERY_PLAN_REMOVE_UNUSED_COLUMNS);
+    private static final Rule MERGE_EXPRESSIONS = new Rule(new MergeExpressions(),
+            QuerySettings.QUERY_PLAN_MERGE_EXPRESSIONS);
 
     /** In the order in which they run. */
     public static final List<Rule> ALL = List.of(
@@ -31,8 +31,7 @@ public final class Rules {
             new Rule(new KeepFirstGroups(), QuerySettings.OPTIMIZE_TRIVIAL_GROUP_BY_LIMIT_QUERY),
             new Rule(new OrderConditions(), QuerySettings.OPTIMIZE_MOVE_TO_PREWHERE),
             new Rule(new ReadInOrder(), QuerySettings.OPTIMIZE_READ_IN_ORDER),
-            new Rule(
-                    new ReadJsonPaths(),
+            new Rule(new ReadJsonPaths(),
                     QuerySettings.OPTIMIZE_FUNCTIONS_TO_SUBCOLUMNS,
                     List.of(DROP_UNUSED_COLUMNS, MERGE_EXPRESSIONS)));
 

@@ -78,8 +78,8 @@ public sealed interface DdlStatement extends Statement
         }
 
         public CreateTable with(@Nullable CreateSource source) {
-            return new CreateTable(
-                    mode, temporary, ifNotExists, name, uuid, cluster, definition, storage, source, comment);
+            return new CreateTable(mode,
+                    temporary, ifNotExists, name, uuid, cluster, definition, storage, source, comment);
         }
     }
 

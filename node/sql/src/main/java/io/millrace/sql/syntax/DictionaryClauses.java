@@ -44,8 +44,8 @@ public record DictionaryClauses(Map<String, Expression> expressions, Set<String>
     public DictionaryClauses map(UnaryOperator<Expression> change) {
         Map<String, Expression> changed = new HashMap<>(expressions);
         changed.replaceAll((_, each) -> change.apply(each));
-        return new DictionaryClauses(
-                changed, injective, source, minSeconds, maxSeconds, layout, range, settings, security);
+        return new DictionaryClauses(changed,
+                injective, source, minSeconds, maxSeconds, layout, range, settings, security);
     }
 
     /** The columns with the first and the last value of a row's range. */

@@ -224,7 +224,7 @@ final class ExpressionText {
     /** The right side of IN stands in parentheses. */
     private void members(Expression expression) {
         switch (expression) {
-            case TupleExpression _, Subquery _, ArrayExpression _ -> write(expression);
+            case TupleExpression _,Subquery _,ArrayExpression _ -> write(expression);
             case FunctionCall call when !isOperator(call) -> write(call);
             default -> enclosed("(", expression, ")");
         }

@@ -47,8 +47,8 @@ public sealed interface Query {
 
         /** {@code WITH … SELECT column FROM from}. */
         public static Select of(List<WithElement> with, Expression column, FromItem from) {
-            return new Select(
-                    with, false, List.of(column), from, null, null, null, null, List.of(), null, null, null, List.of());
+            return new Select(with,
+                    false, List.of(column), from, null, null, null, null, List.of(), null, null, null, List.of());
         }
 
         /** {@code SELECT * FROM from}. */

@@ -238,7 +238,7 @@ final class QueryText {
                 out.line();
                 source(query);
             }
-            case Table _, FromItem.Function _ -> {
+            case Table _,FromItem.Function _ -> {
                 out.text(" ");
                 source(source);
             }

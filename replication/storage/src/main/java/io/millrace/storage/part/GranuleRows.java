@@ -55,7 +55,7 @@ final class GranuleRows {
             case StringColumn c -> c.endAt(count - 1) == c.startAt(0);
             case ArrayColumn c -> c.endAt(count - 1) == c.startAt(0);
             // Floats that are equal may differ in their bits, and the values under NULL are arbitrary.
-            case FloatColumn _, DoubleColumn _, NullableColumn _, TupleColumn _, ConstColumn _ -> false;
+            case FloatColumn _,DoubleColumn _,NullableColumn _,TupleColumn _,ConstColumn _ -> false;
         };
         return constant ? new ConstColumn(column.slice(0, 1), count) : column;
     }
@@ -64,7 +64,7 @@ final class GranuleRows {
     private static boolean isPlain(Column single) {
         return switch (single) {
             case ArrayColumn c -> c.lengthAt(0) == 0;
-            case FloatColumn _, DoubleColumn _, NullableColumn _, TupleColumn _ -> false;
+            case FloatColumn _,DoubleColumn _,NullableColumn _,TupleColumn _ -> false;
             default -> true;
         };
     }

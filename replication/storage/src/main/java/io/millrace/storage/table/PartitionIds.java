@@ -239,7 +239,7 @@ public final class PartitionIds {
                 out.u8(type.partitionTag());
                 out.i64(c.valueAt(row));
             }
-            case ByteColumn _, ShortColumn _, IntColumn _, LongColumn _ -> wholeField(type, column, row, out);
+            case ByteColumn _,ShortColumn _,IntColumn _,LongColumn _ -> wholeField(type, column, row, out);
             case TupleColumn c -> {
                 out.u8(18);
                 out.i64(c.elements().size());
@@ -255,7 +255,7 @@ public final class PartitionIds {
                     field(element, c.elements(), e, out);
                 }
             }
-            case FloatColumn _, DoubleColumn _ -> throw new IllegalStateException("float in a partition key");
+            case FloatColumn _,DoubleColumn _ -> throw new IllegalStateException("float in a partition key");
             default -> throw new IllegalStateException("no partition key: " + type.text());
         }
     }

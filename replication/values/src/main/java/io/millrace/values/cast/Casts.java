@@ -127,8 +127,8 @@ public final class Casts {
 
     private static void requireNoNull(Column column) {
         if (ColumnShapes.nullMask(column) != null) {
-            throw new UserException(
-                    ErrorCode.CANNOT_INSERT_NULL_IN_ORDINARY_COLUMN, "Cannot convert NULL value to non-Nullable type");
+            throw new UserException(ErrorCode.CANNOT_INSERT_NULL_IN_ORDINARY_COLUMN,
+                    "Cannot convert NULL value to non-Nullable type");
         }
     }
 

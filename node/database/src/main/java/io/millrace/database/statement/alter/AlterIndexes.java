@@ -77,8 +77,7 @@ public record AlterIndexes(TargetTables targets, LiveTables tables, StatementTas
                 : table.elements().indexes().stream().map(DdlStatement.IndexDefinition::name);
         boolean exists = names.anyMatch(rewrite.name()::equals);
         if (!exists && !rewrite.ifExists()) {
-            throw new UserException(
-                    isProjection ? ErrorCode.NO_SUCH_PROJECTION_IN_TABLE : ErrorCode.BAD_ARGUMENTS,
+            throw new UserException(isProjection ? ErrorCode.NO_SUCH_PROJECTION_IN_TABLE : ErrorCode.BAD_ARGUMENTS,
                     "Table " + table.name() + " has no " + (isProjection ? "projection " : "index ") + rewrite.name());
         }
         return exists;

@@ -46,11 +46,9 @@ final class MutationSubmission {
         this.placements = targets.placements();
         this.source = targets.findSource(table)
                 .filter(open -> open.meaning().layout().schemaVersion() == table.schemaVersion())
-                .orElseThrow(() -> new UserException(
-                        ErrorCode.ABORTED,
+                .orElseThrow(() -> new UserException(ErrorCode.ABORTED,
                         "Table " + table.name() + " is being altered. Nothing was changed; send the statement again"));
-        this.planner = new MutationPlanner(
-                table,
+        this.planner = new MutationPlanner(table,
                 source.meaning().layout(),
                 source.keys().get().keyColumns(),
                 context,

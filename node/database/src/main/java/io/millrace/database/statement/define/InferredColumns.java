@@ -33,7 +33,8 @@ record InferredColumns(LiveTables tables, ServerDefaults server, QueryContext co
             return new InferredFileTable(server, context).complete(s);
         }
         return inference(s).map(Supplier::get)
-                .<DdlStatement> map(schema -> s.with(s.definition().withColumns(Definitions.written(schema)), s.storage()))
+                .<DdlStatement> map(
+                        schema -> s.with(s.definition().withColumns(Definitions.written(schema)), s.storage()))
                 .orElse(statement);
     }
 

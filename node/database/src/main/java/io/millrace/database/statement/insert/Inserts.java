@@ -149,7 +149,8 @@ public final class Inserts implements StatementTask<Statement.Insert> {
             }
             case Statement.InsertSource.InlineData d -> {
                 Optional<Supplier<@Nullable Block>> blocks = text.hasData() ? Optional.empty()
-                        : client.requestRows(writer.definition(), Definitions.declaredSchema(columns), context.settings());
+                        : client.requestRows(writer.definition(), Definitions.declaredSchema(columns),
+                                context.settings());
                 blocks.ifPresentOrElse(sent -> fromClient(sent, columns, writer, context),
                         () -> fromData(d.format(), text, spill, columns, writer, context));
                 if (writer instanceof AsyncWriter async) {

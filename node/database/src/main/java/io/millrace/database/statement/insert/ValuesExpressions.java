@@ -39,7 +39,8 @@ record ValuesExpressions(QueryContext context, FormatSettings formats) implement
     public boolean append(byte[] source, int from, int endExclusive, Field field, ColumnBuilder to) {
         Expression expression = SqlParser
                 .parseExpression(new String(source, from, endExclusive - from, StandardCharsets.UTF_8));
-        CompiledExpressions compiled = CompiledExpressions.compileWithDictionaries(List.of(expression), null, SmallRows.ONE_ROW.schema(),
+        CompiledExpressions compiled = CompiledExpressions.compileWithDictionaries(List.of(expression), null,
+                SmallRows.ONE_ROW.schema(),
                 () -> context);
         Column value = compiled.apply(SmallRows.ONE_ROW).getFirst();
         if (value.isNull(0) && !field.type().isNullable()) {

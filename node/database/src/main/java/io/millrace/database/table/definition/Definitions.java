@@ -54,7 +54,8 @@ public final class Definitions {
 
     /** The columns as they would be written in CREATE TABLE. */
     public static List<DdlStatement.ColumnDefinition> written(Schema columns) {
-        return columns.fields().stream()
+        return columns.fields()
+                .stream()
                 .map(f -> DdlStatement.ColumnDefinition.of(f.name(), SqlParser.parseType(f.declaredType().text())))
                 .toList();
     }
@@ -83,7 +84,8 @@ public final class Definitions {
                 .complete(new Block(new Schema(List.of()), List.of(), 0), null);
         for (ColumnDefinition column : definition.columns()) {
             if (column.kind() == ColumnDefinition.Kind.ALIAS && column.expression() != null) {
-                Schema all = declaredSchema(definition.columns().stream()
+                Schema all = declaredSchema(definition.columns()
+                        .stream()
                         .filter(c -> c.kind() != ColumnDefinition.Kind.ALIAS)
                         .toList());
                 CompiledExpressions.compileWithDictionaries(List.of(column.expression()), List.of(column.type()), all,

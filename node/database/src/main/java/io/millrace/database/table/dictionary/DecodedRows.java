@@ -32,7 +32,8 @@ final class DecodedRows {
     static BlockStream of(DictionaryDefinition meaning, FormatSettings defaults, QueryContext context, Opener bytes,
             Function<IOException, UserException> unreadable) {
         Schema columns = meaning.schema();
-        StreamDecoder decoder = new StreamDecoder(format(meaning), columns, context.settings().formats(defaults), LIMITS,
+        StreamDecoder decoder = new StreamDecoder(format(meaning), columns, context.settings().formats(defaults),
+                LIMITS,
                 () -> new BlockBuilder(columns, 1024, null), null);
         InputStream in;
         try {
@@ -41,13 +42,14 @@ final class DecodedRows {
             throw unreadable.apply(e);
         }
         DecodedData data = new DecodedData(decoder, in, context::checkRunning, unreadable);
-        return BlockStream.of(columns, () -> Optional.ofNullable(data.next()).map(BlockBuilder::build).orElse(null), () -> {
-            try {
-                in.close();
-            } catch (IOException e) {
-                throw unreadable.apply(e);
-            }
-        });
+        return BlockStream.of(columns, () -> Optional.ofNullable(data.next()).map(BlockBuilder::build).orElse(null),
+                () -> {
+                    try {
+                        in.close();
+                    } catch (IOException e) {
+                        throw unreadable.apply(e);
+                    }
+                });
     }
 
     /** @param place the option that says where the bytes are */

@@ -124,8 +124,7 @@ public final class ShardRemains {
     }
 
     private void write(TableEntry table, Placement placement, int expectedVersion) {
-        znodes.multiOrRetryLater(
-                List.of(Placements.write(table.uuid(), placement, expectedVersion)),
+        znodes.multiOrRetryLater(List.of(Placements.write(table.uuid(), placement, expectedVersion)),
                 "the placement of table " + table.name() + " may not be written");
     }
 

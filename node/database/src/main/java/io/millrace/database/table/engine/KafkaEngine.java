@@ -167,7 +167,8 @@ public final class KafkaEngine implements OutboxEngine {
     }
 
     private Schema messageColumns() {
-        return Definitions.declaredSchema(describe().columns().stream()
+        return Definitions.declaredSchema(describe().columns()
+                .stream()
                 .filter(c -> c.kind() == ColumnDefinition.Kind.PLAIN)
                 .toList());
     }

@@ -93,7 +93,8 @@ record MaterializedViewEngine(TableEntry entry, ServerDefaults server, TableReso
         try {
             return ScopedValue.where(IS_NAMING, true)
                     .call(() -> SelectExecutor.describe(entry.query().orElseThrow(), server.contextOf(entry),
-                            resolver)).names();
+                            resolver))
+                    .names();
         } catch (UserException e) {
             return List.of(); // the rows of the target stay readable when the source is dropped
         }

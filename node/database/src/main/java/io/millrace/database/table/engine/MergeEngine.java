@@ -75,8 +75,7 @@ record MergeEngine(TableEntry entry, ServerDefaults server) implements TableEngi
 
     @Override
     public void checkWritable() {
-        throw new UserException(
-                ErrorCode.NOT_IMPLEMENTED,
+        throw new UserException(ErrorCode.NOT_IMPLEMENTED,
                 "Method write is not supported by storage Merge: " + entry.name()
                         + ". Let inserts and materialized views use one of the tables that it reads");
     }

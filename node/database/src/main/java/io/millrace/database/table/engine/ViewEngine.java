@@ -71,8 +71,8 @@ record ViewEngine(TableEntry entry, ServerDefaults server, TableResolver resolve
 
     @Override
     public void checkWritable() {
-        throw new UserException(
-                ErrorCode.NOT_IMPLEMENTED, "Method write is not supported by storage View: " + entry.name());
+        throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                "Method write is not supported by storage View: " + entry.name());
     }
 
     @Override

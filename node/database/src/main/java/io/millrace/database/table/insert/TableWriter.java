@@ -209,7 +209,8 @@ public final class TableWriter implements InsertWriter {
         try (PreparedWrites insert = prepare(UUID.randomUUID() + tokenEnding, routed, hashes, optimize)) {
             CommitOutcome outcome = commit(insert);
             isCommitted = true;
-            hasMetOtherRows = outcome.targets().stream()
+            hasMetOtherRows = outcome.targets()
+                    .stream()
                     .anyMatch(result -> result instanceof TargetResult.AlreadyThere there
                             && !there.existingToken().endsWith(tokenEnding));
             wasRepeated = isRepeat(outcome, hasMetOtherRows);

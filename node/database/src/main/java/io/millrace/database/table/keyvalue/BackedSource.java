@@ -140,7 +140,8 @@ public sealed class BackedSource implements TableSource {
             if (cached == null || cached.changeCount() < changeCount) {
                 List<String> columns = super.parts.meaning()
                         .layout()
-                        .schema().names();
+                        .schema()
+                        .names();
                 try (BlockStream rows = scan(ScanRequest.of(columns), context)) {
                     cached = new Cached(changeCount,
                             KeyedRows.read(definition().fullName(), rows, super.backing.keys(), false,

@@ -199,7 +199,9 @@ public final class AddedColumns {
                 expression.get().requiredColumns().stream().filter(all::add).forEach(waiting::add);
             }
         }
-        List<TableColumn> columns = all.stream().map(name -> Objects.requireNonNull(layout.column(name), name)).toList();
+        List<TableColumn> columns = all.stream()
+                .map(name -> Objects.requireNonNull(layout.column(name), name))
+                .toList();
         return new ReadRequest(columns, pruner, constants());
     }
 

@@ -65,7 +65,8 @@ final class FixedTables implements TableResolver {
     @Override
     public Optional<TableSource> table(String database, String name) {
         return Optional.ofNullable(blocks.get(name))
-                .map(block -> new Rows(TableDefinition.plain(database, name, "Memory", block.schema().fields()), block));
+                .map(block -> new Rows(TableDefinition.plain(database, name, "Memory", block.schema().fields()),
+                        block));
     }
 
     /** These tables, and the dictionaries of the node. */

@@ -39,8 +39,8 @@ final class SameStates extends Accumulator {
 
     /** Takes a column of the function's states. */
     static AggregateFunction merging(AggregateFunction nested) {
-        return fedBy(nested, (inner, arguments, groups, rowCount, groupCount) ->
-                inner.addStates(arguments[0], groups, rowCount, groupCount));
+        return fedBy(nested, (inner, arguments, groups, rowCount, groupCount) -> inner.addStates(arguments[0], groups,
+                rowCount, groupCount));
     }
 
     /** Gives the function's states in place of its results. */

@@ -89,7 +89,8 @@ public final class DistributionAggregates {
     }
 
     private static AggregateFunction boundingRatio(AggregateUse use) {
-        List<DataType> asNumbers = use.types().stream()
+        List<DataType> asNumbers = use.types()
+                .stream()
                 .map(t -> TimeType.isTime(t) && !(t instanceof DateTime64Type) ? NumberType.FLOAT64 : t)
                 .toList();
         use.withTypes(asNumbers).requireNumbers(2);

@@ -50,13 +50,11 @@ final class ArrayCalls {
         arrays = asArrays(call.name(), function, arrays);
         List<DataType> elements = arrays.stream().map(a -> ((ArrayType) a.type()).element()).toList();
         if (arrays.isEmpty()) {
-            throw calls.refusal(
-                    ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
+            throw calls.refusal(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
                     "Function " + call.name() + " needs at least one array argument");
         }
         if (!withLambda && function.needsLambda()) {
-            throw calls.refusal(
-                    ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
+            throw calls.refusal(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
                     "Function " + call.name() + " needs at least 2 arguments, passed " + arrays.size());
         }
         List<Bound.Parameter> parameters = elements.stream().map(analyzer::newParameter).toList();
@@ -69,8 +67,7 @@ final class ArrayCalls {
                 given = calls.tupleElements(parameters.getFirst());
             }
             if (lambda.parameters().size() != given.size()) {
-                throw calls.refusal(
-                        ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
+                throw calls.refusal(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
                         "Function " + call.name() + " needs a lambda of as many arguments as arrays: "
                                 + lambda.parameters().size() + " and " + arrays.size());
             }
@@ -107,8 +104,7 @@ final class ArrayCalls {
     }
 
     private UserException wrongArgument(String name, int index, String expected, Bound found) {
-        return calls.refusal(
-                ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+        return calls.refusal(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                 "Argument " + (index + 2) + " of function " + name + " must be " + expected + ". Found "
                         + found.type().text() + " instead");
     }
@@ -129,14 +125,12 @@ final class ArrayCalls {
     Bound fold(FunctionCall call) {
         List<Expression> written = call.arguments();
         if (written.size() < 3 || !(written.getFirst().withoutAlias() instanceof Expression.Lambda lambda)) {
-            throw calls.refusal(
-                    ErrorCode.TOO_FEW_ARGUMENTS_FOR_FUNCTION,
+            throw calls.refusal(ErrorCode.TOO_FEW_ARGUMENTS_FOR_FUNCTION,
                     "Function arrayFold requires as arguments a lambda function, at least one array and an accumulator");
         }
         int arrayCount = written.size() - 2;
         if (lambda.parameters().size() != arrayCount + 1) {
-            throw calls.refusal(
-                    ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+            throw calls.refusal(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                     "First argument of function arrayFold must be a lambda function with " + (arrayCount + 1)
                             + " arguments, found " + lambda.parameters().size());
         }
@@ -148,8 +142,7 @@ final class ArrayCalls {
         List<Bound.Parameter> parameters = new ArrayList<>(List.of(analyzer.newParameter(type)));
         for (int i = 0; i < arrayCount; i++) {
             if (!(arguments.get(i).type() instanceof ArrayType array)) {
-                throw calls.refusal(
-                        ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                throw calls.refusal(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                         "Argument " + (i + 2) + " of function arrayFold must be an array, got "
                                 + arguments.get(i).type().text());
             }
@@ -158,8 +151,7 @@ final class ArrayCalls {
         Bound body = lambdaBody(lambda, parameters);
         analyzer.freeParameters(parameters.size());
         if (!TimeType.areAlike(body.type(), type)) {
-            throw calls.refusal(
-                    ErrorCode.TYPE_MISMATCH,
+            throw calls.refusal(ErrorCode.TYPE_MISMATCH,
                     "Return type of lambda function must be the same as the accumulator type, inferred return type of "
                             + "lambda: " + body.type().text() + ", inferred type of accumulator: " + type.text());
         }
@@ -174,8 +166,7 @@ final class ArrayCalls {
     Bound reduce(FunctionCall call) {
         List<Bound> arguments = binder.bindAll(call.arguments());
         if (arguments.size() < 2) {
-            throw calls.refusal(
-                    ErrorCode.TOO_FEW_ARGUMENTS_FOR_FUNCTION,
+            throw calls.refusal(ErrorCode.TOO_FEW_ARGUMENTS_FOR_FUNCTION,
                     "Number of arguments for function arrayReduce doesn't match: passed " + arguments.size()
                             + ", should be at least 2");
         }
@@ -183,8 +174,7 @@ final class ArrayCalls {
         List<DataType> elements = new ArrayList<>();
         for (Bound array : arguments.subList(1, arguments.size())) {
             if (!(array.type() instanceof ArrayType a)) {
-                throw calls.refusal(
-                        ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                throw calls.refusal(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                         "Argument " + elements.size() + " for function arrayReduce must be an array but it has type "
                                 + array.type().text());
             }

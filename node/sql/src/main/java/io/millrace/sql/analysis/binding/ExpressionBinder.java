@@ -109,8 +109,7 @@ public final class ExpressionBinder {
             case Expression.Cast c -> cast(c);
             case Expression.ArrayExpression a -> array(matchers.expand(a.elements()));
             case Expression.TupleExpression t -> tuple(matchers.expand(t.elements()));
-            case Expression.Lambda l -> throw scope.error(
-                    ErrorCode.UNEXPECTED_EXPRESSION,
+            case Expression.Lambda l -> throw scope.error(ErrorCode.UNEXPECTED_EXPRESSION,
                     "Unexpected lambda " + QueryLine.of(l) + ": only a function over arrays takes one");
             case Expression.Subquery s -> scalar(s);
             case Expression.Asterisk a -> throw misplaced(a);
@@ -125,8 +124,7 @@ public final class ExpressionBinder {
     }
 
     private UserException misplaced(Expression matcher) {
-        return scope.error(
-                ErrorCode.UNSUPPORTED_METHOD,
+        return scope.error(ErrorCode.UNSUPPORTED_METHOD,
                 "Matcher " + QueryLine.of(matcher) + " is allowed only in the list of SELECT and among arguments");
     }
 

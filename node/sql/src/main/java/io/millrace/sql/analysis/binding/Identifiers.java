@@ -150,8 +150,7 @@ final class Identifiers {
         }
         for (ScopeTable table : scope.from().tables()) {
             if (table.qualifierLength(identifier.parts()) > 0) {
-                return scope.error(
-                        ErrorCode.UNKNOWN_IDENTIFIER,
+                return scope.error(ErrorCode.UNKNOWN_IDENTIFIER,
                         "Identifier '" + name + "' cannot be resolved from " + table.kind() + " with name "
                                 + table.qualifiers().getFirst().getLast());
             }

@@ -216,8 +216,7 @@ public final class Matchers {
                 .takeWhile(table -> !table.equals(own))
                 .anyMatch(table -> table.column(match.column()).isPresent());
         if (isHidden && !scope.analyzer().context().principal().isNode()) {
-            throw scope.error(
-                    ErrorCode.ALIAS_REQUIRED,
+            throw scope.error(ErrorCode.ALIAS_REQUIRED,
                     "Two joined tables have a column " + match.column() + ": give the second one an alias");
         }
         return match.expression();

@@ -43,8 +43,7 @@ final class NamedLambdas {
             return userFunction(call);
         }
         if (lambda.parameters().size() != call.arguments().size()) {
-            throw scope.error(
-                    ErrorCode.BAD_ARGUMENTS,
+            throw scope.error(ErrorCode.BAD_ARGUMENTS,
                     "Lambda " + QueryLine.of(lambda) + " AS " + call.name() + " expect " + lambda.parameters().size()
                             + " arguments. Actual: " + call.arguments().size());
         }

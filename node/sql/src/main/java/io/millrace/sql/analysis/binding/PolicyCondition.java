@@ -108,8 +108,8 @@ public final class PolicyCondition {
     private static Bound bound(Analyzer analyzer, QualifiedName table, Expression written, List<NamedColumn> columns) {
         List<List<String>> qualifiers = List.of(List.of(table.name()),
                 List.of(Objects.requireNonNull(table.database()), table.name()));
-        ExpressionBinder binder =
-                ExpressionBinder.over(analyzer, new ScopeTable("table", qualifiers, table.toString(), columns));
+        ExpressionBinder binder = ExpressionBinder.over(analyzer,
+                new ScopeTable("table", qualifiers, table.toString(), columns));
         Bound condition = binder.scope().withoutAggregates("in a row policy", () -> binder.bind(written));
         if (!binder.scope().unfoldings().isEmpty()) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "arrayJoin is not supported in a row policy");

@@ -21,8 +21,7 @@ final class TupleComparison {
         List<Bound> l = calls.tupleElements(left);
         List<Bound> r = calls.tupleElements(right);
         if (l.size() != r.size()) {
-            throw calls.refusal(
-                    ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+            throw calls.refusal(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                     "Illegal types of arguments (" + left.type().text() + ", " + right.type().text()
                             + ") of function " + name);
         }

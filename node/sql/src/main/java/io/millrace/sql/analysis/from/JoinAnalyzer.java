@@ -225,7 +225,7 @@ final class JoinAnalyzer {
                 return column.get().value().get();
             }
         }
-        throw scope.error(
-                ErrorCode.UNKNOWN_IDENTIFIER, "JOIN using identifier '" + name + "' cannot be resolved in both tables");
+        throw scope.error(ErrorCode.UNKNOWN_IDENTIFIER,
+                "JOIN using identifier '" + name + "' cannot be resolved in both tables");
     }
 }

@@ -50,8 +50,8 @@ record JoinPlan(ExpressionBinder binder, JoinNode.Kind kind, FromClause left, Fr
         Layout layout = leftNode.layout().plus(rightNode.layout().slots()).plus(keySlots);
         JoinNode.Kind used = !inner ? kind : condition.leftKeys().isEmpty() ? JoinNode.Kind.CROSS : JoinNode.Kind.INNER;
         Bound onPairs = testsPairs ? JoinCondition.all(condition.onBoth(), binder) : null;
-        PlanNode join = new JoinNode(
-                leftNode, rightNode, condition.leftKeys(), condition.rightKeys(), onPairs, on.asof(), used, layout);
+        PlanNode join = new JoinNode(leftNode,
+                rightNode, condition.leftKeys(), condition.rightKeys(), onPairs, on.asof(), used, layout);
         return testsPairs ? join : filtered(join, condition.onBoth());
     }
 

@@ -232,7 +232,8 @@ final class MergedTables {
         if (isOfPolicy && isAliasOfAll(alias)) {
             return use(alias.name(), alias.declaredType());
         }
-        List<NamedColumn> others = columns.values().stream()
+        List<NamedColumn> others = columns.values()
+                .stream()
                 .filter(column -> !column.name().equals(alias.name()))
                 .map(column -> isOfPolicy ? TableGuard.withoutLending(column) : column)
                 .toList();

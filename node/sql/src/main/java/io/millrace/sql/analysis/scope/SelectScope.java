@@ -236,8 +236,7 @@ public final class SelectScope {
     public void alias(String name, Expression expression) {
         Expression before = aliases.define(name, expression);
         if (before != null && !before.equals(expression)) {
-            throw error(
-                    ErrorCode.MULTIPLE_EXPRESSIONS_FOR_ALIAS,
+            throw error(ErrorCode.MULTIPLE_EXPRESSIONS_FOR_ALIAS,
                     "Multiple expressions " + QueryLine.of(expression) + " AS " + name + " and "
                             + QueryLine.of(before) + " AS " + name + " for alias " + name);
         }

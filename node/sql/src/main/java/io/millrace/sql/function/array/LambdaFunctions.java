@@ -26,8 +26,8 @@ public final class LambdaFunctions implements FunctionFamily {
     @Override
     public void register(FunctionRegistry.Registration r) {
         r.addHigherOrder("arrayMap", new Mapping());
-        HigherOrderFunction filter =
-                new OverCondition(ArrayType::new, (array, truths, _) -> filter(array, truths), false);
+        HigherOrderFunction filter = new OverCondition(ArrayType::new, (array, truths, _) -> filter(array, truths),
+                false);
         r.addHigherOrder("arrayFilter", filter);
         HigherOrderFunction exists = counted(r, "arrayExists", NumberType.UINT8,
                 (truths, from, end) -> any(truths, from, end) ? 1 : 0);
@@ -94,8 +94,8 @@ public final class LambdaFunctions implements FunctionFamily {
 
     private static HigherOrderFunction counted(FunctionRegistry.Registration r, String name, DataType type,
             OverTruths rule) {
-        OverCondition.Body body = (array, truths, _) ->
-                Kernels.longs(type, array.rowCount(), row -> rule.apply(truths, array.startAt(row), array.endAt(row)));
+        OverCondition.Body body = (array, truths, _) -> Kernels.longs(type, array.rowCount(),
+                row -> rule.apply(truths, array.startAt(row), array.endAt(row)));
         HigherOrderFunction function = new OverCondition(_ -> type, body, false);
         r.addHigherOrder(name, function);
         return function;

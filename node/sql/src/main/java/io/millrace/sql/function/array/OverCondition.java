@@ -12,7 +12,8 @@ import java.util.function.UnaryOperator;
 
 /** A function whose lambda is a condition on each element. */
 record OverCondition(UnaryOperator<DataType> resultOfElement, Body body, boolean needsLambda)
-        implements HigherOrderFunction {
+        implements
+            HigherOrderFunction {
     interface Body {
         /** @param truths 1 for each element that meets the condition */
         Column apply(ArrayColumn array, byte[] truths, DataType resultType);
@@ -21,8 +22,7 @@ record OverCondition(UnaryOperator<DataType> resultOfElement, Body body, boolean
     @Override
     public DataType resultType(String name, DataType lambdaType, DataType elementType) {
         if (!Takes.CONDITION.test(lambdaType)) {
-            throw new UserException(
-                    ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                     "Unexpected type of filter column: the lambda of " + name + " returns " + lambdaType.text()
                             + " instead of UInt8");
         }

@@ -55,8 +55,8 @@ public final class ReinterpretFunctions implements FunctionFamily {
         }
         r.add("reinterpretAsFixedString", takes(ANYTHING), (a, c) -> resolve("reinterpretAsFixedString", a,
                 new FixedStringType(Math.max(1, TypeTraits.widthBytes(a.getFirst().type()))), c));
-        r.add("reinterpret", takes(ANYTHING, TEXT), (a, c) ->
-                resolve("reinterpret", a, DataTypes.parse(Signatures.constantString("reinterpret", a, 1)), c));
+        r.add("reinterpret", takes(ANYTHING, TEXT), (a, c) -> resolve("reinterpret", a,
+                DataTypes.parse(Signatures.constantString("reinterpret", a, 1)), c));
     }
 
     private static boolean isPossible(DataType from, DataType to) {

@@ -107,7 +107,8 @@ public final class HashFunctions implements FunctionFamily {
 
     /** The hash so far and that of the next value are hashed together. */
     private static Composition.Term chain(String name, Composition f) {
-        return f.argumentsFrom(0).stream()
+        return f.argumentsFrom(0)
+                .stream()
                 .flatMap(value -> members(f, value))
                 .map(value -> f.call(name, value))
                 .reduce((before, next) -> f.call(name, f.call("concat", f.call("reinterpretAsFixedString", before),

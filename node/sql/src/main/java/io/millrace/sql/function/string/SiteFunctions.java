@@ -121,7 +121,7 @@ public final class SiteFunctions implements FunctionFamily {
                 out.append(in.bytes(), in.start(row), Math.min(path + 1, url.length()));
             }
             int from = hasRoot ? 0 : path;
-            for (Matcher level = LEVEL.matcher(url).region(path, url.length()); level.find(); ) {
+            for (Matcher level = LEVEL.matcher(url).region(path, url.length()); level.find();) {
                 out.append(in.bytes(), in.start(row) + from, level.end() - from);
             }
         });

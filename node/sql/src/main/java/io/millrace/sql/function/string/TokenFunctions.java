@@ -58,9 +58,8 @@ public final class TokenFunctions implements FunctionFamily {
         }
         return SplitFunctions.pieces(0, (in, row, out) -> {
             int from = in.start(row);
-            for (int end = TextEditFunctions.skip(in, row, from, length - 1);
-                    end < in.end(row);
-                    from = TextEditFunctions.skip(in, row, from, 1)) {
+            for (int end = TextEditFunctions.skip(in, row, from, length - 1); end < in
+                    .end(row); from = TextEditFunctions.skip(in, row, from, 1)) {
                 end = TextEditFunctions.skip(in, row, end, 1);
                 out.append(in.bytes(), from, end - from);
             }

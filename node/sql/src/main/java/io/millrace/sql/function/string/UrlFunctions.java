@@ -84,8 +84,8 @@ public final class UrlFunctions implements FunctionFamily {
     }
 
     static void part(FunctionRegistry.Registration r, String name, UnaryOperator<String> part) {
-        TextEditFunctions.map(r, name, (b, from, end, out) ->
-                SearchFunctions.put(out, part.apply(SearchFunctions.latin1(b, from, end))));
+        TextEditFunctions.map(r, name,
+                (b, from, end, out) -> SearchFunctions.put(out, part.apply(SearchFunctions.latin1(b, from, end))));
     }
 
     private static void list(FunctionRegistry.Registration r, String name, UnaryOperator<String> part) {

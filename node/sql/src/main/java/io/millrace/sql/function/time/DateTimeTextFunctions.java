@@ -86,12 +86,10 @@ public final class DateTimeTextFunctions implements FunctionFamily {
                 } else if (failure != OnBadValue.THROW) {
                     failed[i] = 1;
                 } else if (isRead) {
-                    throw new UserException(
-                            ErrorCode.DECIMAL_OVERFLOW,
+                    throw new UserException(ErrorCode.DECIMAL_OVERFLOW,
                             "The time '" + in.string(i) + "' does not fit " + plain.text() + ": in function " + name);
                 } else {
-                    throw new UserException(
-                            ErrorCode.CANNOT_PARSE_DATETIME,
+                    throw new UserException(ErrorCode.CANNOT_PARSE_DATETIME,
                             "Cannot parse DateTime: '" + in.string(i) + "' is no date or time: in function " + name);
                 }
             }

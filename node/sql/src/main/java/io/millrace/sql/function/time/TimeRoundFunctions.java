@@ -165,8 +165,8 @@ public final class TimeRoundFunctions implements FunctionFamily {
     }
 
     private static void subSecond(FunctionRegistry.Registration r, String name, int digits) {
-        r.add(name, takes(DateTime64Type.class::isInstance).optional(TEXT), (a, c) ->
-                withinSecond(a.getFirst(), digits, 1, ConversionFunctions.zone(name, a, 1)));
+        r.add(name, takes(DateTime64Type.class::isInstance).optional(TEXT),
+                (a, c) -> withinSecond(a.getFirst(), digits, 1, ConversionFunctions.zone(name, a, 1)));
     }
 
     /** Rounds a DateTime64 down to a multiple of {@code count} in the last of so many digits. */
@@ -260,8 +260,8 @@ public final class TimeRoundFunctions implements FunctionFamily {
 
     /** A day that Date does not have becomes its first or last. */
     static Resolved toDate(DataType from, ZoneId zone, LongUnaryOperator operator) {
-        return TimeFunctions.ofLocalTime(
-                from, zone, DateType.DATE, (day, _) -> Math.clamp(operator.applyAsLong(day), 0, CivilDate.MAX_DATE));
+        return TimeFunctions.ofLocalTime(from,
+                zone, DateType.DATE, (day, _) -> Math.clamp(operator.applyAsLong(day), 0, CivilDate.MAX_DATE));
     }
 
     private static Resolved truncate(List<Argument> a, FunctionContext c) {
