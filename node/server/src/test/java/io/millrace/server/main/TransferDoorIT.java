@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -181,6 +182,34 @@ final class TransferDoorIT {
         assertThat(ask(door, new ClientGuard(known("a/1"), user, false)).parts()).isNotEmpty();
         assertThat(ask(new TransferGuard(known("-"), node, Optional.empty(), user),
                 new ClientGuard(known("-"), user, false)).parts()).as("nodes whose own look alike").isNotEmpty();
+    }
+
+    /** A busy client is still writing its handshake when it is refused. A reset would take the reason from it. */
+    @Test
+    void aRefusedClientMayGoOnWritingForAMoment() throws Exception {
+        TransferGuard door = new TransferGuard(known("a/1"), tls(authority, authority, "good"));
+        try (TransferServer server = TransferServer.start("127.0.0.1", 0, "c", SOURCE, TIMEOUT, door)) {
+            // The server lingers for a second, which a loaded machine can miss now and then.
+            assertThat(IntStream.range(0, 20).anyMatch(_ -> takesWritesAfterItsAlert(server.port()))).isTrue();
+        }
+    }
+
+    private static boolean takesWritesAfterItsAlert(int port) {
+        byte[] emptyClientHello = {22, 3, 3, 0, 4, 1, 0, 0, 0};
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.getOutputStream().write(emptyClientHello);
+            assertThat(socket.getInputStream().readAllBytes()).as("the alert").isNotEmpty();
+            for (int i = 0; i < 5; i++) {
+                Thread.sleep(50);
+                socket.getOutputStream().write(0);
+            }
+            return true;
+        } catch (IOException reset) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError(e);
+        }
     }
 
     /** In TLS 1.3 the client is refused when its handshake is over, and must hear why before it writes to who has hung up. */

@@ -1,7 +1,6 @@
 package io.millrace.storage.transfer;
 
 import io.netty.channel.ChannelDuplexHandler;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.DuplexChannel;
@@ -18,7 +17,7 @@ final class LingeringClose extends ChannelDuplexHandler {
     private static final long TIMEOUT_MS = 1000;
 
     private final SslHandler tls;
-    private boolean isSaid;
+    private boolean isLingering;
 
     LingeringClose(SslHandler tls) {
         this.tls = tls;
@@ -28,18 +27,21 @@ final class LingeringClose extends ChannelDuplexHandler {
     @SuppressWarnings("FutureReturnValueIgnored") // the promise is the one that is given
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
         boolean isRefused = tls.handshakeFuture().isDone() && !tls.handshakeFuture().isSuccess();
-        if (!isRefused || isSaid || !(ctx.channel() instanceof DuplexChannel channel) || !channel.isActive()) {
+        if (!isRefused || !(ctx.channel() instanceof DuplexChannel channel) || !channel.isActive()) {
             ctx.close(promise);
             return;
         }
-        isSaid = true;
-        channel.shutdownOutput().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        // Both the TLS handler and the handler of its exception ask to close. Neither must cut the wait short.
+        isLingering = true;
+        if (!channel.isOutputShutdown()) {
+            channel.shutdownOutput();
+        }
         ctx.executor().schedule(() -> ctx.close(promise), TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        if (isSaid) {
+        if (isLingering) {
             ReferenceCountUtil.release(message);
         } else {
             ctx.fireChannelRead(message);
