@@ -41,8 +41,8 @@ logger:
   level: information
   #log: /var/log/millrace/millrace.log
 
-# Memory for uncompressed blocks of parts, in bytes.
-block_cache_size: 67108864
+# Memory for uncompressed blocks of parts, in bytes. The default follows the size of the machine.
+#block_cache_size: 67108864
 
 # Default time zone of DateTime columns.
 timezone: UTC

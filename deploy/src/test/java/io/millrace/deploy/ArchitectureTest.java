@@ -66,7 +66,7 @@ final class ArchitectureTest {
                     "zookeeper embedded"),
             new MavenModule("replication/values", "", "error hash", "calendar", "allowance", "column", "text", "type",
                     "cast registry sort", "input"),
-            new MavenModule("replication/storage", "coordination values", "part object", "medium call sst",
+            new MavenModule("replication/storage", "coordination values", "part object", "call sst", "medium",
                     "rocks s3 cold",
                     "store",
                     "table",

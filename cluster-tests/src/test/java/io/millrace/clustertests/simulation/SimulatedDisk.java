@@ -104,13 +104,13 @@ final class SimulatedDisk {
     }
 
     boolean has(PartId part) {
-        return disk.parts().contains(part) && !damaged.contains(part);
+        return disk.partsAndPending().contains(part) && !damaged.contains(part);
     }
 
     /** Damages a part, but never the last good copy. */
     boolean damage(FaultKind kind, Dice chance) {
-        damaged.removeIf(part -> !disk.parts().contains(part));
-        List<PartId> candidates = disk.parts()
+        damaged.removeIf(part -> !disk.partsAndPending().contains(part));
+        List<PartId> candidates = disk.partsAndPending()
                 .stream()
                 .filter(part -> !damaged.contains(part) && isElsewhere(part))
                 .toList();
@@ -174,7 +174,12 @@ final class SimulatedDisk {
         requireSame(process, "tmp", Set.of(), mine.list(PartDirectory.TMP));
         requireSame(process, "parts", wanted, mine.list(PartDirectory.PARTS));
         requireSame(process, "tails", tails, mine.list(PartDirectory.TAILS));
-        requireSame(process, "the database", wanted, mine.ingested());
+        Set<PartId> ingested = mine.ingested();
+        if (!wanted.containsAll(ingested) || ingested.size() + process.store().pending().count() != wanted.size()) {
+            requireSame(process, "the database, beside " + process.store().pending().count() + " pending parts,",
+                    wanted, ingested);
+            throw new Violation(Kind.UNBOUNDED, process.process() + ": parts are pending that the database has");
+        }
     }
 
     private static void requireSame(NodeProcess process, String where, Set<PartId> wanted, Set<PartId> there) {

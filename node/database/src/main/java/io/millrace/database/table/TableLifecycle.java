@@ -10,6 +10,7 @@ import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.shard.Placements;
+import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.database.system.StorageNames;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
@@ -78,32 +79,37 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
      */
     public void start(Catalog initial) {
         tables.follow(initial);
-        Stream.concat(initial.tables().filter(t -> !t.isDetached()),
+        Map<Boolean, List<TableEntry>> byParts = Stream.concat(initial.tables().filter(t -> !t.isDetached()),
                 initial.stagedTables().filter(StagedRestore::isOpened))
                 .filter(t -> !engines.containsKey(t.uuid()))
-                .forEach(table -> {
-                    try {
-                        open(table);
-                        table.ignoredPromise()
-                                .ifPresent(what -> LOG.warn("Table {} runs without a part of its definition: {}",
-                                        table.name(),
-                                        what));
-                    } catch (UserException e) {
-                        LOG.error("Table {} cannot be opened: {}", table.name(), e.describe());
-                    } catch (IllegalArgumentException | IllegalStateException | NullPointerException
-                            | IndexOutOfBoundsException
-                            | ClassCastException | ArithmeticException | UnsupportedOperationException e) {
-                        // A bug, but it must fail only this table.
-                        tables.failures()
-                                .put(table.uuid(),
-                                        new UserException(ErrorCode.LOGICAL_ERROR, String.valueOf(e.getMessage()), e));
-                        LOG.error("Table {} cannot be opened", table.name(), e);
-                    }
-                });
+                .collect(Collectors.partitioningBy(t -> t.kind() == TableKind.MERGE_TREE));
+        // These take as long as they have parts, and need no other table.
+        List<TableEntry> withParts = byParts.getOrDefault(true, List.of());
+        try (ThreadPool pool = new ThreadPool("open", Runtime.getRuntime().availableProcessors())) {
+            pool.forEach(withParts, this::openAtStart);
+        }
+        byParts.getOrDefault(false, List.of()).forEach(this::openAtStart);
         followStaged(initial);
         KafkaEngine.startOutboxes(tables.catalog(), engines);
         consumption.follow(initial, engines);
         listener.accept(initial);
+    }
+
+    private void openAtStart(TableEntry table) {
+        try {
+            open(table);
+            table.ignoredPromise()
+                    .ifPresent(
+                            what -> LOG.warn("Table {} runs without a part of its definition: {}", table.name(), what));
+        } catch (UserException e) {
+            LOG.error("Table {} cannot be opened: {}", table.name(), e.describe());
+        } catch (IllegalArgumentException | IllegalStateException | NullPointerException | IndexOutOfBoundsException
+                | ClassCastException | ArithmeticException | UnsupportedOperationException e) {
+            // A bug, but it must fail only this table.
+            tables.failures()
+                    .put(table.uuid(), new UserException(ErrorCode.LOGICAL_ERROR, String.valueOf(e.getMessage()), e));
+            LOG.error("Table {} cannot be opened", table.name(), e);
+        }
     }
 
     @Override

@@ -54,6 +54,7 @@ import org.jspecify.annotations.Nullable;
  * @param http what HTTP's clients may ask for
  * @param hasConsole whether the web console is served
  * @param availability when clients are to use this node
+ * @param machine how much of the machine storage and ingestion use
  * @param keepFreeBytes disk space that inserts and fetches leave free
  * @param maxTemporaryBytes what all queries may have in temporary files; 0 for no limit
  * @param ddlTimeout how long DDL waits for the other nodes by default
@@ -95,7 +96,7 @@ public record NodeConfig(
         HttpLimits http,
         boolean hasConsole,
         Availability availability,
-        long blockCacheBytes,
+        MachineSection machine,
         long keepFreeBytes,
         long maxTemporaryBytes,
         Duration ddlTimeout,
@@ -144,7 +145,7 @@ public record NodeConfig(
                 http,
                 next.hasConsole,
                 next.availability,
-                blockCacheBytes,
+                machine,
                 keepFreeBytes,
                 maxTemporaryBytes,
                 ddlTimeout,

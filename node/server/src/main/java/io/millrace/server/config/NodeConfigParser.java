@@ -31,6 +31,7 @@ public final class NodeConfigParser {
             "http_port",
             "https_port",
             "include_from",
+            "ingest_pool_size",
             "interserver_http_credentials",
             "interserver_http_host",
             "interserver_http_port",
@@ -58,6 +59,7 @@ public final class NodeConfigParser {
             "rpc_port",
             "rpc_secure",
             "schema_registries",
+            "scrub_bytes_per_second",
             "shard_weight",
             "shutdown_handover",
             "shutdown_wait_unfinished",
@@ -119,7 +121,7 @@ public final class NodeConfigParser {
                 HttpLimits.parse(root, users.defaultProfile()),
                 flag("enable_console", root.value("enable_console").orElse("true")),
                 Availability.parse(root),
-                number(root, "block_cache_size", 64L << 20, 1 << 20, 1L << 40),
+                MachineSection.parse(root),
                 StorageSection.keepFreeBytes(root),
                 StorageSection.maxTemporaryBytes(root),
                 ddlTimeout(root),
@@ -225,6 +227,7 @@ public final class NodeConfigParser {
         MaintenanceLimits maintenance = new MaintenanceLimits(
                 Duration.ofMillis(number(root, "test.chore_interval_ms", usual.interval().toMillis(), 10, 3_600_000)),
                 (int) number(root, "test.kept_entries", usual.keptEntries(), 0, 1_000_000),
+                section.value("kept_entries").isPresent() ? Duration.ZERO : usual.keptTime(),
                 (int) number(root, "test.max_hashes", usual.maxHashes(), 1, 1_000_000));
         long quotaBytes = number(root, "test.store_quota_bytes", Long.MAX_VALUE, 1 << 20, Long.MAX_VALUE);
         return new NodeConfig.Test(isOn, armed, maintenance, quotaBytes);

@@ -19,7 +19,6 @@ import io.millrace.database.table.distributed.ReplicaSearch;
 import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.database.table.distributed.ShardRemains;
 import io.millrace.storage.replica.Replicas;
-import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartStore;
 import java.util.List;
 import java.util.Optional;
@@ -165,7 +164,7 @@ public record ShardIdentity(Znodes znodes, WriterFence fence, ClusterMemory memo
     }
 
     private Optional<String> tablesWithRows() {
-        Set<UUID> withParts = store.records().stream().map(PartRecord::tableId).collect(Collectors.toSet());
+        Set<UUID> withParts = store.tablesWithParts();
         return ShardRemains.named(shardTables().filter(table -> withParts.contains(ShardRemains.logId(table))));
     }
 

@@ -6,6 +6,7 @@ import io.millrace.catalog.access.Principals;
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.loop.Loops;
+import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.audit.AuditTrail;
@@ -40,7 +41,6 @@ import io.millrace.server.tcp.TcpServer;
 import io.millrace.server.tcp.TcpServices;
 import io.millrace.storage.cold.ColdDisks;
 import io.millrace.storage.rocks.RocksMedium;
-import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.storage.store.PartStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -98,10 +98,11 @@ final class NodeServer implements AutoCloseable {
             String installationId = Installation.id(path);
             Optional<ArmedFailpoints> armed = armed(config.test());
             RocksMedium medium = RocksMedium.open(path.resolve("store"),
-                    new StoreOptions(config.blockCacheBytes(), 4L << 20, 512, config.test().storeQuotaBytes()));
+                    config.machine().storeOptions(config.test().storeQuotaBytes()));
             Failpoints failpoints = armed.<Failpoints> map(f -> f).orElse(Failpoints.NONE);
             PartStore store = started.keep(PartStore.open(medium, failpoints, InstantSource.system()));
             store.room().keepFree(config.keepFreeBytes());
+            store.writeOn(started.keep(new ThreadPool("ingest", config.machine().ingestThreadCount())));
             Loops loops = new Loops(Threads.PLATFORM, InstantSource.system(), end);
             MeterList meters = new MeterList();
             ColdDisks coldDisks = started.keep(config.cold().openDisks(meters));

@@ -84,6 +84,7 @@ import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.replica.Scrub;
 import io.millrace.storage.replica.ScrubLimits;
+import io.millrace.storage.store.PendingParts;
 import io.millrace.storage.sweep.Sweeps;
 import io.millrace.storage.tier.Tiers;
 import io.millrace.values.text.FormatSettings;
@@ -297,7 +298,12 @@ final class TableWiring {
                             orders.sweep();
                         }))
                 .ifPresent(start::keep);
-        start.keep(new Scrub(replicas, context, ScrubLimits.DEFAULT));
+        start.keep(new Scrub(replicas, context, ScrubLimits.ofRate(config.machine().scrubBytesPerSecond())));
+        ClusterLevel level = new ClusterLevel(cluster.znodes);
+        cluster.unlessRescued(() -> context.store()
+                .pending()
+                .start(start.loops(), PendingParts.SMALL_PART_WAIT, () -> level.behind().isEmpty()))
+                .ifPresent(start::keep);
         start.keep(new LostPartRepair(context, replicas, storage.merges(), live.inserts().replay(),
                 storage.mergeLimits().repairAfter(),
                 start.meters()));

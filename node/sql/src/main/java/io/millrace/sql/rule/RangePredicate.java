@@ -306,7 +306,9 @@ public final class RangePredicate implements ScanPredicate {
             case AtEnds e -> {
                 Ranges known = ranges.get(name(e.slot()));
                 if (known != null && e.value() instanceof Bound.Slot) {
-                    left.and(atEnds(e, known.least(), known.greatest()));
+                    BitSet matching = atEnds(e, known.least(), known.greatest());
+                    matching.or(known.unknown());
+                    left.and(matching);
                 } else {
                     narrowEach(left, e.slot(), e.value(), known,
                             ends -> atEnds(e, ends.slice(0, 1), ends.slice(1, 2)).get(0));
@@ -323,6 +325,9 @@ public final class RangePredicate implements ScanPredicate {
     private static void narrowEach(BitSet left, Bound.Slot slot, Bound value, @Nullable Ranges known,
             Predicate<Column> mayMatch) {
         for (int granule = left.nextSetBit(0); known != null && granule >= 0; granule = left.nextSetBit(granule + 1)) {
+            if (known.unknown().get(granule)) {
+                continue;
+            }
             ColumnBuilder range = slot.type().newBuilder(2);
             range.appendFrom(known.least(), granule);
             range.appendFrom(known.greatest(), granule);

@@ -14,8 +14,16 @@ public interface ScanPredicate {
     /** Names of the columns whose ranges tell something. */
     Set<String> columns();
 
-    /** The least and the greatest value of each granule, both included, in the column's type. */
-    record Ranges(Column least, Column greatest) {}
+    /**
+     * The least and the greatest value of each granule, both included, in the column's type.
+     *
+     * @param unknown the granules that may have any value, whatever their rows here say
+     */
+    record Ranges(Column least, Column greatest, BitSet unknown) {
+        public Ranges(Column least, Column greatest) {
+            this(least, greatest, new BitSet());
+        }
+    }
 
     /**
      * The granules whose rows can satisfy the condition.

@@ -154,11 +154,7 @@ public final class ColdFile implements PartBytes {
 
     @Override
     public long[] blockBytes(List<Integer> columnIds) {
-        SstIndex index = index();
-        return columnIds.stream()
-                .mapToLong(id -> index.offset(index.blockOf(SstPairs.rank(id + 1, 0, 0)))
-                        - index.offset(index.blockOf(SstPairs.rank(id, 0, 0))))
-                .toArray();
+        return index().blockBytes(columnIds);
     }
 
     /** Bypasses the cache. */

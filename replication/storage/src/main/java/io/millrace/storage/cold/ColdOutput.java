@@ -7,6 +7,7 @@ import io.millrace.storage.object.ObjectWriter;
 import io.millrace.storage.part.ColumnCodec;
 import io.millrace.storage.part.FileHash;
 import io.millrace.storage.sst.SstTable;
+import io.millrace.storage.sst.StoredBlock;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
@@ -47,6 +48,11 @@ final class ColdOutput implements PartOutput {
     @Override
     public void put(byte[] pairKey, byte[] value, int length) {
         table.put(pairKey, value, length, this::append);
+    }
+
+    @Override
+    public void putBlock(StoredBlock block) {
+        table.putBlock(block, this::append);
     }
 
     private void append(byte[] bytes, int length) {

@@ -20,6 +20,16 @@ public interface NamedPartFiles {
     /** Opens what {@link #create} wrote to read pair by pair. Damage is noticed here or when the pair is read. */
     PartInput openPairs(PartDirectory directory, PartId part);
 
+    /** For a file in {@link PartDirectory#PARTS}. It is not touched until the first chunk is read. */
+    DirectReader directReader(PartId part);
+
+    /** Throws as {@link #open} does. */
+    default long sizeBytes(PartDirectory directory, PartId part) {
+        try (PartFile file = open(directory, part)) {
+            return file.sizeBytes();
+        }
+    }
+
     boolean exists(PartDirectory directory, PartId part);
 
     /** The parts that have a file there. */

@@ -12,6 +12,9 @@ public interface PartDatabase {
     /** Moves files from {@link PartDirectory#TMP} into the database: all or none, durable, their bytes as they are. */
     void ingest(List<PartId> parts);
 
+    /** As {@link #ingest}, for files in {@link PartDirectory#PARTS}. They keep their names there. */
+    void ingestLinked(List<PartId> parts);
+
     /**
      * Sets the listener for parts that were taken out of the database as damaged; their names may still exist. It runs on the thread that
      * found the damage, and must only record the part.
@@ -56,6 +59,12 @@ public interface PartDatabase {
     /**
      * Makes the names in {@link PartDirectory#PARTS} those of the parts in the database, and of the very same files: lost ones come back,
      * others go. Meant for startup.
+     *
+     * @param pending parts that are not in the database and keep their names
      */
-    void matchNames();
+    void matchNames(Set<PartId> pending);
+
+    default void matchNames() {
+        matchNames(Set.of());
+    }
 }

@@ -2,7 +2,7 @@ package io.millrace.storage.medium;
 
 /** Where a part's file can have a name. */
 public enum PartDirectory {
-    /** The second name of a file in the database. */
+    /** The file of a local part: its only name, or the second name of a file in the database. */
     PARTS("parts"),
     /** Being written or received. */
     TMP("tmp"),

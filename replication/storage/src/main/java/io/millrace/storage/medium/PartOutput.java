@@ -1,11 +1,11 @@
 package io.millrace.storage.medium;
 
-import io.millrace.storage.part.ChunkSink;
 import io.millrace.storage.part.ColumnCodec;
+import io.millrace.storage.sst.SstSink;
 import java.util.Map;
 
 /** A part file being written. Owned by one thread; close it in any case. */
-public interface PartOutput extends ChunkSink, AutoCloseable {
+public interface PartOutput extends SstSink, AutoCloseable {
     /**
      * What was written.
      *

@@ -25,7 +25,7 @@ public final class ChunkEncoder {
 
     private final IntCodec ints = new IntCodec();
     private final StringDictionary strings = new StringDictionary();
-    private long[] longs = new long[PartLayout.GRANULE_ROWS];
+    private long[] longs = new long[0];
     private int[] remap = new int[0];
     private int[] used = new int[0];
 

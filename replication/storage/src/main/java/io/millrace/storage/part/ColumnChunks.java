@@ -24,7 +24,7 @@ final class ColumnChunks {
 
     ColumnChunks(TableLayout layout, TableColumn column, int expectedGranules) {
         this.column = column;
-        this.statistics = GranuleStatistics.isKept(column.type(), layout.sortingKey().contains(column.name()))
+        this.statistics = GranuleStatistics.isKept(column.type(), layout.isInKey(column))
                 ? new GranuleStatistics(column.type(), expectedGranules)
                 : null;
     }

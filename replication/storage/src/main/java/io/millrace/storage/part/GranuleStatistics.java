@@ -42,10 +42,10 @@ final class GranuleStatistics {
         this.max = type.newBuilder(granuleCount);
     }
 
-    /** Kept for whatever compares as a number, and for anything that is part of the sorting key. */
-    static boolean isKept(DataType type, boolean inSortingKey) {
+    /** Kept for whatever compares as a number, and for anything that is part of the sorting key or the partition key. */
+    static boolean isKept(DataType type, boolean isInKey) {
         DataType plain = type instanceof NullableType n ? n.inner() : type;
-        return OrderedCodes.isSupported(plain) || inSortingKey;
+        return OrderedCodes.isSupported(plain) || isInKey;
     }
 
     void add(Column granule) {

@@ -135,7 +135,7 @@ public final class ManifestCodec {
         out.i64(checksum.low());
     }
 
-    private static DataType sharedType(String text) {
+    static DataType sharedType(String text) {
         if (SHARED_TYPES.size() >= MAX_SHARED_TYPES) {
             SHARED_TYPES.clear();
         }

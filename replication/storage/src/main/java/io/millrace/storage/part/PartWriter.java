@@ -15,6 +15,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Sorts rows and writes them as one part. */
 public final class PartWriter {
+    /** Encodes the rows of one column. For any thread, each with a sink and memory of its own. */
+    @FunctionalInterface
+    public interface OneColumn {
+        ManifestColumn write(TableColumn column, ChunkSink sink, PartScratch scratch);
+    }
+
+    /** Gets the chunks of these columns into the part's sink, in this order. */
+    @FunctionalInterface
+    public interface AllColumns {
+        List<ManifestColumn> write(List<TableColumn> columns, OneColumn writer);
+    }
+
     private PartWriter() {}
 
     /** All rows of a block; see {@link #write(PartSpec, Block, SortKey, int[], int, ChunkSink, PartScratch)}. */
@@ -31,26 +43,19 @@ public final class PartWriter {
      */
     public static PartManifest write(PartSpec spec, Block block, SortKey key, int @Nullable [] rows, int rowCount,
             ChunkSink sink, PartScratch scratch) {
+        return write(spec, block, key, rows, rowCount, sink, scratch,
+                (columns, writer) -> columns.stream().map(column -> writer.write(column, sink, scratch)).toList());
+    }
+
+    /** The same, with the columns encoded as the caller sees fit. */
+    public static PartManifest write(PartSpec spec, Block block, SortKey key, int @Nullable [] rows, int rowCount,
+            ChunkSink sink, PartScratch scratch, AllColumns all) {
         int[] order = order(key, rows, rowCount);
         Map<Integer, ManifestColumn> written = new HashMap<>();
-        for (TableColumn column : spec.layout()
-                .columns()
-                .stream()
-                .sorted(Comparator.comparingInt(TableColumn::id))
-                .toList()) {
-            Column values = values(spec, block, column);
-            ColumnChunks chunks = new ColumnChunks(spec.layout(), column, PartLayout.granuleCount(rowCount));
-            for (int from = 0; from < rowCount; from += PartLayout.GRANULE_ROWS) {
-                int count = Math.min(PartLayout.GRANULE_ROWS, rowCount - from);
-                Column granule = order == null ? GranuleRows.orConstant(values.slice(from, from + count))
-                        : scratch.rows().gather(values, order, from, count);
-                int number = from / PartLayout.GRANULE_ROWS;
-                chunks.encode(granule, scratch, (stream, bytes) -> sink
-                        .put(PartLayout.key(spec.partId(), column.id(), number, stream), bytes.bytes(),
-                                bytes.length()));
-            }
-            written.put(column.id(), chunks.finish());
-        }
+        all.write(spec.layout().columns().stream().sorted(Comparator.comparingInt(TableColumn::id)).toList(),
+                (column, to, memory) -> writeColumn(spec, values(spec, block, column), column, order, rowCount, to,
+                        memory))
+                .forEach(column -> written.put(column.id(), column));
         IndexChunks.write(spec, block, order, rowCount, sink, scratch.pieceMemory());
         List<ManifestColumn> columns = spec.layout()
                 .columns()
@@ -58,6 +63,20 @@ public final class PartWriter {
                 .map(c -> Objects.requireNonNull(written.get(c.id())))
                 .toList();
         return writeManifest(spec, rowCount, columns, key, marks(key, order, rowCount), sink);
+    }
+
+    private static ManifestColumn writeColumn(PartSpec spec, Column values, TableColumn column, int @Nullable [] order,
+            int rowCount, ChunkSink sink, PartScratch scratch) {
+        ColumnChunks chunks = new ColumnChunks(spec.layout(), column, PartLayout.granuleCount(rowCount));
+        for (int from = 0; from < rowCount; from += PartLayout.GRANULE_ROWS) {
+            int count = Math.min(PartLayout.GRANULE_ROWS, rowCount - from);
+            Column granule = order == null ? GranuleRows.orConstant(values.slice(from, from + count))
+                    : scratch.rows().gather(values, order, from, count);
+            int number = from / PartLayout.GRANULE_ROWS;
+            chunks.encode(granule, scratch, (stream, bytes) -> sink
+                    .put(PartLayout.key(spec.partId(), column.id(), number, stream), bytes.bytes(), bytes.length()));
+        }
+        return chunks.finish();
     }
 
     /** The columns are in the table's order. */

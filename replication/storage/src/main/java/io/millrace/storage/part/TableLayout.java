@@ -12,17 +12,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param columns    in the table's order
  * @param sortingKey the texts of the ORDER BY expressions; a text that is a column's name is that column
+ * @param partitionColumns the columns that PARTITION BY reads
  * @param indexes    the skip indexes that new parts get
  * @param projections likewise
  */
 public record TableLayout(int schemaVersion, List<TableColumn> columns, List<String> sortingKey,
-        List<IndexRecipe> indexes, List<ProjectionRecipe> projections) {
+        Set<String> partitionColumns, List<IndexRecipe> indexes, List<ProjectionRecipe> projections) {
 
     public TableLayout {
         indexes = List.copyOf(indexes);
         projections = List.copyOf(projections);
         columns = List.copyOf(columns);
         sortingKey = List.copyOf(sortingKey);
+        partitionColumns = Set.copyOf(partitionColumns);
         Set<Integer> ids = new HashSet<>();
         Set<String> names = new HashSet<>();
         for (TableColumn column : columns) {
@@ -36,15 +38,20 @@ public record TableLayout(int schemaVersion, List<TableColumn> columns, List<Str
     }
 
     public TableLayout(int schemaVersion, List<TableColumn> columns, List<String> sortingKey) {
-        this(schemaVersion, columns, sortingKey, List.of(), List.of());
+        this(schemaVersion, columns, sortingKey, Set.of(), List.of(), List.of());
+    }
+
+    /** Whether a key uses the column, so that parts keep its bounds whatever its type is. */
+    boolean isInKey(TableColumn column) {
+        return sortingKey.contains(column.name()) || partitionColumns.contains(column.name());
     }
 
     public TableLayout withIndexes(List<IndexRecipe> others) {
-        return new TableLayout(schemaVersion, columns, sortingKey, others, projections);
+        return new TableLayout(schemaVersion, columns, sortingKey, partitionColumns, others, projections);
     }
 
     public TableLayout withProjections(List<ProjectionRecipe> others) {
-        return new TableLayout(schemaVersion, columns, sortingKey, indexes, others);
+        return new TableLayout(schemaVersion, columns, sortingKey, partitionColumns, indexes, others);
     }
 
     /** With only the projections that a part gets which is written for this reason. */

@@ -32,6 +32,10 @@
  *            rangeCount(4)  { topicId(text) topic(text) topicPartition(4) firstOffset(8) endOffsetExclusive(8) }
  *            CRC32C of all before(4)
  *
+ * statistics "MRST"(4) version(2) valueBytes(8) markBytes(8) schemaVersion(4)
+ *            { id(2) length(2) type(text) chunk of the part's least and greatest value } CRC32C of all before(4)
+ *            They are kept beside the part's record, not in its file. Format level 8
+ *
  * directory  "MRIX"(4) version(2) indexCount(4) { signature(text) columnId(2) sizeBytes(8) }
  *            the signature of a projection begins with "PROJECTION "
  *

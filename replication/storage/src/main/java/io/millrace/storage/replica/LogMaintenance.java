@@ -40,6 +40,7 @@ public final class LogMaintenance implements AutoCloseable {
     private final RoundRobin roundRobin = new RoundRobin(IDLE_TABLES_PER_ROUND);
     /** The applied index at which each table was maintained last. */
     private final Map<UUID, Long> tidiedAt = new HashMap<>();
+    private final Map<UUID, LogRetention> retentions = new HashMap<>();
     private final Loop loop;
 
     /**
@@ -65,6 +66,7 @@ public final class LogMaintenance implements AutoCloseable {
         replicas.finishDrops();
         if (lease.state() == HoldState.HELD) {
             tidiedAt.keySet().removeIf(table -> replicas.find(table).isEmpty());
+            retentions.keySet().retainAll(tidiedAt.keySet());
             roundRobin.next(replicas.all(), this::mayHaveWork)
                     .forEach(replica -> attempt(String.valueOf(replica.path()), () -> tidy(replica)));
             attempt("the cluster", clusterMaintenance);
@@ -82,21 +84,29 @@ public final class LogMaintenance implements AutoCloseable {
 
     private boolean mayHaveWork(TableReplica replica) {
         return !Objects.equals(tidiedAt.get(replica.tableId()), replica.view().appliedIndex())
-                || replicas.windowOf(replica.tableId()).maxAge().isPresent();
+                || retentionOf(replica).keepsMore() || replicas.windowOf(replica.tableId()).maxAge().isPresent();
     }
 
     private void tidy(TableReplica replica) {
         tidiedAt.put(replica.tableId(), replica.view().appliedIndex());
         TableLog log = replica.log();
         OptionalLong lowest = replica.registry().lowestAppliedOfLive();
-        if (lowest.isPresent() && log.entryCount() > 2L * limits.keptEntries()) {
-            int deleted = log.truncateBelow(lowest.getAsLong() - limits.keptEntries());
-            LOG.debug("Log of {}: {} entries deleted", replica.path(), deleted);
+        if (lowest.isPresent()) {
+            long firstKept = retentionOf(replica).firstKept(replica.view().appliedIndex(), lowest.getAsLong(),
+                    context.ticker().nanoTime());
+            if (firstKept > 0 && log.entryCount() > 2L * limits.keptEntries()) {
+                int deleted = log.truncateBelow(firstKept);
+                LOG.debug("Log of {}: {} entries deleted", replica.path(), deleted);
+            }
         }
         log.rollIfNeeded();
         windows.computeIfAbsent(replica.tableId(),
                 id -> new BlockWindow(context.znodes(), replica.path(), limits.maxHashes()))
                 .prune(replicas.windowOf(replica.tableId()), context.clock().millis());
+    }
+
+    private LogRetention retentionOf(TableReplica replica) {
+        return retentions.computeIfAbsent(replica.tableId(), _ -> new LogRetention(limits));
     }
 
     private static void attempt(String of, Runnable chore) {

@@ -6,11 +6,14 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.loop.Loop;
 import io.millrace.coordination.loop.LoopSpec;
 import io.millrace.coordination.loop.OnFailure;
+import io.millrace.storage.store.FileCheck;
+import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.VisiblePart;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,17 +21,22 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads all parts again and again, slowly, and compares them with their checksums, so that a damaged one is found and replaced
- * while other replicas still have it. Of a cold part it reads only the tail that is kept here. Owned by the thread {@code scrub}.
+ * while other replicas still have it. A large file takes many rounds; between them it is neither open nor referenced. Of a cold part it
+ * reads only the tail that is kept here. Owned by the thread {@code scrub}.
  */
 public final class Scrub implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Scrub.class);
+    /** The least that is read of a file at once. A smaller one counts as much, so that a round of tiny parts is short too. */
+    private static final long LEAST_PART_BYTES = 64 << 10;
 
     private final Replicas replicas;
     private final ReplicaContext context;
     private final ScrubLimits limits;
     private final Loop loop;
-    /** The part that was checked last; null at the beginning of a pass. */
-    private @Nullable PartId last;
+    /** The rest of this pass. Parts that come meanwhile wait for the next. */
+    private final Deque<PartId> waiting = new ArrayDeque<>();
+    /** Of the first of them; null until it is begun. */
+    private @Nullable FileCheck begun;
 
     public Scrub(Replicas replicas, ReplicaContext context, ScrubLimits limits) {
         this.replicas = replicas;
@@ -40,8 +48,25 @@ public final class Scrub implements AutoCloseable {
                 .start();
     }
 
-    /** The parts after the last one, until the round's bytes are read or a pass is done. */
+    /** Goes on until the round's bytes are read or a pass is done. */
     private void checkSome(Loop running) {
+        if (waiting.isEmpty()) {
+            beginPass();
+        }
+        for (long left = limits.byteCount(); left > 0 && !waiting.isEmpty() && !running.isStopping();) {
+            left -= checkFirst(left);
+        }
+        if (waiting.isEmpty()) {
+            try {
+                context.store().deletion().clearQuarantine();
+            } catch (RetriableException e) {
+                LOG.warn("Quarantined files that no table needs stay for now: {}", e.getMessage());
+            }
+        }
+    }
+
+    /** It begins at another part each time, or a node that is often restarted would never reach the last ones. */
+    private void beginPass() {
         NavigableSet<PartId> parts = new TreeSet<>();
         for (TableReplica replica : replicas.all()) {
             try (PartSnapshot snapshot = replica.storage().snapshot()) {
@@ -50,44 +75,40 @@ public final class Scrub implements AutoCloseable {
                 LOG.debug("Table {} is closing", replica.path(), e);
             }
         }
-        PartId from = last;
-        long left = limits.byteCount();
-        for (PartId part : parts) {
-            if (from != null && part.compareTo(from) <= 0) {
-                continue;
-            }
-            if (left <= 0 || running.isStopping()) {
-                return;
-            }
-            left -= check(part);
-            last = part;
-        }
-        last = null;
-        try {
-            context.store().deletion().clearQuarantine();
-        } catch (RetriableException e) {
-            LOG.warn("Quarantined files that no table needs stay for now: {}", e.getMessage());
-        }
+        PartId first = new PartId(PartRecord.lineageOf(new PartId(context.clock().millis(), 0)), 0);
+        waiting.addAll(parts.tailSet(first, true));
+        waiting.addAll(parts.headSet(first, false));
     }
 
-    private long check(PartId part) {
-        Optional<StoredPart> here = context.store().retain(part);
-        if (here.isEmpty()) {
+    /** Returns the bytes that count for the round. */
+    private long checkFirst(long mostBytes) {
+        StoredPart part = context.store().retain(waiting.getFirst()).orElse(null);
+        FileCheck check = begun == null || !begun.isOf(part) ? null : begun;
+        begun = null;
+        if (part == null) {
+            waiting.removeFirst();
             return 0;
         }
+        long readBytes = 0;
         try {
-            if (here.get().fact().isCold()) {
-                return context.store().coldParts().verifyTail(here.get());
+            if (part.fact().isCold()) {
+                readBytes = context.store().coldParts().verifyTail(part);
+            } else {
+                check = check == null ? new FileCheck(part) : check;
+                readBytes = check.read(Math.max(mostBytes, LEAST_PART_BYTES));
+                begun = check.isDone() ? null : check;
             }
-            here.get().verifyFile();
         } catch (CorruptionException e) {
-            LOG.debug("Part {} is damaged, which has been told to its table", part, e);
+            LOG.debug("Part {} is damaged, which has been told to its table", part.partId(), e);
         } catch (RetriableException e) {
-            LOG.warn("Part {} cannot be checked now: {}", part, e.getMessage());
+            LOG.warn("Part {} cannot be checked now: {}", part.partId(), e.getMessage());
         } finally {
-            here.get().release();
+            part.release();
         }
-        return here.get().fact().isCold() ? 0 : here.get().sizeBytes();
+        if (begun == null) {
+            waiting.removeFirst();
+        }
+        return Math.max(readBytes, LEAST_PART_BYTES);
     }
 
     @Override

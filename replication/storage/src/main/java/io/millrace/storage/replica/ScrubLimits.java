@@ -6,11 +6,18 @@ import java.time.Duration;
  * How fast parts are checked in the background.
  *
  * @param interval  between rounds
- * @param byteCount read in a round; a part that has been begun is finished
+ * @param byteCount read in a round, however large the parts are
  */
 public record ScrubLimits(Duration interval, long byteCount) {
-    /** About 3 MB a second: a terabyte in four days. */
-    public static final ScrubLimits DEFAULT = new ScrubLimits(Duration.ofSeconds(10), 32L << 20);
+    /** A terabyte in four days. */
+    public static final long DEFAULT_BYTES_PER_SECOND = 3 << 20;
+
+    private static final Duration ROUND = Duration.ofSeconds(10);
+
+    /** In rounds of the usual length. */
+    public static ScrubLimits ofRate(long bytesPerSecond) {
+        return new ScrubLimits(ROUND, bytesPerSecond * ROUND.toSeconds());
+    }
 
     public ScrubLimits {
         if (interval.isNegative() || interval.isZero() || byteCount < 1) {

@@ -48,9 +48,9 @@ final class Database implements AutoCloseable {
     Database(Path path, StoreOptions options, boolean isStrict) throws RocksDBException {
         this.isStrict = isStrict;
         try {
-            // One shard, since blocks may be large. The limit is not strict: a strict cache refuses to read, and even to ingest, a
-            // file with a block that does not fit; this one goes over by the blocks being read at the moment.
-            this.cache = own(new LRUCache(options.cacheBytes(), 0, false));
+            // The limit is not strict: a strict cache refuses to read, and even to ingest, a file with a block that does not fit; this
+            // one goes over by the blocks being read at the moment.
+            this.cache = own(new LRUCache(options.cacheBytes(), options.cacheShardBits(), false));
             WriteBufferManager buffers = own(new WriteBufferManager(options.metaBufferBytes() * 2, cache));
             BlockBasedTableConfig table = new BlockBasedTableConfig().setBlockCache(cache)
                     .setBlockSize(16 << 10)

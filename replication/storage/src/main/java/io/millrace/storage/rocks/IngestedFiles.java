@@ -1,11 +1,13 @@
 package io.millrace.storage.rocks;
 
+import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
-import io.millrace.storage.medium.PartDirectory;
 import io.millrace.storage.part.PartLayout;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,8 +43,8 @@ final class IngestedFiles {
     }
 
     /** RocksDB looks at the neighbours of what it takes in, so a damaged or lost one would stop all inserts. */
-    void add(List<PartId> parts) {
-        List<String> tmpFiles = parts.stream().map(part -> files.path(PartDirectory.TMP, part).toString()).toList();
+    void add(List<PartId> parts, List<Path> moved) {
+        List<String> tmpFiles = moved.stream().map(Path::toString).toList();
         try {
             database.db().ingestExternalFile(database.parts(), tmpFiles, database.moving());
         } catch (RocksDBException first) {
@@ -60,6 +62,36 @@ final class IngestedFiles {
             } catch (RocksDBException second) {
                 throw failures.of(second, "ingesting part files");
             }
+        }
+    }
+
+    /** RocksDB takes over the name that it is given, so it gets a spare one. */
+    void addLinked(List<PartId> parts) {
+        List<Path> spare = new ArrayList<>();
+        try {
+            for (PartId part : parts) {
+                spare.add(spareNameOf(part));
+            }
+            add(parts, spare);
+        } catch (RuntimeException e) {
+            try {
+                for (Path name : spare) {
+                    Files.deleteIfExists(name);
+                }
+            } catch (IOException leftOver) {
+                e.addSuppressed(leftOver); // the next start empties tmp
+            }
+            throw e;
+        }
+    }
+
+    private Path spareNameOf(PartId part) {
+        try {
+            return files.addSpareName(part);
+        } catch (NoSuchFileException e) {
+            throw new CorruptionException("part=" + part + ": its file is gone: " + e.getMessage(), e);
+        } catch (IOException e) {
+            throw failures.of(e, "linking part " + part);
         }
     }
 

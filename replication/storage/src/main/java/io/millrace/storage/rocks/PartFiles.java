@@ -6,12 +6,14 @@ import io.millrace.storage.object.DirectoryStore;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -21,6 +23,7 @@ import org.slf4j.LoggerFactory;
 final class PartFiles {
     private static final Logger LOG = LoggerFactory.getLogger(PartFiles.class);
     private static final String SUFFIX = ".sst";
+    private static final int ID_LENGTH = 32;
 
     private final Path directory;
 
@@ -71,6 +74,13 @@ final class PartFiles {
         link(path(to, part), path(from, part));
     }
 
+    /** A name in {@code tmp} that no fetch of the part uses. */
+    Path addSpareName(PartId part) throws IOException {
+        Path spare = path(PartDirectory.TMP).resolve(part + ".link");
+        link(spare, path(PartDirectory.PARTS, part));
+        return spare;
+    }
+
     void move(PartId part, PartDirectory from, PartDirectory to) throws IOException {
         Files.move(path(from, part), path(to, part), StandardCopyOption.REPLACE_EXISTING,
                 StandardCopyOption.ATOMIC_MOVE);
@@ -84,7 +94,8 @@ final class PartFiles {
     }
 
     void clear(PartDirectory in) throws IOException {
-        for (Path file : files(in)) {
+        for (String name : names(in)) {
+            Path file = path(in).resolve(name);
             LOG.info("removing unfinished file {}", file);
             Files.deleteIfExists(file);
         }
@@ -92,24 +103,24 @@ final class PartFiles {
 
     Set<PartId> list(PartDirectory in) throws IOException {
         Set<PartId> parts = new HashSet<>();
-        for (Path file : files(in)) {
-            if (isPart(file)) {
-                parts.add(partOf(file));
-            }
+        for (String name : names(in)) {
+            partOf(name).ifPresent(parts::add);
         }
         return parts;
     }
 
-    /** Makes the names in {@code parts} second names of these files and no others. */
-    void match(Map<PartId, Path> databaseFiles) throws IOException {
+    /** Makes the names in {@code parts} second names of these files, and keeps no others but those of the pending parts. */
+    void match(Map<PartId, Path> databaseFiles, Set<PartId> pending) throws IOException {
         Set<PartId> there = new HashSet<>();
-        for (Path file : files(PartDirectory.PARTS)) {
-            Path inDatabase = isPart(file) ? databaseFiles.get(partOf(file)) : null;
-            if (inDatabase == null) {
-                LOG.info("removing part file without a record {}", file);
-                Files.deleteIfExists(file);
-            } else if (!Files.exists(inDatabase) || Files.isSameFile(file, inDatabase)) {
-                there.add(partOf(file));
+        Path parts = path(PartDirectory.PARTS);
+        for (String name : names(PartDirectory.PARTS)) {
+            PartId part = partOf(name).orElse(null);
+            Path inDatabase = part == null ? null : databaseFiles.get(part);
+            if (inDatabase == null && (part == null || !pending.contains(part))) {
+                LOG.info("removing part file without a record {}", parts.resolve(name));
+                Files.deleteIfExists(parts.resolve(name));
+            } else if (inDatabase != null && isSameOrOnly(parts.resolve(name), inDatabase)) {
+                there.add(part);
             }
         }
         boolean isChanged = false;
@@ -125,19 +136,36 @@ final class PartFiles {
         }
     }
 
-    private static boolean isPart(Path file) {
-        String name = file.getFileName().toString();
-        return name.length() == 32 + SUFFIX.length() && name.endsWith(SUFFIX)
-                && name.chars().limit(32).allMatch(c -> c >= '0' && c <= '9' || c >= 'a' && c <= 'f');
+    private static boolean isSameOrOnly(Path file, Path inDatabase) throws IOException {
+        try {
+            return Files.isSameFile(file, inDatabase);
+        } catch (NoSuchFileException _) {
+            return true;
+        }
     }
 
-    private static PartId partOf(Path file) {
-        return PartId.parse(file.getFileName().toString().substring(0, 32));
+    /** Empty if it is not the name of a part's file. */
+    private static Optional<PartId> partOf(String name) {
+        if (name.length() != ID_LENGTH + SUFFIX.length() || !name.endsWith(SUFFIX)) {
+            return Optional.empty();
+        }
+        for (int i = 0; i < ID_LENGTH; i++) {
+            char c = name.charAt(i);
+            if ((c < '0' || c > '9') && (c < 'a' || c > 'f')) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(PartId.parse(name.substring(0, ID_LENGTH)));
     }
 
-    private List<Path> files(PartDirectory in) throws IOException {
-        try (Stream<Path> files = Files.list(path(in))) {
-            return new ArrayList<>(files.toList());
+    /** As texts, which cost far less than paths in a directory of many thousand files. */
+    private List<String> names(PartDirectory in) throws IOException {
+        String[] names = path(in).toFile().list();
+        if (names != null) {
+            return Arrays.asList(names);
+        }
+        try (Stream<Path> files = Files.list(path(in))) { // this tells why
+            return files.map(file -> file.getFileName().toString()).toList();
         }
     }
 }

@@ -32,7 +32,8 @@ record RocksGauges(Database database) {
                 () -> gauges.one("rocksdb.actual-delayed-write-rate"));
         register(meters, gate, "millrace_rocksdb_background_errors", "Flushes and compactions that have failed.",
                 () -> gauges.one("rocksdb.background-errors"));
-        register(meters, gate, "millrace_rocksdb_disk_bytes", "Files of the database, parts included.",
+        register(meters, gate, "millrace_rocksdb_disk_bytes",
+                "Files of the database, with the parts that it has taken in.",
                 () -> gauges.sum("rocksdb.total-sst-files-size"));
     }
 

@@ -4,6 +4,7 @@ import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.meter.Meters;
+import io.millrace.storage.medium.DirectReader;
 import io.millrace.storage.medium.IncomingFile;
 import io.millrace.storage.medium.LooseFiles;
 import io.millrace.storage.medium.Medium;
@@ -230,14 +231,28 @@ public final class RocksMedium implements Medium {
 
     @Override
     public PartFile open(PartDirectory in, PartId part) {
+        return withFile(in, part, () -> new ChannelPartFile(files.path(in, part), failures));
+    }
+
+    @Override
+    public long sizeBytes(PartDirectory in, PartId part) {
+        return withFile(in, part, () -> Files.size(files.path(in, part)));
+    }
+
+    private <T> T withFile(PartDirectory in, PartId part, StoreFailures.FileCall<T> call) {
         try {
-            return new ChannelPartFile(files.path(in, part), failures);
+            return call.call();
         } catch (NoSuchFileException e) {
             throw new CorruptionException("part=" + part + ": its file " + files.path(in, part)
                     + " is gone; fetch the part from another replica", e);
         } catch (IOException e) {
             throw failures.of(e, "opening part " + part);
         }
+    }
+
+    @Override
+    public DirectReader directReader(PartId part) {
+        return new DirectSstReader(database, failures, files, part);
     }
 
     @Override
@@ -298,7 +313,13 @@ public final class RocksMedium implements Medium {
     @Override
     public void ingest(List<PartId> parts) {
         failures.run("ingesting part files", () -> quota.take(0));
-        ingested.add(parts);
+        ingested.add(parts, parts.stream().map(part -> files.path(PartDirectory.TMP, part)).toList());
+    }
+
+    @Override
+    public void ingestLinked(List<PartId> parts) {
+        failures.run("ingesting part files", () -> quota.take(0));
+        ingested.addLinked(parts);
     }
 
     @Override
@@ -355,8 +376,8 @@ public final class RocksMedium implements Medium {
     }
 
     @Override
-    public void matchNames() {
-        failures.run("comparing part files with the database", () -> files.match(ingested.paths()));
+    public void matchNames(Set<PartId> pending) {
+        failures.run("comparing part files with the database", () -> files.match(ingested.paths(), pending));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.millrace.storage.part.PartLayout;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
@@ -53,15 +54,22 @@ final class SstInput implements PartInput {
 
     @Override
     public byte[] chunk(PartId part, int columnId, int granule, int stream) {
-        byte[] key = PartLayout.key(part, columnId, granule, stream);
-        iterator.seek(key);
-        if (!isAt(key)) {
-            requireSound();
-            throw new CorruptionException(
-                    "part file " + path + " has no chunk part=" + part + " column=" + columnId + " granule="
-                            + granule + " stream=" + stream + "; fetch it again");
+        byte[] value = find(PartLayout.key(part, columnId, granule, stream));
+        if (value == null) {
+            throw new CorruptionException("part file " + path + " has no chunk part=" + part + " column=" + columnId
+                    + " granule=" + granule + " stream=" + stream + "; fetch it again");
         }
-        return iterator.value();
+        return value;
+    }
+
+    /** Null if there is no such pair. */
+    byte @Nullable [] find(byte[] key) {
+        iterator.seek(key);
+        if (isAt(key)) {
+            return iterator.value();
+        }
+        requireSound();
+        return null;
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.millrace.storage.medium.PartOutput;
 import io.millrace.storage.part.ColumnCodec;
 import io.millrace.storage.part.FileHash;
 import io.millrace.storage.sst.SstTable;
+import io.millrace.storage.sst.StoredBlock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -41,12 +42,22 @@ final class SstOutput implements PartOutput {
 
     @Override
     public void put(byte[] key, byte[] value, int length) {
+        takeRoom(key.length + length);
+        buffers.table.put(key, value, length, this::append);
+    }
+
+    @Override
+    public void putBlock(StoredBlock block) {
+        takeRoom(block.contents().sizeBytes());
+        buffers.table.putBlock(block, this::append);
+    }
+
+    private void takeRoom(long bytes) {
         try {
-            quota.take(key.length + length);
+            quota.take(bytes);
         } catch (IOException e) {
             throw failures.of(e, "writing " + path.getFileName());
         }
-        buffers.table.put(key, value, length, this::append);
     }
 
     @Override

@@ -26,6 +26,25 @@ public record StoreOptions(long cacheBytes, long metaBufferBytes, int maxOpenFil
         }
     }
 
+    /**
+     * The default of the cache: an eighth of the heap, if the machine has four times that to spare, and at least 64 MiB.
+     *
+     * @param machineBytes the memory of the machine or container
+     */
+    public static long cacheBytesFor(long heapBytes, long machineBytes) {
+        return Math.max(DEFAULT.cacheBytes, Math.min(heapBytes / 8, (machineBytes - heapBytes - (1L << 30)) / 4));
+    }
+
+    /** An open file takes memory too, so their number follows the cache's size. It stays below a quarter of what the process may open. */
+    public static int openFilesFor(long cacheBytes, long descriptorLimit) {
+        return Math.clamp(Math.min(cacheBytes >> 17, descriptorLimit / 4), DEFAULT.maxOpenFiles, 1 << 16);
+    }
+
+    /** Each shard of the cache has its own lock. It has at least 64 MiB, since blocks may be large. */
+    int cacheShardBits() {
+        return Math.clamp(Long.numberOfTrailingZeros(Long.highestOneBit(cacheBytes)) - 26, 0, 6);
+    }
+
     /** Without a quota. */
     public StoreOptions(long cacheBytes, long metaBufferBytes, int maxOpenFiles) {
         this(cacheBytes, metaBufferBytes, maxOpenFiles, Long.MAX_VALUE);

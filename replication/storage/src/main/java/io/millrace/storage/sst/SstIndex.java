@@ -6,6 +6,7 @@ import io.millrace.storage.part.IndexDirectory;
 import io.millrace.storage.part.PartLayout;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 
 /** Which data block of a part's file has which keys, and where it lies. It takes 16 bytes for each block. Immutable. */
 public final class SstIndex {
@@ -80,6 +81,14 @@ public final class SstIndex {
     /** With its trailer. */
     public int sizeBytes(int block) {
         return (int) (offsets[block + 1] - offsets[block]);
+    }
+
+    /** About how many bytes of the file each of these columns takes. A block that columns share counts for the last of them. */
+    public long[] blockBytes(List<Integer> columnIds) {
+        return columnIds.stream()
+                .mapToLong(
+                        id -> offset(blockOf(SstPairs.rank(id + 1, 0, 0))) - offset(blockOf(SstPairs.rank(id, 0, 0))))
+                .toArray();
     }
 
     public int firstTailBlock() {

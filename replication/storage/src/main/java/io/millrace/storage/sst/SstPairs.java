@@ -97,8 +97,12 @@ public final class SstPairs {
         if ((keyBytes != PartLayout.KEY_BYTES && !isOfStream) || !PartLayout.partOf(key).equals(part)) {
             throw new CorruptionException("a block has a key of part " + PartLayout.partOf(key) + ", not of " + part);
         }
+        return rank(key, keyBytes);
+    }
+
+    static long rank(byte[] key, int keyBytes) {
         return rank(PartLayout.columnOf(key), PartLayout.granuleOf(key),
-                isOfStream ? ByteBuffer.wrap(key).getChar(PartLayout.KEY_BYTES) : 0);
+                keyBytes > PartLayout.KEY_BYTES ? ByteBuffer.wrap(key).getChar(PartLayout.KEY_BYTES) : 0);
     }
 
     private void add(long rank, int from, int length) {

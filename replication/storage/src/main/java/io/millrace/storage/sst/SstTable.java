@@ -1,7 +1,6 @@
 package io.millrace.storage.sst;
 
 import io.millrace.coordination.log.PartId;
-import io.millrace.storage.part.BlockCompression;
 import io.millrace.storage.part.ByteWriter;
 import io.millrace.storage.part.ColumnCodec;
 import io.millrace.storage.part.PartLayout;
@@ -38,11 +37,8 @@ public final class SstTable {
         void accept(byte[] bytes, int length);
     }
 
-    private static final int BLOCK_BYTES = 16 << 10;
-    private static final int DATA_RESTART_INTERVAL = 16;
+    static final int DATA_RESTART_INTERVAL = 16;
     private static final int SINK_BYTES = 1 << 18;
-    /** Larger buffers are not kept from file to file; see {@link #trim}. */
-    private static final int MAX_KEPT_BYTES = 8 << 20;
     public static final int TRAILER_BYTES = 5;
     public static final int NO_COMPRESSION = 0;
     public static final int LZ4 = 4;
@@ -50,30 +46,17 @@ public final class SstTable {
     public static final int FOOTER_BYTES_BEFORE_VERSION = 41;
     public static final int FORMAT_VERSION = 5;
     static final long MAGIC = 0x88e241b785f4cff7L;
-    static final long VALUE_OF_SEQUENCE_0 = 1;
-    /** Smaller blocks cost nothing to try. */
-    private static final int MIN_SKIPPED_BYTES = 4 << 10;
-    private static final int MAX_SKIPPED = 8;
 
-    private final CRC32C crc = new CRC32C();
-    private final ByteWriter key = new ByteWriter(64);
-    private SstBlock data = new SstBlock(DATA_RESTART_INTERVAL);
+    private final BlockStorer storer = new BlockStorer();
+    private DataBlocks data = new DataBlocks(Map.of(), storer);
     private SstBlock index = new SstBlock(1);
     private byte[] lastKey = new byte[0];
 
     /** Bytes that the sink does not have yet. */
-    private byte[] pending = new byte[2 * SINK_BYTES];
+    private final byte[] pending = new byte[SINK_BYTES];
     private int pendingLength;
-    /** The offset of {@link #pending} in the file. */
-    private long pendingOffset;
+    private long fileBytes;
 
-    /** Blocks of this column that did not become smaller, since one did. */
-    private int failures;
-    private int leftToSkip;
-
-    private Map<Integer, ColumnCodec> codecs = Map.of();
-    /** The codec of the block that is being filled. */
-    private ColumnCodec codec = ColumnCodec.LZ4;
     private long entryCount;
     private long blockCount;
     private long keyBytes;
@@ -81,23 +64,20 @@ public final class SstTable {
 
     /** Starts a file. */
     public void reset() {
-        data.reset();
+        compressWith(Map.of());
         index.reset();
         lastKey = new byte[0];
         pendingLength = 0;
-        pendingOffset = 0;
-        failures = 0;
-        leftToSkip = 0;
+        fileBytes = 0;
         entryCount = 0;
         blockCount = 0;
         keyBytes = 0;
         valueBytes = 0;
-        codecs = Map.of();
     }
 
-    /** By column id, until the next {@link #reset}; other ids get LZ4. */
+    /** By column id, before the first pair and until the next {@link #reset}; other ids get LZ4. */
     public void compressWith(Map<Integer, ColumnCodec> byColumn) {
-        codecs = byColumn;
+        data = new DataBlocks(byColumn, storer);
     }
 
     /**
@@ -106,112 +86,50 @@ public final class SstTable {
      * @throws IllegalStateException the key is not greater than the one before
      */
     public void put(byte[] userKey, byte[] value, int length, Sink sink) {
-        if (entryCount > 0 && Arrays.compareUnsigned(userKey, lastKey) <= 0) {
-            throw new IllegalStateException("keys of a part's file must ascend: " + Arrays.toString(userKey) + " after "
+        advanceTo(userKey.clone());
+        data.put(userKey, value, length, block -> add(block, sink));
+    }
+
+    /** Adds the next pairs, and throws as {@link #put} does. */
+    public void putBlock(StoredBlock block, Sink sink) {
+        advanceTo(block.lastKey());
+        data.flush(before -> add(before, sink));
+        add(block, sink);
+    }
+
+    private void advanceTo(byte[] key) {
+        if (Arrays.compareUnsigned(key, lastKey) <= 0) {
+            throw new IllegalStateException("keys of a part's file must ascend: " + Arrays.toString(key) + " after "
                     + Arrays.toString(lastKey));
         }
-        if (!data.isEmpty() && data.sizeBytes() + userKey.length + length > BLOCK_BYTES) {
-            flushData(sink);
-        }
-        if (!PartLayout.isSameColumn(userKey, lastKey)) {
-            startColumn(codecs.getOrDefault(PartLayout.columnOf(userKey), ColumnCodec.LZ4), sink);
-        }
-        key.reset();
-        key.raw(userKey, 0, userKey.length);
-        key.i64(VALUE_OF_SEQUENCE_0);
-        data.add(key.bytes(), key.length(), value, length);
-        lastKey = userKey.clone();
-        entryCount++;
-        keyBytes += key.length();
-        valueBytes += length;
-        if (data.sizeBytes() >= BLOCK_BYTES) {
-            flushData(sink);
-        }
+        lastKey = key;
     }
 
-    /** Small columns share a block only under plain LZ4, which keeps tiny parts cheap. */
-    private void startColumn(ColumnCodec next, Sink sink) {
-        if (!data.isEmpty() && !(codec.equals(ColumnCodec.LZ4) && next.equals(ColumnCodec.LZ4))) {
-            flushData(sink);
-        }
-        codec = next;
-        failures = 0;
-        leftToSkip = 0;
-    }
-
-    private void flushData(Sink sink) {
-        ByteWriter block = data.finish();
-        byte[] handle = write(block,
-                codec.compression() != ColumnCodec.Compression.NONE && isWorthTrying(block.length()), sink);
-        index.add(lastKey, lastKey.length, handle, handle.length);
+    private void add(StoredBlock block, Sink sink) {
+        StoredBlock.Contents contents = block.contents();
+        byte[] key = block.lastKey();
+        byte[] handle = appendBlock(block.bytes(), contents.sizeBytes(), sink);
+        index.add(key, key.length, handle, handle.length);
         blockCount++;
-        data.reset();
-    }
-
-    /** A column whose last blocks did not become smaller is tried less and less often. Not so streams, which differ from each other. */
-    private boolean isWorthTrying(int length) {
-        if (length < MIN_SKIPPED_BYTES || leftToSkip == 0 || codec.transform() != ColumnCodec.Transform.NONE
-                || lastKey.length > PartLayout.KEY_BYTES) {
-            return true;
-        }
-        leftToSkip--;
-        return false;
-    }
-
-    private void tried(int length, boolean isSmaller) {
-        if (isSmaller) {
-            failures = 0;
-        } else if (length >= MIN_SKIPPED_BYTES) {
-            leftToSkip = Math.min(1 << failures >> 1, MAX_SKIPPED); // one such block may be an exception
-            failures = Math.min(failures + 1, MAX_SKIPPED);
-        }
+        entryCount += contents.pairCount();
+        keyBytes += contents.keyBytes();
+        valueBytes += contents.valueBytes();
     }
 
     /** Returns the handle. */
-    private byte[] write(ByteWriter block, boolean compressed, Sink sink) {
-        int length = block.length();
-        makeRoom(BlockCompression.maxLength(length) + 2 * TRAILER_BYTES, sink);
-        long offset = pendingOffset + pendingLength;
-        int start = pendingLength;
-        int size = compressed ? compress(block, start) : 0;
-        if (compressed) {
-            tried(length, size > 0);
-        }
-        int type = BlockCompression.isZstd(codec) ? ZSTD : LZ4;
-        if (size == 0) {
-            System.arraycopy(block.bytes(), 0, pending, start, length);
-            size = length;
-            type = NO_COMPRESSION;
-        }
-        pending[start + size] = (byte) type;
-        crc.reset();
-        crc.update(pending, start, size + 1);
-        int masked = masked(crc);
-        for (int i = 0; i < Integer.BYTES; i++) {
-            pending[start + size + 1 + i] = (byte) (masked >>> 8 * i);
-        }
-        pendingLength = start + size + TRAILER_BYTES;
-        return handle(offset, size);
+    private byte[] write(ByteWriter block, boolean isCompressed, Sink sink) {
+        int sizeBytes = storer.store(block, ColumnCodec.LZ4, isCompressed);
+        return appendBlock(storer.stored(), sizeBytes, sink);
+    }
+
+    private byte[] appendBlock(byte[] stored, int sizeBytes, Sink sink) {
+        byte[] handle = handle(fileBytes, sizeBytes - TRAILER_BYTES);
+        append(stored, sizeBytes, sink);
+        return handle;
     }
 
     public static int masked(CRC32C sum) {
         return Integer.rotateRight((int) sum.getValue(), 15) + 0xa282ead8;
-    }
-
-    /** How many bytes it takes at that place; 0 if that is not worth it. */
-    private int compress(ByteWriter block, int start) {
-        int length = block.length();
-        int at = start;
-        for (int left = length;; left >>>= 7) {
-            pending[at++] = (byte) (left > 0x7F ? left & 0x7F | 0x80 : left);
-            if (left <= 0x7F) {
-                break;
-            }
-        }
-        int size = at - start + BlockCompression.compress(codec, block.bytes(), 0, length, pending, at);
-        // Transformed numbers may be larger than packed ones, so any saving counts.
-        int leastSaving = codec.transform() == ColumnCodec.Transform.NONE ? length / 8 : 1;
-        return size <= length - leastSaving ? size : 0;
     }
 
     private static byte[] handle(long offset, long size) {
@@ -221,30 +139,30 @@ public final class SstTable {
         return out.copyBytes();
     }
 
-    private void makeRoom(int count, Sink sink) {
-        if (pendingLength >= SINK_BYTES || pending.length - pendingLength < count) {
+    private void append(byte[] bytes, int length, Sink sink) {
+        if (length > pending.length - pendingLength) {
             drain(sink);
         }
-        if (pending.length < count) {
-            pending = new byte[count > MAX_KEPT_BYTES ? count : count + (count >>> 2)];
+        if (length > pending.length) {
+            sink.accept(bytes, length);
+        } else {
+            System.arraycopy(bytes, 0, pending, pendingLength, length);
+            pendingLength += length;
         }
+        fileBytes += length;
     }
 
     private void drain(Sink sink) {
         if (pendingLength > 0) {
             sink.accept(pending, pendingLength);
-            pendingOffset += pendingLength;
             pendingLength = 0;
         }
     }
 
     /** Writes what is left. */
     public void finish(Sink sink) {
-        if (!data.isEmpty()) {
-            flushData(sink);
-        }
-        codec = ColumnCodec.LZ4;
-        long dataBytes = pendingOffset + pendingLength;
+        data.flush(block -> add(block, sink));
+        long dataBytes = fileBytes;
         ByteWriter indexBlock = index.finish();
         byte[] indexHandle = write(indexBlock, true, sink);
         byte[] propertiesHandle = write(properties(dataBytes, indexBlock.length()), false, sink);
@@ -261,28 +179,21 @@ public final class SstTable {
         }
         footer.i32(FORMAT_VERSION);
         footer.i64(MAGIC);
-        makeRoom(footer.length(), sink);
-        System.arraycopy(footer.bytes(), 0, pending, pendingLength, footer.length());
-        pendingLength += footer.length();
+        append(footer.bytes(), footer.length(), sink);
         drain(sink);
     }
 
     /** Frees the buffers that giant blocks have enlarged, finished or not; {@link #reset} comes next. */
     public void trim() {
-        if (data.capacityBytes() > MAX_KEPT_BYTES) {
-            data = new SstBlock(DATA_RESTART_INTERVAL);
-        }
-        if (index.capacityBytes() > MAX_KEPT_BYTES) {
+        storer.trim();
+        if (index.capacityBytes() > BlockStorer.MAX_KEPT_BYTES) {
             index = new SstBlock(1);
-        }
-        if (pending.length > MAX_KEPT_BYTES) {
-            pending = new byte[2 * SINK_BYTES];
         }
     }
 
     /** Memory that is held. */
     public long capacityBytes() {
-        return (long) data.capacityBytes() + index.capacityBytes() + pending.length;
+        return storer.capacityBytes() + index.capacityBytes() + pending.length;
     }
 
     /**

@@ -1,43 +1,56 @@
 package io.millrace.storage.store;
 
-import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
-import io.millrace.storage.medium.IncomingFile;
-import io.millrace.storage.medium.PartDirectory;
-import io.millrace.storage.medium.PartFile;
-import io.millrace.storage.part.ByteWriter;
-import io.millrace.storage.part.ChunkSink;
+import io.millrace.storage.part.ColumnCodec;
 import io.millrace.storage.part.GranuleWriter;
 import io.millrace.storage.part.PartLayout;
+import io.millrace.storage.sst.BlockStorer;
+import io.millrace.storage.sst.DataBlocks;
+import io.millrace.storage.sst.SstSink;
+import io.millrace.storage.sst.StoredBlock;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
- * Keeps chunks that come granule by granule until they can be written column by column: the last few megabytes in memory, the
- * rest in a scratch file in {@code tmp}. Owned by one thread; close it.
+ * Keeps chunks that come granule by granule until they can be written column by column. Those of a small part stay in memory as they are.
+ * Those of a larger one are compressed at once into the blocks of its file, which wait in a {@link BlockSpool}. Owned by one thread; close
+ * it.
  */
 final class ChunkSpool implements GranuleWriter.ChunksAndStreams, AutoCloseable {
     private static final int MEMORY_BYTES = 4 << 20;
-    /** The JDK keeps a direct buffer as large as a thread's largest read or write. */
-    private static final int IO_BYTES = 1 << 18;
 
-    /** Where a chunk or one of its streams is. Offsets past the end of the file are still in memory. */
-    private record Place(int stream, long offset, int length, int checksum) {}
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Pair(byte[] key, byte[] value) {}
 
-    private final PartStore store;
+    private final class SpooledColumn {
+        final List<Pair> plain = new ArrayList<>();
+        final DataBlocks blocks = new DataBlocks(codecs, storer);
+        final List<BlockSpool.Place> places = new ArrayList<>();
+        final Consumer<StoredBlock> toSpool = block -> places.add(spool.add(block));
+        int granule = -1;
+
+        void compressPlain() {
+            plain.forEach(pair -> blocks.put(pair.key(), pair.value(), pair.value().length, toSpool));
+            plain.clear();
+        }
+    }
+
     private final PartId part;
-    private final PartId scratchId;
-    private final Map<Integer, List<Place>> columns = new TreeMap<>();
-    private final ByteWriter tail = new ByteWriter(1 << 12);
-    private long fileBytes;
-    private boolean hasFile;
+    private final Map<Integer, ColumnCodec> codecs;
+    private final BlockSpool spool;
+    private final BlockStorer storer = new BlockStorer();
+    private final Map<Integer, SpooledColumn> columns = new TreeMap<>();
+    private long sizeBytes;
 
-    ChunkSpool(PartStore store, PartId part) {
-        this.store = store;
+    /** @param codecs those of a part that is not small */
+    ChunkSpool(PartStore store, PartId part, Map<Integer, ColumnCodec> codecs) {
         this.part = part;
-        this.scratchId = new PartId(~part.high(), ~part.low());
+        this.codecs = codecs;
+        this.spool = new BlockSpool(store, part);
     }
 
     @Override
@@ -47,80 +60,49 @@ final class ChunkSpool implements GranuleWriter.ChunksAndStreams, AutoCloseable 
 
     @Override
     public void addStream(int columnId, int stream, byte[] bytes, int length) {
-        columns.computeIfAbsent(columnId, id -> new ArrayList<>())
-                .add(new Place(stream, fileBytes + tail.length(), length, ByteWriter.checksum(bytes, length)));
-        if (length <= MEMORY_BYTES - tail.length()) {
-            tail.raw(bytes, 0, length);
+        SpooledColumn column = columns.computeIfAbsent(columnId, _ -> new SpooledColumn());
+        column.granule += stream == 0 ? 1 : 0;
+        byte[] key = PartLayout.key(part, columnId, column.granule, stream);
+        boolean wasSmall = sizeBytes <= MEMORY_BYTES;
+        sizeBytes += length;
+        if (sizeBytes <= MEMORY_BYTES) {
+            column.plain.add(new Pair(key, Arrays.copyOf(bytes, length)));
             return;
         }
-        hasFile = true;
-        store.enter();
-        try (IncomingFile file = store.medium().receive(scratchId)) {
-            append(file, tail.bytes(), tail.length());
-            append(file, bytes, length);
-            tail.reset();
-        } finally {
-            store.exit();
+        if (wasSmall) {
+            columns.values().forEach(SpooledColumn::compressPlain);
         }
+        column.blocks.put(key, bytes, length, column.toSpool);
     }
 
-    private void append(IncomingFile file, byte[] bytes, int length) {
-        for (int from = 0; from < length; from += IO_BYTES) {
-            file.append(bytes, from, Math.min(IO_BYTES, length - from));
-        }
-        fileBytes += length;
-    }
-
-    /** The size of all chunks so far. */
+    /** The size of all chunks so far, before compression. */
     long sizeBytes() {
-        return fileBytes + tail.length();
+        return sizeBytes;
     }
 
-    /** Gives all chunks to the sink, in the order of their keys. */
-    void copyTo(ChunkSink sink) {
-        try (PartFile file = hasFile ? store.inside(() -> store.medium().open(PartDirectory.TMP, scratchId)) : null) {
-            byte[] chunk = new byte[columns.values()
-                    .stream()
-                    .flatMap(List::stream)
-                    .mapToInt(Place::length)
-                    .max()
-                    .orElse(0)];
-            for (Map.Entry<Integer, List<Place>> column : columns.entrySet()) {
-                int granule = -1;
-                for (Place place : column.getValue()) {
-                    if (file != null && place.offset() < fileBytes) {
-                        read(file, place, chunk);
-                    } else {
-                        System.arraycopy(tail.bytes(), (int) (place.offset() - fileBytes), chunk, 0, place.length());
-                    }
-                    granule += place.stream() == 0 ? 1 : 0;
-                    sink.put(PartLayout.key(part, column.getKey(), granule, place.stream()), chunk, place.length());
+    /**
+     * Gives all chunks to the sink, in the order of their keys.
+     *
+     * @param checkpoint runs before each chunk or block; may throw
+     */
+    void copyTo(SstSink sink, Runnable checkpoint) {
+        try (BlockSpool.Reader reader = spool.open()) {
+            for (SpooledColumn column : columns.values()) {
+                for (Pair pair : column.plain) {
+                    checkpoint.run();
+                    sink.put(pair.key(), pair.value(), pair.value().length);
                 }
+                for (BlockSpool.Place place : column.places) {
+                    checkpoint.run();
+                    sink.putBlock(reader.read(place));
+                }
+                column.blocks.flush(sink::putBlock);
             }
-        }
-    }
-
-    /** Damage that is not found here would get a valid checksum in the result, and replace the sources on every replica. */
-    private void read(PartFile file, Place place, byte[] into) {
-        int at = 0;
-        while (at < place.length()) {
-            int count = file.read(place.offset() + at, into, at, Math.min(IO_BYTES, place.length() - at));
-            if (count < 0) {
-                break;
-            }
-            at += count;
-        }
-        if (at < place.length() || ByteWriter.checksum(into, at) != place.checksum()) {
-            throw new RetriableException(
-                    "the scratch file of part " + part + " is damaged at offset " + place.offset());
         }
     }
 
     @Override
     public void close() {
-        if (hasFile) {
-            hasFile = false;
-            Preparation.removeUnfinished(store, scratchId);
-        }
+        spool.close();
     }
 }

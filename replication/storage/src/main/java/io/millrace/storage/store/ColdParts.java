@@ -8,10 +8,13 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.storage.cold.ColdDisk;
 import io.millrace.storage.cold.ColdDisks;
 import io.millrace.storage.cold.ColdFile;
+import io.millrace.storage.medium.PartDirectory;
 import io.millrace.storage.medium.PartOutput;
 import io.millrace.storage.part.ManifestCodec;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;
+import io.millrace.storage.part.PartStatistics;
+import io.millrace.values.error.UserException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -110,9 +113,13 @@ public final class ColdParts {
         return store.remember(fact, manifest, fileOf(fact, () -> keptTail(fact.partId())));
     }
 
-    /** Without a request to its disk. Empty if the tail is lost or damaged. */
+    /** Without a request to its disk. Empty if the tail is lost, or is found damaged: with statistics it is not read. */
     Optional<StoredPart> open(PartRecord record) {
         ColdFile file = fileOf(record.fact(), () -> keptTail(record.partId()));
+        Optional<PartStatistics> statistics = store.statistics().find(record.partId());
+        if (statistics.isPresent() && store.inside(() -> store.medium().exists(PartDirectory.TAILS, record.partId()))) {
+            return Optional.of(store.remember(record.tableId(), record.fact(), statistics.get(), file));
+        }
         try {
             return Optional
                     .of(store.remember(record.fact(), checkedManifest(record.tableId(), record.fact(), file), file));

@@ -1,6 +1,7 @@
 package io.millrace.storage.store;
 
 import io.millrace.coordination.log.PartId;
+import io.millrace.storage.medium.DirectReader;
 import io.millrace.storage.medium.PartBytes;
 import io.millrace.storage.medium.PartDirectory;
 import io.millrace.storage.medium.PartFile;
@@ -11,13 +12,15 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A part in the store's own database. It enters the store for one call at a time. */
+/** A part on the store's own disk, pending or in its database. It enters the store for one call at a time. */
 record LocalBytes(PartStore store, PartId part) implements PartBytes {
     @Override
     public byte @Nullable [] chunk(int columnId, int granule, int stream) {
         store.enter();
         try {
-            return store.medium().chunk(part, columnId, granule, stream);
+            DirectReader direct = store.pending().reader(part);
+            return direct != null ? direct.chunk(columnId, granule, stream)
+                    : store.medium().chunk(part, columnId, granule, stream);
         } finally {
             store.exit();
         }
@@ -30,7 +33,9 @@ record LocalBytes(PartStore store, PartId part) implements PartBytes {
 
     @Override
     public long[] blockBytes(List<Integer> columnIds) {
-        return store.inside(() -> store.medium().blockBytes(part, columnIds));
+        DirectReader direct = store.pending().reader(part);
+        return store.inside(
+                () -> direct != null ? direct.blockBytes(columnIds) : store.medium().blockBytes(part, columnIds));
     }
 
     @Override

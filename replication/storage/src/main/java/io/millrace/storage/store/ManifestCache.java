@@ -15,6 +15,15 @@ final class ManifestCache {
     private final Map<StoredPart, Long> holders = new LinkedHashMap<>();
     private long limitBytes = Runtime.getRuntime().maxMemory() / 16;
     private long heldBytes;
+    private long loadCount;
+
+    synchronized void countLoad() {
+        loadCount++;
+    }
+
+    synchronized long loadCount() {
+        return loadCount;
+    }
 
     synchronized void add(StoredPart part, PartManifest manifest) {
         remove(part);

@@ -25,6 +25,12 @@ final class MetaKeys {
                 .array();
     }
 
+    /** Of the key of a part's record. */
+    static UUID tableOf(byte[] key) {
+        ByteBuffer bytes = ByteBuffer.wrap(key);
+        return new UUID(bytes.getLong(1), bytes.getLong(1 + Long.BYTES));
+    }
+
     static byte[] space(String name, String key) {
         byte[] space = name.getBytes(StandardCharsets.UTF_8);
         byte[] rest = key.getBytes(StandardCharsets.UTF_8);

@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,8 @@ public final class PartDeletion {
     private final PartStore store;
     /** No more than the store has parts. */
     private final Queue<StoredPart> waiting = new ConcurrentLinkedQueue<>();
+    /** What the last deletion in the database took. The thread rests in proportion, so that its batches grow with that cost. */
+    private final AtomicLong databaseMs = new AtomicLong();
     /** Null while no thread runs. */
     private volatile @Nullable Loop loop;
 
@@ -40,7 +43,10 @@ public final class PartDeletion {
 
     public void start(Loops loops) {
         loop = loops.create(LoopSpec.of("delete-parts", "deleting parts", OnFailure.STOP_NODE, IDLE).startingAtOnce(),
-                running -> running.pauseFor(deleteWaiting() ? IDLE : RETRY_PAUSE)).start();
+                running -> {
+                    running.pauseFor(deleteWaiting() ? IDLE : RETRY_PAUSE);
+                    running.sleep(PendingParts.restAfter(databaseMs.getAndSet(0)));
+                }).start();
     }
 
     /** Ends the thread, and deletes what has come since its last batch. What it leaves, the next start of the node deletes. */
@@ -83,15 +89,22 @@ public final class PartDeletion {
         if (!files.isEmpty()) {
             delete(files);
         }
+        store.statistics().delete(parts.stream().map(StoredPart::partId).toList());
     }
 
     /** The only place where a part's bytes are deleted. */
     void delete(List<PartId> parts) {
         store.runInside(() -> {
             store.reach(StoreFailpoints.DELETE_BEFORE);
-            store.medium().deleteIngested(parts); // step 1
+            List<PartId> ingested = parts.stream().filter(part -> store.pending().reader(part) == null).toList();
+            if (!ingested.isEmpty()) {
+                long startMs = store.nowMs();
+                store.medium().deleteIngested(ingested); // step 1
+                databaseMs.set(store.nowMs() - startMs);
+            }
             store.reach(StoreFailpoints.DELETE_INGESTED_AFTER);
             parts.forEach(part -> store.medium().delete(PartDirectory.PARTS, part)); // step 2
+            parts.forEach(store.pending()::remove);
             store.reach(StoreFailpoints.DELETE_AFTER);
             LOG.debug("parts {}: bytes deleted", parts);
         });

@@ -3,8 +3,9 @@ package io.millrace.storage.store;
 import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.PartOutput;
-import io.millrace.storage.part.ChunkSink;
 import io.millrace.storage.part.ColumnCodec;
+import io.millrace.storage.sst.SstSink;
+import io.millrace.storage.sst.StoredBlock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,20 +32,23 @@ final class PartDestination implements AutoCloseable {
 
     /** Runs the writer on a new file, and finishes that. */
     PartOutput.Finished write(PartId part, long expectedBytes, Map<Integer, ColumnCodec> codecs,
-            Consumer<ChunkSink> writer) {
+            Consumer<SstSink> writer) {
         return place.isPresent() ? upload(place.get(), part, expectedBytes, codecs, writer)
                 : writeHere(part, codecs, writer);
     }
 
-    private PartOutput.Finished writeHere(PartId part, Map<Integer, ColumnCodec> codecs, Consumer<ChunkSink> writer) {
+    private PartOutput.Finished writeHere(PartId part, Map<Integer, ColumnCodec> codecs, Consumer<SstSink> writer) {
         try (PartOutput output = store.inside(() -> store.medium().create(part))) {
             output.compressWith(codecs);
-            writer.accept((key, value, length) -> {
-                store.enter();
-                try {
-                    output.put(key, value, length);
-                } finally {
-                    store.exit();
+            writer.accept(new SstSink() {
+                @Override
+                public void put(byte[] key, byte[] value, int length) {
+                    store.runInside(() -> output.put(key, value, length));
+                }
+
+                @Override
+                public void putBlock(StoredBlock block) {
+                    store.runInside(() -> output.putBlock(block));
                 }
             });
             return store.inside(output::finish);
@@ -52,7 +56,7 @@ final class PartDestination implements AutoCloseable {
     }
 
     private PartOutput.Finished upload(ColdPlace to, PartId part, long expectedBytes, Map<Integer, ColumnCodec> codecs,
-            Consumer<ChunkSink> writer) {
+            Consumer<SstSink> writer) {
         claimed.add(part);
         try (PartOutput output = store.coldParts().upload(to, part, expectedBytes)) { // step 1
             store.reach(ColdFailpoints.UPLOAD_BEGUN);

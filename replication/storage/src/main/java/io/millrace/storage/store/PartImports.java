@@ -1,5 +1,6 @@
 package io.millrace.storage.store;
 
+import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
@@ -58,13 +59,18 @@ public final class PartImports {
         store.runInside(() -> store.medium().delete(PartDirectory.TMP, part));
     }
 
-    /** Links the files into {@code parts} and moves them into the database, all or none. // steps 2 and 3 */
+    /** Links the files into {@code parts}, all or none. They are pending then, or in the first layout in the database. // steps 2 and 3 */
     void ingest(List<PartId> parts) {
         store.enter();
         try {
             store.medium().link(parts);
             store.reach(PrepareFailpoints.LINK_AFTER);
-            store.medium().ingest(parts);
+            if (store.hasSecondLayout()) {
+                parts.forEach(part -> store.medium().delete(PartDirectory.TMP, part));
+                parts.forEach(store.pending()::add);
+            } else {
+                store.medium().ingest(parts);
+            }
             store.reach(PrepareFailpoints.INGEST_AFTER);
         } catch (RuntimeException e) {
             throw unlinked(e, parts);
@@ -75,6 +81,7 @@ public final class PartImports {
 
     private RuntimeException unlinked(RuntimeException failure, List<PartId> parts) {
         for (PartId part : parts) {
+            store.pending().remove(part);
             try {
                 store.medium().delete(PartDirectory.PARTS, part);
             } catch (RetriableException e) {

@@ -7,6 +7,7 @@ import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.storage.medium.IncomingFile;
 import io.millrace.storage.medium.LooseFiles;
 import io.millrace.storage.medium.Medium;
@@ -15,6 +16,7 @@ import io.millrace.storage.medium.PartDirectory;
 import io.millrace.storage.medium.RecordChange;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.PartScratch;
+import io.millrace.storage.part.PartStatistics;
 import io.millrace.storage.rocks.DatabaseOpening;
 import io.millrace.storage.rocks.RocksMedium;
 import io.millrace.storage.rocks.StoreOptions;
@@ -24,12 +26,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -44,7 +48,9 @@ import org.slf4j.LoggerFactory;
  * layout. Safe for use by many threads. {@link #close} waits for running operations; later ones are refused.
  */
 public final class PartStore implements AutoCloseable {
-    private static final byte[] LAYOUT_VERSION = "1".getBytes(StandardCharsets.US_ASCII);
+    private static final String FIRST_LAYOUT = "1";
+    /** Has pending parts and statistics. Format level 8. */
+    private static final String SECOND_LAYOUT = "2";
     private static final Logger LOG = LoggerFactory.getLogger(PartStore.class);
     private static final int SCRATCHES_KEPT = 4;
 
@@ -55,6 +61,8 @@ public final class PartStore implements AutoCloseable {
     private final DiskRoom room;
     private final DamageReports damage = new DamageReports();
     private final PartDeletion deletion = new PartDeletion(this);
+    private final PendingParts pending = new PendingParts(this);
+    private final StoredStatistics statistics = new StoredStatistics(this);
     private final ManifestCache manifests = new ManifestCache();
     /** Memory for building projections. One budget for all writers, as neither their number nor their rows bound the pieces. */
     private final MemoryBudget pieceMemory = new MemoryBudget(Runtime.getRuntime().maxMemory() / 16);
@@ -63,6 +71,8 @@ public final class PartStore implements AutoCloseable {
     private final OperationGate gate = new OperationGate();
     private final Map<PartId, StoredPart> stored = new ConcurrentHashMap<>();
     private final Queue<PartScratch> scratches = new ConcurrentLinkedQueue<>();
+    private volatile ThreadPool pool = ThreadPool.NONE;
+    private volatile boolean hasSecondLayout;
 
     private PartStore(Medium medium, Failpoints failpoints, InstantSource clock) {
         this.medium = medium;
@@ -115,6 +125,10 @@ public final class PartStore implements AutoCloseable {
 
     /** Registers the store's metrics, which work as long as it is open. Once for each list of meters. */
     public void showIn(Meters meters) {
+        meters.gauge("millrace_rocksdb_pending_parts",
+                "Parts that are read from their own files until RocksDB takes them in.", pending::count);
+        meters.gauge("millrace_part_manifest_loads_total", "Manifests of parts that were read from the disk.",
+                manifests::loadCount);
         medium.showIn(meters, question -> () -> {
             try {
                 enter();
@@ -143,8 +157,21 @@ public final class PartStore implements AutoCloseable {
 
     /** @param place where to upload the parts, which must be streamed or copied; empty for the local disk */
     public Preparation begin(String token, Optional<ColdPlace> place) {
-        PartScratch scratch = scratches.poll();
-        return new Preparation(this, token, scratch == null ? new PartScratch() : scratch, place);
+        return new Preparation(this, token, takeScratch(), place);
+    }
+
+    /** Large inserted parts are encoded on these threads from now on. The caller closes them. */
+    public void writeOn(ThreadPool threads) {
+        pool = threads;
+    }
+
+    /** For the work of inserts. */
+    public ThreadPool pool() {
+        return pool;
+    }
+
+    PartScratch takeScratch() {
+        return Objects.requireNonNullElseGet(scratches.poll(), PartScratch::new);
     }
 
     public ColdParts coldParts() {
@@ -152,7 +179,7 @@ public final class PartStore implements AutoCloseable {
     }
 
     void giveBack(PartScratch scratch) {
-        if (scratches.size() < SCRATCHES_KEPT) {
+        if (scratches.size() < SCRATCHES_KEPT + pool.threadCount()) {
             scratches.add(scratch);
         }
     }
@@ -163,7 +190,7 @@ public final class PartStore implements AutoCloseable {
     }
 
     /**
-     * Takes in what was received: checks its bytes, its blocks and its manifest, then moves it into the database. The caller gets one
+     * Takes in what was received: checks its bytes, its blocks and its manifest, then links it into {@code parts}. The caller gets one
      * reference and has to record the part as local. What was received is gone afterwards in any case.
      *
      * @throws CorruptionException when it is not the part that the fact describes; ask another replica
@@ -182,10 +209,26 @@ public final class PartStore implements AutoCloseable {
     }
 
     StoredPart remember(PartFact fact, PartManifest manifest, PartBytes bytes) {
-        StoredPart part = new StoredPart(this, fact, manifest, bytes);
-        manifests.add(part, manifest);
-        stored.put(fact.partId(), part);
+        PartStatistics made = PartStatistics.of(manifest);
+        statistics.put(fact.partId(), made);
+        StoredPart part = remember(manifest.tableId(), fact, made, bytes);
+        part.loaded(manifest);
         return part;
+    }
+
+    StoredPart remember(UUID tableId, PartFact fact, PartStatistics known, PartBytes bytes) {
+        StoredPart part = new StoredPart(this, tableId, fact, known, bytes);
+        stored.put(fact.partId(), part);
+        pending.queue(part);
+        return part;
+    }
+
+    StoredStatistics statistics() {
+        return statistics;
+    }
+
+    public PendingParts pending() {
+        return pending;
     }
 
     ManifestCache manifests() {
@@ -263,8 +306,7 @@ public final class PartStore implements AutoCloseable {
         if (record.fact().isCold()) {
             return coldParts.open(record);
         }
-        return inside(() -> Optional.ofNullable(quarantine.openOrPutAside(record.fact()))
-                .map(manifest -> remember(record.fact(), manifest)));
+        return inside(() -> quarantine.openOrPutAside(record));
     }
 
     /**
@@ -324,6 +366,13 @@ public final class PartStore implements AutoCloseable {
     /** The records of all tables. */
     public List<PartRecord> records() {
         return recordsUnder(MetaKeys.ALL_PARTS);
+    }
+
+    /** The tables that have records. */
+    public Set<UUID> tablesWithParts() {
+        Set<UUID> tables = new HashSet<>();
+        metaScan(MetaKeys.ALL_PARTS, (key, _) -> tables.add(MetaKeys.tableOf(key)));
+        return tables;
     }
 
     private List<PartRecord> recordsUnder(byte[] prefix) {
@@ -398,21 +447,45 @@ public final class PartStore implements AutoCloseable {
         }
     }
 
+    public boolean hasSecondLayout() {
+        return hasSecondLayout;
+    }
+
+    /**
+     * From now on new parts are pending and have statistics. The last release does not open the store afterwards.
+     *
+     * @throws RetriableException when the disk is full or fails
+     */
+    public void useSecondLayout() {
+        if (!hasSecondLayout) {
+            writeVersion(SECOND_LAYOUT);
+            hasSecondLayout = true;
+        }
+    }
+
+    private void writeVersion(String version) {
+        StoreBatch batch = new StoreBatch();
+        batch.changes().add(new RecordChange(MetaKeys.VERSION, version.getBytes(StandardCharsets.US_ASCII)));
+        commit(batch);
+    }
+
     /** Checks the record that says how the store is laid out. Writes it in a new store, which has nothing else. */
     private void checkVersion() {
-        byte[] version = metaGet(MetaKeys.VERSION);
-        if (version == null) {
+        byte[] recorded = metaGet(MetaKeys.VERSION);
+        if (recorded == null) {
             if (!medium.list(PartDirectory.PARTS).isEmpty() || !medium.ingested().isEmpty()) {
                 throw new CorruptionException("the store in " + medium.place()
                         + " has parts, but no records: its database was lost or damaged; "
                         + DatabaseOpening.START_ANEW);
             }
-            StoreBatch batch = new StoreBatch();
-            batch.changes().add(new RecordChange(MetaKeys.VERSION, LAYOUT_VERSION));
-            commit(batch);
-        } else if (!Arrays.equals(version, LAYOUT_VERSION)) {
-            throw new CorruptionException("the store in " + medium.place() + " has version " + new String(version,
-                    StandardCharsets.US_ASCII) + ", this program reads version 1; start the program that wrote it");
+            writeVersion(FIRST_LAYOUT);
+            return;
+        }
+        String version = new String(recorded, StandardCharsets.US_ASCII);
+        hasSecondLayout = version.equals(SECOND_LAYOUT);
+        if (!hasSecondLayout && !version.equals(FIRST_LAYOUT)) {
+            throw new CorruptionException("the store in " + medium.place() + " has version " + version
+                    + ", this program reads versions 1 and 2; start the program that wrote it");
         }
     }
 }

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The parts of one block on their way in, for any number of tables: {@link #write} each, then {@link #ingest} all in one call.
- * What was not ingested is removed by {@link #close}. Owned by one thread, which does all the work.
+ * What was not ingested is removed by {@link #close}. Owned by one thread.
  */
 public final class Preparation implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Preparation.class);
@@ -69,8 +70,12 @@ public final class Preparation implements AutoCloseable {
             try (Allowance pieceMemory = store.newPieceMemory();
                     PartOutput output = store.medium().create(spec.partId())) {
                 scratch.holdPiecesIn(pieceMemory);
-                output.compressWith(spec.codecs(ColumnCodec.LZ4));
-                manifest = PartWriter.write(spec, block, key, rows, rowCount, output, scratch);
+                Map<Integer, ColumnCodec> codecs = spec.codecs(ColumnCodec.LZ4);
+                output.compressWith(codecs);
+                manifest = PooledColumns.pays(store.pool(), block, rowCount)
+                        ? PartWriter.write(spec, block, key, rows, rowCount, output, scratch,
+                                new PooledColumns(store, codecs, output))
+                        : PartWriter.write(spec, block, key, rows, rowCount, output, scratch);
                 file = output.finish();
             }
             PartFact fact = PartFact.inserted(spec.partId(), spec.tablePartition(), manifest.rowCount(),
@@ -122,7 +127,7 @@ public final class Preparation implements AutoCloseable {
     }
 
     /**
-     * Moves every file into the database in one call and records the parts as prepared, synced. The caller gets one reference
+     * Gives every file its name in the store and records the parts as prepared, synced. The caller gets one reference
      * to each. Of uploaded parts it takes in the tails instead. // steps 2 to 4
      *
      * @throws RetriableException when the disk is full or fails; nothing is left then

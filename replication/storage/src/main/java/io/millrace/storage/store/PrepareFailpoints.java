@@ -8,7 +8,7 @@ public final class PrepareFailpoints {
     public static final String WRITE_AFTER = "prepare.1.after";
     /** After the files have their names in {@code parts}. */
     public static final String LINK_AFTER = "prepare.2.after";
-    /** After the database has taken the files in. */
+    /** After the files have left {@code tmp}: they are pending, or the database has taken them in. */
     public static final String INGEST_AFTER = "prepare.3.after";
     /** After the parts are recorded as prepared. */
     public static final String RECORD_AFTER = "prepare.4.after";

@@ -6,15 +6,14 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.Medium;
 import io.millrace.storage.medium.PartDirectory;
-import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.part.ManifestCodec;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;
+import io.millrace.storage.part.PartStatistics;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,34 +38,41 @@ public final class Quarantine {
             }
             store.reach(StoreFailpoints.ASIDE_MOVED);
             medium.deleteIngested(part); // step 2
+            store.pending().remove(part);
             store.reach(StoreFailpoints.ASIDE_AFTER);
         });
     }
 
-    /** The manifest of a recorded part; null when the part is not what the record says, which quarantines it. */
-    @Nullable
-    PartManifest openOrPutAside(PartFact fact) {
+    /** Opens a recorded part. Empty when it is not what the record says, which quarantines it. With statistics it reads no byte of it. */
+    Optional<StoredPart> openOrPutAside(PartRecord record) {
+        PartFact fact = record.fact();
         PartId part = fact.partId();
+        LocalBytes bytes = new LocalBytes(store, part);
         try {
-            byte[] bytes = medium.chunk(part, PartLayout.MANIFEST_COLUMN_ID, 0);
-            if (bytes == null) {
-                return null; // the cleanup has quarantined whatever there was
+            Optional<PartStatistics> statistics = store.statistics().find(part);
+            if (statistics.isPresent()) {
+                requireSize(fact);
+                return Optional.of(store.remember(record.tableId(), fact, statistics.get(), bytes));
             }
-            PartManifest manifest = ManifestCodec.decode(bytes);
-            try (PartFile file = medium.open(PartDirectory.PARTS, part)) {
-                if (file.sizeBytes() != fact.sizeBytes() || manifest.rowCount() != fact.rowCount()
-                        || !manifest.contentChecksum().equals(fact.contentChecksum())) {
-                    throw new CorruptionException("part=" + part + ": expected sizeBytes=" + fact.sizeBytes() + " rows="
-                            + fact.rowCount() + " content=" + fact.contentChecksum() + " actual sizeBytes="
-                            + file.sizeBytes() + " rows=" + manifest.rowCount() + " content="
-                            + manifest.contentChecksum());
-                }
+            byte[] manifest = bytes.chunk(PartLayout.MANIFEST_COLUMN_ID, 0, 0);
+            if (manifest == null) {
+                return Optional.empty(); // the cleanup has quarantined whatever there was
             }
-            return manifest;
+            requireSize(fact);
+            return Optional.of(store.remember(fact,
+                    ReceivedFile.checked(ManifestCodec.decode(manifest), record.tableId(), fact), bytes));
         } catch (CorruptionException e) {
             LOG.error("Part {} is damaged here; it is quarantined and fetched again: {}", part, e.getMessage());
             putAside(part);
-            return null;
+            return Optional.empty();
+        }
+    }
+
+    private void requireSize(PartFact fact) {
+        long sizeBytes = medium.sizeBytes(PartDirectory.PARTS, fact.partId());
+        if (sizeBytes != fact.sizeBytes()) {
+            throw new CorruptionException("part=" + fact.partId() + ": expected sizeBytes=" + fact.sizeBytes()
+                    + " actual sizeBytes=" + sizeBytes);
         }
     }
 

@@ -5,6 +5,7 @@ import io.millrace.storage.medium.Medium;
 import io.millrace.storage.medium.PartDirectory;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,28 +29,35 @@ record StoreCleanup(PartStore store, Medium medium, Quarantine quarantine) {
                 tails.add(record.partId());
             }
         }
-        Set<PartId> ingested = medium.ingested();
-        for (PartId part : ingested) {
+        Set<PartId> here = new LinkedHashSet<>(medium.ingested());
+        Set<PartId> pending = new HashSet<>();
+        if (store.hasSecondLayout()) {
+            medium.list(PartDirectory.PARTS).stream().filter(here::add).forEach(pending::add);
+            pending.forEach(store.pending()::add);
+        }
+        for (PartId part : List.copyOf(here)) {
             PartState state = recorded.get(part);
             if (state == null) {
                 LOG.info("removing part {}: it has no record", part);
                 store.deletion().delete(List.of(part)); // step 2
+                here.remove(part);
             } else if (!state.hasBytes()) {
                 LOG.info("part {}: quarantined, because it is not recorded as local", part);
                 quarantine.putAside(part); // step 2
+                here.remove(part);
             }
         }
-        keepLost(recorded, ingested);
+        keepLost(recorded, here);
         for (PartId part : medium.list(PartDirectory.TAILS)) {
             if (!tails.contains(part)) {
                 medium.delete(PartDirectory.TAILS, part); // step 2
             }
         }
         store.reach(OpenFailpoints.REMOVE_AFTER);
-        medium.matchNames(); // step 3
-        Set<PartId> ingestedNow = medium.ingested();
+        medium.matchNames(pending); // step 3
+        store.statistics().keepOnly(part -> here.contains(part) || tails.contains(part));
         for (PartId part : medium.list(PartDirectory.QUARANTINE)) {
-            if (!recorded.containsKey(part) || ingestedNow.contains(part)) {
+            if (!recorded.containsKey(part) || here.contains(part)) {
                 quarantine.discard(part); // step 3
             }
         }
@@ -57,12 +65,11 @@ record StoreCleanup(PartStore store, Medium medium, Quarantine quarantine) {
     }
 
     /** A link may be all that is left of a part. */
-    private void keepLost(Map<PartId, PartState> recorded, Set<PartId> ingested) {
-        Set<PartId> names = medium.list(PartDirectory.PARTS);
+    private void keepLost(Map<PartId, PartState> recorded, Set<PartId> here) {
         recorded.forEach((part, state) -> {
-            if (state.hasBytes() && !ingested.contains(part)) {
+            if (state.hasBytes() && !here.contains(part)) {
                 LOG.warn("part {}: recorded as local, but missing from the database", part);
-                if (names.contains(part)) {
+                if (medium.exists(PartDirectory.PARTS, part)) {
                     medium.move(part, PartDirectory.PARTS, PartDirectory.QUARANTINE); // step 2
                 }
             }

@@ -12,6 +12,10 @@ public final class StoreFailpoints {
     public static final String RECORD_BEFORE = "record.1.before";
     /** After it. */
     public static final String RECORD_AFTER = "record.1.after";
+    /** Before a batch of pending parts goes into the database. */
+    public static final String INGEST_BEFORE = "ingest.1.before";
+    /** After it. */
+    public static final String INGEST_AFTER = "ingest.1.after";
     /** Before a part's bytes are deleted. */
     public static final String DELETE_BEFORE = "delete.1.before";
     /** After they have left the database. */

@@ -9,6 +9,7 @@ import io.millrace.storage.medium.PartBytes;
 import io.millrace.storage.medium.PartChunks;
 import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.medium.PartInput;
+import io.millrace.storage.part.BoundsTree;
 import io.millrace.storage.part.ChunkDecoder;
 import io.millrace.storage.part.ChunkStarts;
 import io.millrace.storage.part.IndexDirectory;
@@ -16,9 +17,13 @@ import io.millrace.storage.part.ManifestCodec;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.PartReader;
+import io.millrace.storage.part.PartStatistics;
+import io.millrace.storage.part.TableColumn;
 import io.millrace.values.column.Column;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -34,17 +39,20 @@ import org.jspecify.annotations.Nullable;
  * on it cannot be read. Safe for use by many threads.
  */
 public final class StoredPart {
+    private static final WeakReference<PartManifest> NOT_LOADED = new WeakReference<>(null);
+
     private final PartStore store;
     private final PartBytes bytes;
     private volatile PartFact fact;
     private final UUID tableId;
-    private final long valueBytes;
-    private final long markBytes;
+    private final PartStatistics statistics;
     private final MergeNotes mergeNotes = new MergeNotes();
     /** Null after the {@link ManifestCache} took it away. */
     private volatile @Nullable PartManifest kept;
     /** Finds an evicted manifest while a reader has it, so that a full cache does not cause a load for each granule. */
-    private volatile WeakReference<PartManifest> latest;
+    private volatile WeakReference<PartManifest> latest = NOT_LOADED;
+    /** By column id. They go with the manifest, whose bounds they share. */
+    private volatile Map<Integer, BoundsTree> granuleBounds = Map.of();
     private final AtomicInteger references = new AtomicInteger(1);
     private final AtomicInteger backups = new AtomicInteger();
     private final AtomicBoolean isDamaged = new AtomicBoolean();
@@ -52,14 +60,12 @@ public final class StoredPart {
     /** Of two queries that race, one may be forgotten. */
     private volatile RecentSearches searches = RecentSearches.NONE;
 
-    StoredPart(PartStore store, PartFact fact, PartManifest manifest, PartBytes bytes) {
+    StoredPart(PartStore store, UUID tableId, PartFact fact, PartStatistics statistics, PartBytes bytes) {
         this.store = store;
         this.bytes = bytes;
         this.fact = fact;
-        this.tableId = manifest.tableId();
-        this.valueBytes = manifest.sizeBytes();
-        this.markBytes = manifest.marks().stream().mapToLong(Column::sizeBytes).sum();
-        this.latest = new WeakReference<>(manifest);
+        this.tableId = tableId;
+        this.statistics = statistics;
         if (bytes instanceof ColdFile file) {
             file.nameAs(() -> "part " + this.fact.name() + " of table " + tableName());
         }
@@ -89,12 +95,36 @@ public final class StoredPart {
 
     /** The size of all its values in memory, roughly. */
     public long valueBytes() {
-        return valueBytes;
+        return statistics.valueBytes();
     }
 
     /** The size of its marks in memory, while the manifest is loaded. */
     public long markBytes() {
-        return markBytes;
+        return statistics.markBytes();
+    }
+
+    public PartStatistics statistics() {
+        return statistics;
+    }
+
+    /** Null if the part has no bounds that hold for the column as it is now. Ask only while holding a reference. */
+    public @Nullable BoundsTree granuleBounds(TableColumn column) {
+        PartManifest manifest = manifest();
+        Column least = column.boundsIn(manifest, false);
+        Column greatest = column.boundsIn(manifest, true);
+        if (least == null || greatest == null) {
+            return null;
+        }
+        BoundsTree tree = granuleBounds.get(column.id());
+        if (tree == null || !tree.type().equals(column.type())) {
+            tree = new BoundsTree(column.type(), new BoundsTree.Level(least, greatest, new BitSet()));
+            if (tree.height() > 1 && kept != null) {
+                Map<Integer, BoundsTree> more = new HashMap<>(granuleBounds); // of two queries that race, one may build it again
+                more.put(column.id(), tree);
+                granuleBounds = more;
+            }
+        }
+        return tree;
     }
 
     /** About how many bytes of the file each column takes, by column id. Ask only while holding a reference. */
@@ -124,9 +154,10 @@ public final class StoredPart {
             throw new RetriableException("part " + partId() + " was removed, or its table was closed");
         }
         try {
-            PartManifest manifest = ManifestCodec.decode(chunk(bytes, PartLayout.MANIFEST_COLUMN_ID, 0, 0));
-            latest = new WeakReference<>(manifest);
-            store.manifests().add(this, manifest);
+            PartManifest manifest = ReceivedFile
+                    .checked(ManifestCodec.decode(chunk(bytes, PartLayout.MANIFEST_COLUMN_ID, 0, 0)), tableId, fact);
+            store.manifests().countLoad();
+            loaded(manifest);
             return manifest;
         } catch (CorruptionException e) {
             throw damaged(e);
@@ -135,8 +166,14 @@ public final class StoredPart {
         }
     }
 
+    void loaded(PartManifest manifest) {
+        latest = new WeakReference<>(manifest);
+        store.manifests().add(this, manifest);
+    }
+
     void keep(@Nullable PartManifest manifest) {
         kept = manifest;
+        granuleBounds = Map.of();
     }
 
     /** The whole part as one file of the file system, where there is one; there while a reference is held. */
@@ -259,16 +296,7 @@ public final class StoredPart {
         if (isDamaged.get()) {
             throw damaged(new CorruptionException("part=" + partId() + " was found damaged before"));
         }
-        try (PartFile file = bytes.openFile()) {
-            long size = file.sizeBytes();
-            String checksum = size == sizeBytes() ? file.checksum() : "";
-            if (!checksum.equals(fileChecksum())) {
-                throw new CorruptionException("part=" + partId() + ": file expected size=" + sizeBytes() + " checksum="
-                        + fileChecksum() + " actual size=" + size + " checksum=" + checksum);
-            }
-        } catch (CorruptionException e) {
-            throw damaged(e);
-        }
+        var _ = new FileCheck(this).read(Long.MAX_VALUE);
     }
 
     void report(CorruptionException cause) {

@@ -1,8 +1,8 @@
 package io.millrace.storage.store;
 
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.storage.medium.PartOutput;
-import io.millrace.storage.part.ChunkSink;
 import io.millrace.storage.part.ColumnCodec;
 import io.millrace.storage.part.GranuleWriter;
 import io.millrace.storage.part.PartManifest;
@@ -39,7 +39,7 @@ public final class StreamedPart implements AutoCloseable {
         this.onWritten = onWritten;
         this.pieceMemory = store.newPieceMemory();
         this.writer = new GranuleWriter(spec, spec.hasTransforms(), pieceMemory);
-        this.spool = new ChunkSpool(store, spec.partId());
+        this.spool = new ChunkSpool(store, spec.partId(), spec.codecs(ColumnCodec.ZSTD));
     }
 
     /**
@@ -70,13 +70,10 @@ public final class StreamedPart implements AutoCloseable {
         List<PartManifest> ended = new ArrayList<>(1);
         PartOutput.Finished file = destination.write(spec.partId(), spool.sizeBytes(),
                 spec.codecs(isWorthZstd ? ColumnCodec.ZSTD : ColumnCodec.LZ4), output -> {
-                    ChunkSink sink = (key, value, length) -> {
-                        checkpoint.run();
-                        output.put(key, value, length);
-                    };
-                    spool.copyTo(sink);
+                    spool.copyTo(output, checkpoint);
                     spool.close();
-                    ended.add(writer.finish(sink));
+                    checkpoint.run();
+                    ended.add(writer.finish(output));
                 });
         PartManifest manifest = ended.getFirst();
         PartFact fact = new PartFact(spec.partId(), spec.tablePartition(), manifest.rowCount(), file.sizeBytes(),

@@ -7,6 +7,9 @@
  * names it and its bytes are elsewhere, <i>local</i> when the log names it and its bytes are here. A <i>stand-in</i> was
  * replaced in the log, and is kept until its replacement is local.
  *
+ * <p>A part is <i>pending</i> while its file is in {@code parts} and not yet in the database; it is read from that file. Only the second
+ * layout, of format level 8, has pending parts and statistics. A store changes to it once all nodes are upgraded.
+ *
  * <p>The bytes of a <i>cold</i> part are an object on an S3 disk. The node keeps only the file tail, with the manifest and the index of
  * blocks; for its state, the tail counts as its bytes.
  *
@@ -14,7 +17,7 @@
  * <pre>
  * &lt;directory&gt;/LOCK               held by the process that has the store open
  * &lt;directory&gt;/db/                one RocksDB
- * &lt;directory&gt;/parts/&lt;partId&gt;.sst  second name (hard link) of a part's file in the database, served byte for byte
+ * &lt;directory&gt;/parts/&lt;partId&gt;.sst  a part's file, served byte for byte; unless it is pending, a hard link to the database's
  * &lt;directory&gt;/tmp/&lt;partId&gt;.sst    being written or received
  * &lt;directory&gt;/quarantine/&lt;partId&gt;.sst  damaged, or suspect; kept until a good copy is here
  * &lt;directory&gt;/tails/&lt;partId&gt;.sst  of a cold part: "MRTL"(4) version(2) tail CRC32C(4)
@@ -22,21 +25,26 @@
  * column family parts   the pairs of all parts; only ever filled by ingesting files, never compacted
  *                       (made here and not by RocksDB, see SstTable; files that it made itself are read alike)
  * column family meta    write-ahead log, synced:
- *   'V'                              version of this layout: "1"
+ *   'V'                              version of this layout: "1" or "2"
  *   'P' | tableId(16) | partId(16)   part record: "MPRR"(4) version(2) … CRC32C(4)
  *                                    version 2, only for merged parts and stand-ins, has lineage(8) before the CRC
  *                                    version 3, only for parts with a data version, has lineage(8) and data version(8) there
  *                                        version 4, only for cold parts, has disk and folder after those
  *   'S' | length(1) name | key       entry of a {@link MetaSpace}, its bytes are its owner's
+ *                                    the space "statistics" has those of each part by its id, written without a sync
  * </pre>
  *
  * <h2>Steps of taking in a block's parts</h2>
- * 1. Write each part to {@code tmp}, sync. 2. Link the files into {@code parts}, sync the directory. 3. Ingest all files in
- * one call; RocksDB moves them, their bytes stay as they are. 4. Record the parts as prepared, synced.
+ * 1. Write each part to {@code tmp}, sync. 2. Link the files into {@code parts}, sync the directory. 3. Remove their names
+ * in {@code tmp}; in the first layout, have RocksDB ingest them from there in one call. 4. Record the parts as prepared, synced.
+ *
+ * <h2>Steps of ingesting pending parts</h2>
+ * 1. Give a batch of files spare names in {@code tmp}, and have RocksDB ingest those in one call. Their bytes stay as they are. No record
+ * changes: a start sees which files the database has.
  *
  * <h2>Steps of taking in a received part</h2>
  * 1. Compare the file's size and checksum with what the log says, its blocks with their checksums, and what its manifest says of
- * table, part, rows and content with the log. 2. Link and ingest it, as above. The caller records it as local, together with
+ * table, part, rows and content with the log. 2. Link it, as in 2 and 3 above. The caller records it as local, together with
  * whatever else must become durable with it.
  *
  * <p>The content is not decoded in 1. Its checksum was made of the values before they were encoded, the file's of the bytes
@@ -55,15 +63,16 @@
  * 1. Write one batch, synced.
  *
  * <h2>Steps of deleting a part</h2>
- * 1. Take it out of the database, after its record is gone. 2. Remove its name in {@code parts}.
+ * 1. Take it out of the database unless it is pending, after its record is gone. 2. Remove its name in {@code parts}.
  *
  * <h2>Steps of putting a part aside</h2>
  * 1. Move its file from {@code parts} to {@code quarantine}, sync. 2. Take it out of the database.
  *
  * <h2>Steps of opening</h2>
  * 1. Empty {@code tmp}. 2. Delete the bytes of parts that no record names, and the tails of known parts; quarantine the bytes of known
- * parts, and what is left of parts that the database has lost. 3. Make the names in {@code parts} those of the database; delete from
- * {@code quarantine} what no record names, and what is here again.
+ * parts, and in the first layout what is left of parts that the database has lost. 3. Make the names in {@code parts} those of the database
+ * and of the pending parts; delete from {@code quarantine} what no record names, and what is here again. A part with statistics is then
+ * opened by its record and the size of its file. Its manifest is read and checked when it is first needed.
  *
  * <h2>Damage</h2>
  * Every byte is under a checksum: RocksDB's of each block when it is read, the file's when it is sent, received or scrubbed. The first

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -196,6 +198,18 @@ public final class PartIndex {
     /** The table partitions that have parts in the set, in order. */
     public synchronized List<String> partitions() {
         return List.copyOf(partsByPartition.keySet());
+    }
+
+    /** Those that have several parts or a stand-in. No other has anything to merge. */
+    public synchronized Set<String> mergeablePartitions() {
+        Set<String> found = new TreeSet<>();
+        partsByPartition.forEach((partition, count) -> {
+            if (count > 1) {
+                found.add(partition);
+            }
+        });
+        standIns.keySet().forEach(position -> found.add(position.partition()));
+        return found;
     }
 
     /** The parts of the set in one table partition, in block order. */

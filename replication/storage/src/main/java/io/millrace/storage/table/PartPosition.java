@@ -3,16 +3,11 @@ package io.millrace.storage.table;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /** Orders parts by table partition, then by block number. */
 record PartPosition(String partition, long block, @Nullable PartId part) implements Comparable<PartPosition> {
-    private static final Comparator<PartPosition> ORDER = Comparator.comparing(PartPosition::partition)
-            .thenComparingLong(PartPosition::block)
-            .thenComparing(PartPosition::part, Comparator.nullsFirst(Comparator.naturalOrder()));
-
     static PartPosition of(PartFact part) {
         return new PartPosition(part.tablePartition(), part.minBlock(), part.partId());
     }
@@ -33,6 +28,11 @@ record PartPosition(String partition, long block, @Nullable PartId part) impleme
 
     @Override
     public int compareTo(PartPosition other) {
-        return ORDER.compare(this, other);
+        int order = partition.compareTo(other.partition);
+        if (order != 0 || block != other.block) {
+            return order != 0 ? order : Long.compare(block, other.block);
+        }
+        return part == null || other.part == null ? Boolean.compare(part != null, other.part != null)
+                : part.compareTo(other.part);
     }
 }

@@ -1,13 +1,24 @@
 package io.millrace.storage.table;
 
+import io.millrace.storage.part.BoundsTree;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.type.DataType;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** An immutable list of visible parts, holding one reference to each while it is itself referred to. */
 final class PartSet {
 
     private final List<VisiblePart> parts;
+    private final Map<Object, Optional<BoundsTree>> boundsByColumn = new ConcurrentHashMap<>();
     private final AtomicInteger references = new AtomicInteger(1);
 
     /** The caller must hold references to all parts. */
@@ -22,6 +33,28 @@ final class PartSet {
 
     List<VisiblePart> parts() {
         return parts;
+    }
+
+    /** @param ends gives a part's least value in its first row and the greatest in its last, or null */
+    Optional<BoundsTree> bounds(Object column, DataType type, Function<VisiblePart, @Nullable Column> ends) {
+        return boundsByColumn.computeIfAbsent(column, _ -> {
+            ColumnBuilder least = type.newBuilder(parts.size());
+            ColumnBuilder greatest = type.newBuilder(parts.size());
+            BitSet unknown = new BitSet();
+            for (int i = 0; i < parts.size(); i++) {
+                Column known = ends.apply(parts.get(i));
+                if (known == null) {
+                    unknown.set(i);
+                    least.appendDefault();
+                    greatest.appendDefault();
+                } else {
+                    least.appendFrom(known, 0);
+                    greatest.appendFrom(known, known.rowCount() - 1);
+                }
+            }
+            return unknown.cardinality() == parts.size() ? Optional.empty()
+                    : Optional.of(new BoundsTree(type, new BoundsTree.Level(least.build(), greatest.build(), unknown)));
+        });
     }
 
     /** The caller must hold a reference. */

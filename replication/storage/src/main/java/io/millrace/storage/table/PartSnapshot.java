@@ -3,7 +3,11 @@ package io.millrace.storage.table;
 import io.millrace.coordination.log.MutationList;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.storage.cold.ReadAhead;
-import io.millrace.storage.part.PartLayout;
+import io.millrace.storage.part.BoundsTree;
+import io.millrace.storage.part.ChunkDecoder;
+import io.millrace.storage.part.TableColumn;
+import io.millrace.values.column.Column;
+import io.millrace.values.type.DataType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -11,6 +15,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The visible parts at one moment, kept readable until closed. Safe for use by many threads; closed once. */
@@ -36,6 +41,26 @@ public final class PartSnapshot implements AutoCloseable {
     PartSnapshot with(MutationList later) {
         set.retain();
         return new PartSnapshot(set, absent, later);
+    }
+
+    /** Another snapshot of the same; close it too. */
+    public PartSnapshot share() {
+        return with(mutations);
+    }
+
+    /** The bounds of a column in each of the {@link #parts}, by their statistics. Empty if none has any. */
+    public Optional<BoundsTree> bounds(TableColumn column) {
+        ChunkDecoder decoder = new ChunkDecoder();
+        return set.bounds(column, column.type(), part -> part.stored().statistics().bounds(column, decoder));
+    }
+
+    /**
+     * The same for a column that is not stored, and has one value in a part.
+     *
+     * @param value gives one row, and the same whenever it is called for this name
+     */
+    public Optional<BoundsTree> bounds(String name, DataType type, Function<PartFact, Column> value) {
+        return set.bounds(name, type, part -> value.apply(part.fact()));
     }
 
     /** By table partition, then block number. */
@@ -76,13 +101,11 @@ public final class PartSnapshot implements AutoCloseable {
     public List<TableScan> scans(ReadRequest request, int parallelism) {
         List<TableScan.Task> tasks = new ArrayList<>();
         int total = 0;
-        for (VisiblePart part : set.parts()) {
-            if (request.pruner().mayMatch(part)) {
-                int[] granules = granules(part, request.pruner());
-                if (granules.length > 0) {
-                    tasks.add(new TableScan.Task(part, granules));
-                    total += granules.length;
-                }
+        for (VisiblePart part : request.pruner().parts(this)) {
+            int[] granules = request.pruner().granules(part);
+            if (granules.length > 0) {
+                tasks.add(new TableScan.Task(part, granules));
+                total += granules.length;
             }
         }
         int share = Math.max(1, (total + Math.max(1, parallelism) - 1) / Math.max(1, parallelism));
@@ -117,17 +140,6 @@ public final class PartSnapshot implements AutoCloseable {
     public ReadAhead closing(ReadAhead ahead) {
         readAheads.add(ahead);
         return ahead;
-    }
-
-    private static int[] granules(VisiblePart part, GranulePruner pruner) {
-        int[] out = new int[PartLayout.granuleCount(part.fact().rowCount())];
-        int count = 0;
-        for (int granule = 0; granule < out.length; granule++) {
-            if (pruner.mayMatch(part, granule)) {
-                out[count++] = granule;
-            }
-        }
-        return Arrays.copyOf(out, count);
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -189,8 +190,9 @@ public final class MemoryDisk {
     /** A part is gone from the database and from everywhere else. */
     public synchronized void lose(PartId part) {
         MemoryFile file = stored(part);
-        ingested.remove(part);
-        unlinked(file);
+        if (ingested.remove(part) != null) {
+            unlinked(file);
+        }
         loseName(part);
     }
 
@@ -203,7 +205,8 @@ public final class MemoryDisk {
     }
 
     private MemoryFile stored(PartId part) {
-        MemoryFile file = ingested.get(part);
+        Name name = names(PartDirectory.PARTS).get(part);
+        MemoryFile file = ingested.getOrDefault(part, name == null ? null : name.file);
         if (file == null) {
             throw new IllegalArgumentException("part " + part + " is not in the database");
         }
@@ -213,6 +216,13 @@ public final class MemoryDisk {
     /** The parts in the database, in order. */
     public synchronized List<PartId> parts() {
         return List.copyOf(ingested.keySet());
+    }
+
+    /** The parts in the database and those that only have a name in {@code parts}, in order. */
+    public synchronized List<PartId> partsAndPending() {
+        Set<PartId> all = new TreeSet<>(ingested.keySet());
+        all.addAll(names(PartDirectory.PARTS).keySet());
+        return List.copyOf(all);
     }
 
     /** Bytes of a part in the database. */

@@ -1,6 +1,7 @@
 package io.millrace.storage.memory;
 
 import io.millrace.coordination.log.PartId;
+import io.millrace.storage.medium.DirectReader;
 import io.millrace.storage.medium.IncomingFile;
 import io.millrace.storage.medium.Medium;
 import io.millrace.storage.medium.PartDirectory;
@@ -208,6 +209,7 @@ final class MemoryMedium implements Medium {
             disk.requireWritable("deleting the file of part", part);
             MemoryDisk.Name name = names(directory).remove(part);
             if (name != null) {
+                pairs.remove(part);
                 if (name.isDurable) {
                     disk.deleted(directory).put(part, name.file);
                 }
@@ -273,6 +275,27 @@ final class MemoryMedium implements Medium {
     // ---- the database of part files
 
     @Override
+    public void ingestLinked(List<PartId> parts) {
+        before(DiskStep.INGEST);
+        synchronized (disk) {
+            disk.requireWritable("taking in part files", null);
+            Map<PartId, MemoryFile> files = new HashMap<>();
+            for (PartId part : parts) {
+                MemoryFile file = file(PartDirectory.PARTS, part);
+                PairFormat.index(part, file.bytes, file.length);
+                files.put(part, file);
+            }
+            files.forEach((part, file) -> {
+                file.links++;
+                MemoryFile before = disk.ingested.put(part, file);
+                if (before != null) {
+                    disk.unlinked(before);
+                }
+            });
+        }
+    }
+
+    @Override
     public void ingest(List<PartId> parts) {
         before(DiskStep.INGEST);
         synchronized (disk) {
@@ -313,17 +336,28 @@ final class MemoryMedium implements Medium {
             disk.requireOpen(this);
             disk.requireReadable("reading part", part);
             MemoryFile file = disk.ingested.get(part);
-            if (file == null) {
-                return null;
-            }
-            Pairs known = pairs.get(part);
-            if (known == null || known.file() != file || known.damages() != file.damages) {
-                known = new Pairs(file, file.damages, PairFormat.index(part, file.bytes, file.length));
-                pairs.put(part, known);
-            }
-            Integer header = known.index().get(PairFormat.slot(columnId, granule, stream));
-            return header == null ? null : PairFormat.value(part, file.bytes, header);
+            return file == null ? null : value(part, file, PairFormat.slot(columnId, granule, stream));
         }
+    }
+
+    @Override
+    public DirectReader directReader(PartId part) {
+        return (columnId, granule, stream) -> {
+            synchronized (disk) {
+                disk.requireReadable("reading part", part);
+                return value(part, file(PartDirectory.PARTS, part), PairFormat.slot(columnId, granule, stream));
+            }
+        };
+    }
+
+    private byte @Nullable [] value(PartId part, MemoryFile file, long slot) {
+        Pairs known = pairs.get(part);
+        if (known == null || known.file() != file || known.damages() != file.damages) {
+            known = new Pairs(file, file.damages, PairFormat.index(part, file.bytes, file.length));
+            pairs.put(part, known);
+        }
+        Integer header = known.index().get(slot);
+        return header == null ? null : PairFormat.value(part, file.bytes, header);
     }
 
     @Override
@@ -370,10 +404,10 @@ final class MemoryMedium implements Medium {
     }
 
     @Override
-    public void matchNames() {
+    public void matchNames(Set<PartId> pending) {
         boolean isChanged = false;
         for (PartId part : list(PartDirectory.PARTS)) {
-            if (!ingested().contains(part)) {
+            if (!ingested().contains(part) && !pending.contains(part)) {
                 delete(PartDirectory.PARTS, part);
             }
         }

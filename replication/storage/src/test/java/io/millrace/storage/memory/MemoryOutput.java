@@ -3,6 +3,8 @@ package io.millrace.storage.memory;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.PartOutput;
 import io.millrace.storage.part.FileHash;
+import io.millrace.storage.sst.SstPairs;
+import io.millrace.storage.sst.StoredBlock;
 
 /** A part file being written. Owned by one thread. */
 final class MemoryOutput implements PartOutput {
@@ -29,6 +31,15 @@ final class MemoryOutput implements PartOutput {
             file.append(value, 0, length);
         }
         pairCount++;
+    }
+
+    @Override
+    public void putBlock(StoredBlock block) {
+        SstPairs pairs = block.decode();
+        for (int i = 0; i < pairs.count(); i++) {
+            byte[] value = pairs.copyValue(i);
+            put(SstPairs.key(part, pairs.rankAt(i)), value, value.length);
+        }
     }
 
     @Override

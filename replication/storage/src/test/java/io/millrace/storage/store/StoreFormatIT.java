@@ -9,6 +9,7 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.storage.part.FileHash;
 import io.millrace.storage.part.GoldenFile;
+import io.millrace.storage.part.IndexDirectory;
 import io.millrace.storage.part.PartSpec;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.part.TableLayout;
@@ -27,6 +28,7 @@ import io.millrace.values.type.string.StringType;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
@@ -145,6 +147,17 @@ class StoreFormatIT {
             PartFact fact = PartFact.inserted(id, "all", 500, golden.length, content, FileHash.of(received), 0,
                     List.of());
             StoredPart part = store.importPart(TABLE, fact);
+            part.newReader().verify();
+            part.doom();
+            part.release();
+            store.useSecondLayout(); // and once more, from the file itself
+            Files.write(received, golden);
+            StoredPart pending = store.importPart(TABLE, fact);
+            assertThat(store.pending().count()).isEqualTo(1);
+            pending.newReader().verify();
+            assertThat(pending.readIndexes()).isEqualTo(IndexDirectory.EMPTY);
+            store.pending().ingestDue(Duration.ZERO);
+            part = pending;
             assertThat(ColumnFixtures.plainValues(part.newReader().read(0, 0)))
                     .isEqualTo(ColumnFixtures.plainValues(block.column(0)));
             assertThat(ColumnFixtures.plainValues(part.newReader().read(1, 0)))

@@ -10,10 +10,12 @@ import io.millrace.storage.part.IndexRecipe;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.table.GranulePruner;
+import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -124,6 +126,18 @@ public final class IndexPruner implements GranulePruner {
             checkOf(new Goal(argument, goal.isNegated()), candidates).ifPresent(checks::add);
         }
         return checks;
+    }
+
+    @Override
+    public List<VisiblePart> parts(PartSnapshot snapshot) {
+        return first.parts(snapshot);
+    }
+
+    @Override
+    public int[] granules(VisiblePart part) {
+        int[] granules = first.granules(part);
+        return check.isEmpty() ? granules
+                : Arrays.stream(granules).filter(granule -> check.get().mayMatch(part.stored(), granule)).toArray();
     }
 
     @Override

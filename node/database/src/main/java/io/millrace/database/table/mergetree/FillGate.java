@@ -50,7 +50,7 @@ final class FillGate {
                 if (lacked.isEmpty() || context.settings().get(QuerySettings.SKIP_UNAVAILABLE_PARTS)) {
                     lacked.forEach(part -> context.notice("The answer is incomplete: it lacks part " + part.name()
                             + " of table " + table.definition().fullName()));
-                    return snapshot.only(_ -> true);
+                    return snapshot.share();
                 }
                 context.checkRunning();
                 if (table.only().isPresent() || lost.contains(lacked.getFirst()) || !retry.pause(deadline)) {

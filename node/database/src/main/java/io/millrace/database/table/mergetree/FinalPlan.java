@@ -11,6 +11,7 @@ import io.millrace.storage.part.RowOrder;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.table.GranulePruner;
+import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
@@ -24,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Chooses the granules that FINAL reads, and groups the parts that may share a key. Pure. */
 final class FinalPlan {
@@ -62,15 +65,23 @@ final class FinalPlan {
                         && TypeTraits.contains(column.type(), NumberRules::isFloating)));
     }
 
-    List<Group> groups(List<VisiblePart> parts, boolean isByPartition) {
+    List<Group> groups(PartSnapshot snapshot, boolean isByPartition) {
+        List<VisiblePart> parts = byKey.parts(snapshot);
+        if (isByPartition) {
+            // No row replaces one of another table partition, so those without a match need not be looked at.
+            Set<String> wanted = byKeptValues.parts(snapshot)
+                    .stream()
+                    .map(part -> part.fact().tablePartition())
+                    .collect(Collectors.toSet());
+            parts = parts.stream().filter(part -> wanted.contains(part.fact().tablePartition())).toList();
+        }
         Map<String, List<Selection>> partitions = new LinkedHashMap<>();
         for (VisiblePart part : parts) {
-            prune(new Selection(part, ColumnShapes.sequence(part.manifest().granuleCount())), byKey)
-                    .ifPresent(
-                            kept -> partitions
-                                    .computeIfAbsent(isByPartition ? part.manifest().tablePartition() : "",
-                                            id -> new ArrayList<>())
-                                    .add(kept));
+            int[] granules = byKey.granules(part);
+            if (granules.length > 0) {
+                partitions.computeIfAbsent(isByPartition ? part.fact().tablePartition() : "", _ -> new ArrayList<>())
+                        .add(new Selection(part, granules));
+            }
         }
         return partitions.values()
                 .stream()

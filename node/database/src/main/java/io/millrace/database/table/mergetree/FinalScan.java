@@ -18,7 +18,6 @@ import io.millrace.storage.table.GranulePruner;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.ReadRequest;
 import io.millrace.storage.table.TableScan;
-import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
@@ -78,7 +77,7 @@ final class FinalScan implements BlockStream {
         names.addAll(keys.sortingColumns());
         names.addAll(rule.columnsFor(shown));
         this.merged = List.copyOf(names);
-        List<Group> all = groups(table, snapshot.parts(), request, context);
+        List<Group> all = groups(table, snapshot, request, context);
         new ScanGuards(table, context).checkPartitions(
                 () -> all.stream().flatMap(group -> group.parts().stream()).map(each -> each.part()));
         context.usage()
@@ -92,7 +91,7 @@ final class FinalScan implements BlockStream {
     }
 
     /** What a scan reads of these parts. */
-    static List<Group> groups(MergeTreeSource table, List<VisiblePart> parts, ScanRequest request,
+    static List<Group> groups(MergeTreeSource table, PartSnapshot parts, ScanRequest request,
             QueryContext context) {
         MergeTreeRows keys = table.keys().get();
         boolean isByPartition = keys.isPartitionGivenByKey()

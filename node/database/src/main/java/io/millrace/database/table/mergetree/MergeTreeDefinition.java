@@ -7,6 +7,7 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.TableSetting;
 import io.millrace.coordination.table.TablePath;
+import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.mergetree.variant.VariantDefinition;
 import io.millrace.sql.settings.Settings;
@@ -19,7 +20,10 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +67,7 @@ public record MergeTreeDefinition(TablePath path, String replica, List<Expressio
         VariantDefinition variant = new VariantDefinition(table, arguments,
                 table.columns().stream().filter(CatalogColumn::isStored).toList());
         List<Expression> sorting = variant.sortingKey(keys.sorting());
-        TableLayout layout = layout(table, sorting);
+        TableLayout layout = layout(table, sorting, keys.partition());
         requireColumns(table, keys);
         return new MergeTreeDefinition(pathOf(table, macros), replica, sorting, keys.primary(), keys.partition(),
                 layout, isDeduplicating(table, isReplicated),
@@ -115,7 +119,11 @@ public record MergeTreeDefinition(TablePath path, String replica, List<Expressio
         }
     }
 
-    private static TableLayout layout(TableEntry table, List<Expression> sortingKey) {
+    private static TableLayout layout(TableEntry table, List<Expression> sortingKey, List<Expression> partitionKey) {
+        Set<String> partitionColumns = partitionKey.stream()
+                .flatMap(ExpressionTraits::parts)
+                .flatMap(part -> part instanceof Expression.Identifier name ? Stream.of(name.joined()) : Stream.empty())
+                .collect(Collectors.toSet());
         return new TableLayout(table.schemaVersion(),
                 table.columns()
                         .stream()
@@ -123,7 +131,7 @@ public record MergeTreeDefinition(TablePath path, String replica, List<Expressio
                         .map(c -> new TableColumn(c.id(), c.name(), c.type(),
                                 defaultText(c), CodecClause.meaning(c.written().codecs()), c.sinceVersion()))
                         .toList(),
-                sortingKey.stream().map(SqlText::expression).toList());
+                sortingKey.stream().map(SqlText::expression).toList(), partitionColumns, List.of(), List.of());
     }
 
     private static @Nullable String defaultText(CatalogColumn column) {

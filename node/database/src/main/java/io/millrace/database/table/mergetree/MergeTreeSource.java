@@ -23,6 +23,7 @@ import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.table.GranulePruner;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.TableScan;
+import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.type.Block;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +74,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         PartSnapshot snapshot = FillGate.snapshot(this, asked, context);
         try {
             ScanGuards guards = new ScanGuards(this, context);
-            guards.requireKeys(asked, snapshot.parts());
+            guards.requireKeys(asked, !snapshot.parts().isEmpty());
             PendingDeletes deletes = new PendingDeletes(this, snapshot, context);
             ScanRequest request = deletes.adjust(asked);
             IndexPruner pruner = indexPruner(request, !snapshot.parts().isEmpty() && request.equals(asked), context);
@@ -81,9 +82,9 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
             if (request.isFinal()) {
                 return new FinalScan(this, snapshot, deletes, request, context);
             }
-            guards.checkPartitions(snapshot.parts(), pruner);
+            guards.checkPartitions(pruner.parts(snapshot), pruner);
             ScannedColumns columns = new ScannedColumns(meaning.layout(), request.columns());
-            TableScan scan = snapshot.scan(added.readRequest(columns.stored(), snapshot.parts(), pruner));
+            TableScan scan = snapshot.scan(added.readRequest(columns.stored(), pruner.parts(snapshot), pruner));
             return BlockStream.of(columns.schema(), () -> next(scan, columns, deletes, context), snapshot::close);
         } catch (RuntimeException | Error e) {
             snapshot.close();
@@ -124,17 +125,21 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         }
         PartSnapshot snapshot = FillGate.snapshot(this, request, context);
         try {
-            if (!new PendingDeletes(this, snapshot, context).isEmpty()
-                    || added.computesAny(request.columns(), snapshot.parts())) {
+            if (!new PendingDeletes(this, snapshot, context).isEmpty()) {
                 snapshot.close();
                 return Optional.empty();
             }
             IndexPruner pruner = indexPruner(request, !snapshot.parts().isEmpty(), context);
+            List<VisiblePart> parts = pruner.parts(snapshot);
+            if (added.computesAny(request.columns(), parts)) {
+                snapshot.close();
+                return Optional.empty();
+            }
             ScanGuards guards = new ScanGuards(this, context);
-            guards.requireKeys(request, snapshot.parts());
-            guards.checkPartitions(snapshot.parts(), pruner);
+            guards.requireKeys(request, !snapshot.parts().isEmpty());
+            guards.checkPartitions(parts, pruner);
             return Optional.of(new PartGranules(snapshot,
-                    snapshot.scan(added.readRequest(request.columns(), snapshot.parts(), pruner)).granules()));
+                    snapshot.scan(added.readRequest(request.columns(), parts, pruner)).granules()));
         } catch (RuntimeException | Error e) {
             snapshot.close();
             throw e;
@@ -154,7 +159,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
     public Optional<ScanEstimate> estimate(ScanRequest request, QueryContext context) {
         try (PartSnapshot snapshot = FillGate.snapshot(this, request, context)) {
             ScanRequest adjusted = new PendingDeletes(this, snapshot, context).adjust(request);
-            return Optional.of(new ScanEstimator(this, snapshot.parts(), context).estimate(adjusted));
+            return Optional.of(new ScanEstimator(this, snapshot, context).estimate(adjusted));
         }
     }
 
@@ -180,7 +185,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
 
     PartSnapshot snapshot(QueryContext context) {
         if (only.isPresent()) {
-            return only.get().only(_ -> true);
+            return only.get().share();
         }
         PartSnapshot snapshot = context.settings().get(QuerySettings.SELECT_SEQUENTIAL_CONSISTENCY) == 0
                 ? replica.storage().snapshot()

@@ -24,6 +24,7 @@ import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,15 +69,18 @@ record ProjectedParts(MergeTreeSource table, CompiledProjection projection) impl
             PendingDeletes deletes = new PendingDeletes(table, all, context);
             List<Field> needed = columns.stream().map(this::stored).toList();
             Map<PartId, ProjectionRows> found = new LinkedHashMap<>();
-            for (VisiblePart part : all.parts()) {
+            Set<PartId> others = new HashSet<>();
+            for (VisiblePart part : MergeTreeSource
+                    .pruner(deletes.adjust(replaced), table.meaning().layout(), _ -> true)
+                    .parts(all)) {
                 context.checkRunning();
                 part.readProjection(projection)
                         .filter(rows -> rows.has(needed) && !deletes.changes(part))
-                        .ifPresent(rows -> found.put(part.partId(), rows));
+                        .ifPresentOrElse(rows -> found.put(part.partId(), rows), () -> others.add(part.partId()));
             }
             return new Halves(this, replaced, List.copyOf(found.values()),
                     all.only(part -> found.containsKey(part.partId())),
-                    all.only(part -> !found.containsKey(part.partId())));
+                    all.only(part -> others.contains(part.partId())), !all.parts().isEmpty());
         }
     }
 
@@ -100,7 +104,7 @@ record ProjectedParts(MergeTreeSource table, CompiledProjection projection) impl
 
     /** It is its own source of projected rows. */
     private record Halves(ProjectedParts of, ScanRequest replaced, List<ProjectionRows> found, PartSnapshot with,
-            PartSnapshot without) implements Split, TableSource {
+            PartSnapshot without, boolean hasParts) implements Split, TableSource {
 
         @Override
         public TableSource projected() {
@@ -169,7 +173,7 @@ record ProjectedParts(MergeTreeSource table, CompiledProjection projection) impl
         public Optional<Granules> granules(ScanRequest request, QueryContext context) {
             List<VisiblePart> all = Stream.concat(with.parts().stream(), without.parts().stream()).toList();
             ScanGuards guards = new ScanGuards(of.table, context);
-            guards.requireKeys(replaced, all);
+            guards.requireKeys(replaced, hasParts);
             guards.checkPartitions(all, MergeTreeSource.pruner(replaced, of.table.meaning().layout(), _ -> true));
             List<Field> columns = request.columns().stream().map(of::stored).toList();
             List<ProjectionGranules.Place> places = chosen(request.predicate());
@@ -181,7 +185,7 @@ record ProjectedParts(MergeTreeSource table, CompiledProjection projection) impl
                 ProjectionRows rows = found.get(part);
                 with.parts().get(part).stored().cold().ifPresent(file -> cold.put(rows, file));
             }
-            return Optional.of(new ProjectionGranules(with.only(_ -> true), columns, places, cold));
+            return Optional.of(new ProjectionGranules(with.share(), columns, places, cold));
         }
 
         @Override

@@ -6,16 +6,15 @@ import io.millrace.sql.table.ScanEstimate;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.table.GranulePruner;
+import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.VisiblePart;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 
 /** Counts what the indexes leave of a table, for EXPLAIN. It reads no rows. */
-record ScanEstimator(MergeTreeSource table, List<VisiblePart> parts, QueryContext context) {
+record ScanEstimator(MergeTreeSource table, PartSnapshot parts, QueryContext context) {
     ScanEstimate estimate(ScanRequest request) {
         return new ScanEstimate(amount(GranulePruner.NONE),
                 request.isFinal() ? List.of(finalStage(request)) : stages(request));
@@ -41,22 +40,19 @@ record ScanEstimator(MergeTreeSource table, List<VisiblePart> parts, QueryContex
         return new ScanEstimate.Stage("Final", FinalScan.groups(table, parts, request, context)
                 .stream()
                 .flatMap(group -> group.parts().stream())
-                .map(selection -> amount(selection.part(), IntStream.of(selection.granules())))
+                .map(selection -> amount(selection.part(), selection.granules()))
                 .reduce(ScanEstimate.Amount.NONE, ScanEstimate.Amount::plus));
     }
 
     private ScanEstimate.Amount amount(GranulePruner pruner) {
-        return parts.stream()
-                .filter(pruner::mayMatch)
-                .map(part -> amount(part,
-                        IntStream.range(0, part.manifest().granuleCount())
-                                .filter(granule -> pruner.mayMatch(part, granule))))
+        return pruner.parts(parts)
+                .stream()
+                .map(part -> amount(part, pruner.granules(part)))
                 .reduce(ScanEstimate.Amount.NONE, ScanEstimate.Amount::plus);
     }
 
-    private ScanEstimate.Amount amount(VisiblePart part, IntStream granules) {
+    private ScanEstimate.Amount amount(VisiblePart part, int[] granules) {
         context.allowance().nextBatch();
-        IntSummaryStatistics rows = granules.map(part.manifest()::granuleRows).summaryStatistics();
-        return new ScanEstimate.Amount(Math.min(1, rows.getCount()), rows.getCount(), rows.getSum());
+        return new ScanEstimate.Amount(Math.min(1, granules.length), granules.length, part.rowCount(granules));
     }
 }

@@ -13,14 +13,13 @@ import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Refuses a scan that the settings of the query or the table find too wide, before it reads a row. */
 record ScanGuards(MergeTreeSource table, QueryContext context) {
     /** @throws UserException INDEX_NOT_USED (277), unless there are no parts */
-    void requireKeys(ScanRequest request, List<VisiblePart> parts) {
-        if (parts.isEmpty()) {
+    void requireKeys(ScanRequest request, boolean hasParts) {
+        if (!hasParts) {
             return;
         }
         requireKey(request, QuerySettings.FORCE_PRIMARY_KEY, "primary", table.meaning().primaryKey());
@@ -41,8 +40,7 @@ record ScanGuards(MergeTreeSource table, QueryContext context) {
     /** @throws UserException TOO_MANY_PARTITIONS (565) */
     void checkPartitions(List<VisiblePart> parts, GranulePruner pruner) {
         checkPartitions(() -> parts.stream()
-                .filter(part -> pruner.mayMatch(part) && IntStream.range(0, part.manifest().granuleCount())
-                        .anyMatch(granule -> pruner.mayMatch(part, granule))));
+                .filter(part -> pruner.granules(part).length > 0));
     }
 
     /** @param read asked only if there is a limit */

@@ -18,7 +18,7 @@ import java.util.List;
 
 /** The columns of a scan: stored ones, and the virtual columns {@code _part} and {@code _partition_id}. Immutable. */
 public final class ScannedColumns {
-    private static final DataType TEXT = new LowCardinalityType(StringType.STRING);
+    static final DataType TEXT = new LowCardinalityType(StringType.STRING);
     private static final String PART = "_part";
     static final List<String> VIRTUAL = List.of(PART, "_partition_id");
 

@@ -148,7 +148,8 @@ final class Recompression {
                         .map(c -> new TableColumn(c.id(), c.name(), c.type(), c.defaultExpression(),
                                 c.codec().orElse(mark.codec()), c.sinceVersion()))
                         .toList(),
-                layout.sortingKey(), Stream.concat(layout.indexes().stream(), Stream.of(mark)).toList(),
+                layout.sortingKey(), layout.partitionColumns(),
+                Stream.concat(layout.indexes().stream(), Stream.of(mark)).toList(),
                 layout.projections());
     }
 }

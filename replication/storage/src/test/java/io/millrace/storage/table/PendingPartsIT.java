@@ -1,0 +1,277 @@
+package io.millrace.storage.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.thread.ThreadPool;
+import io.millrace.storage.medium.Medium;
+import io.millrace.storage.part.PartLayout;
+import io.millrace.storage.part.PartSpec;
+import io.millrace.storage.part.SortKey;
+import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.rocks.RocksMedium;
+import io.millrace.storage.rocks.StoreOptions;
+import io.millrace.storage.store.FileCheck;
+import io.millrace.storage.store.PartStore;
+import io.millrace.storage.store.PendingParts;
+import io.millrace.storage.store.Preparation;
+import io.millrace.storage.store.StoredPart;
+import io.millrace.storage.store.StreamedPart;
+import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.string.StringType;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A store of the second layout on a real RocksDB. It counts the steps that reach the disk. */
+final class PendingPartsIT {
+    private static final UUID TABLE = new UUID(1, 2);
+    /** Each makes RocksDB rebuild its list of files, or reads that list. */
+    private static final String[] FILE_LIST_STEPS = {"ingest", "ingestLinked", "deleteIngested", "ingested", "relink"};
+
+    @TempDir
+    private Path directory;
+    private final Random random = new Random(5);
+    private final Map<String, Integer> steps = new ConcurrentHashMap<>();
+    private PartStore store;
+    private TableStorage table;
+    private long logIndex;
+
+    @BeforeEach
+    void openNew() {
+        open();
+        store.useSecondLayout();
+    }
+
+    private void open() {
+        Medium disk = RocksMedium.open(directory, StoreOptions.DEFAULT);
+        Medium counted = (Medium) Proxy.newProxyInstance(Medium.class.getClassLoader(), new Class<?>[] {Medium.class},
+                (_, method, arguments) -> {
+                    steps.merge(method.getName(), 1, Integer::sum);
+                    try {
+                        return method.invoke(disk, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+        store = PartStore.open(counted, Failpoints.NONE, InstantSource.system());
+        table = TableStorage.open(store, TABLE, TableFixture.LAYOUT);
+    }
+
+    @AfterEach
+    void close() {
+        table.close();
+        store.close();
+    }
+
+    private PartId insert(Block rows) {
+        PartFact fact = table.prepare("token", TableFixture.rows(rows)).getFirst();
+        table.change().add(fact.at(logIndex++), "replica").commit();
+        return fact.partId();
+    }
+
+    private PartId insert(int rowCount) {
+        return insert(TableFixture.block(rowCount, random));
+    }
+
+    private List<List<Object>> rows() {
+        return TableFixture.readAll(table, TableFixture.LAYOUT);
+    }
+
+    private Path file(PartId part) {
+        return directory.resolve("parts").resolve(part + ".sst");
+    }
+
+    private Map<String, Integer> stepsOfAnInsertAndItsRemoval() {
+        steps.clear();
+        table.change().remove(insert(1)).commit();
+        return Map.copyOf(steps);
+    }
+
+    @Test
+    void aSmallPartComesAndGoesWithoutTheListOfFilesAndWithTheSameStepsBesideAnyNumberOfOthers() {
+        Map<String, Integer> alone = stepsOfAnInsertAndItsRemoval();
+        // One sync each for the file and its name, and three for the records: prepared, added and removed.
+        assertThat(alone).doesNotContainKeys(FILE_LIST_STEPS)
+                .containsEntry("create", 1)
+                .containsEntry("link", 1)
+                .containsEntry("write", 3);
+        for (int i = 0; i < 60; i++) {
+            insert(1);
+        }
+        steps.clear();
+        store.pending().ingestDue(PendingParts.SMALL_PART_WAIT);
+        assertThat(store.pending().count()).isEqualTo(60);
+        store.pending().ingestDue(Duration.ZERO);
+        assertThat(store.pending().count()).isZero();
+        assertThat(steps).containsEntry("ingestLinked", 1);
+        assertThat(stepsOfAnInsertAndItsRemoval()).isEqualTo(alone);
+    }
+
+    @Test
+    void theRowsAreTheSameFromTheFileAndFromTheDatabaseAndAfterEachStart() {
+        for (int rowCount : new int[] {1, 100, 8193}) {
+            insert(rowCount);
+        }
+        List<List<Object>> pending = rows();
+        assertThat(pending).hasSize(8294);
+        assertThat(steps).doesNotContainKey("chunk");
+        close();
+        open();
+        assertThat(store.pending().count()).isEqualTo(3);
+        assertThat(rows()).isEqualTo(pending);
+
+        store.pending().ingestDue(Duration.ZERO);
+        assertThat(rows()).isEqualTo(pending);
+        assertThat(steps).containsKey("chunk");
+        close();
+        open();
+        assertThat(store.pending().count()).isZero();
+        assertThat(rows()).isEqualTo(pending);
+        table.drop();
+        assertThat(directory.resolve("parts")).isEmptyDirectory();
+        assertThat(directory.resolve("tmp")).isEmptyDirectory();
+        assertThat(store.space("statistics").scan("")).isEmpty();
+    }
+
+    @Test
+    void aStartOpensNoPartAndStillFindsOneThatIsCutShortOrGone() throws IOException {
+        List<PartId> parts = List.of(insert(5), insert(6), insert(7), insert(8));
+        store.pending().ingestDue(Duration.ZERO);
+        PartId cut = insert(100);
+        PartId gone = insert(200);
+        close();
+        steps.clear();
+        open();
+        assertThat(steps).doesNotContainKeys("chunk", "open", "openPairs");
+        close();
+        Files.write(file(cut), Arrays.copyOf(Files.readAllBytes(file(cut)), 300));
+        Files.delete(file(gone));
+        open();
+        assertThat(table.index().absent()).extracting(PartFact::partId).containsExactlyInAnyOrder(cut, gone);
+        assertThat(store.quarantine().has(cut)).isTrue();
+        assertThat(parts).allMatch(part -> table.index().describe(part).isPresent());
+        assertThat(table.rowCount()).isEqualTo(26);
+    }
+
+    @Test
+    void aDamagedPendingPartIsReportedAndKeepsNoOtherOutOfTheDatabase() throws IOException {
+        PartId good = insert(10);
+        PartId damaged = insert(10);
+        byte[] bytes = Files.readAllBytes(file(damaged));
+        bytes[bytes.length - 1] ^= 1;
+        Files.write(file(damaged), bytes);
+        Files.delete(file(insert(10)));
+        store.pending().ingestDue(Duration.ZERO);
+        assertThat(store.damageReports().partCount()).isEqualTo(2);
+        assertThat(store.retain(damaged)).isEmpty();
+        store.pending().ingestDue(Duration.ZERO);
+        assertThat(store.pending().count()).isEqualTo(2);
+        assertThat(table.index().describe(good).orElseThrow().stored().isDamaged()).isFalse();
+        assertThat(directory.resolve("tmp")).isEmptyDirectory();
+    }
+
+    @Test
+    void noFlippedBitOfAPendingPartIsReadAsAValue() throws IOException {
+        PartId part = insert(50);
+        List<List<Object>> expected = rows();
+        byte[] whole = Files.readAllBytes(file(part));
+        int found = 0;
+        for (int region = 0; region < 12; region++) {
+            close();
+            byte[] bytes = whole.clone();
+            bytes[(int) ((region + random.nextDouble()) * bytes.length / 12)] ^= (byte) (1 << random.nextInt(8));
+            Files.write(file(part), bytes);
+            open();
+            try {
+                assertThat(rows()).isEqualTo(expected);
+            } catch (CorruptionException e) {
+                assertThat(e).hasMessageContaining(part.toString());
+                found++;
+            }
+        }
+        assertThat(found).isGreaterThan(9);
+    }
+
+    @Test
+    void aPartThatIsWrittenOnAPoolHasTheSameContentAndGoesIntoTheDatabaseAtOnce() {
+        Block block = TableFixture.block(20_000, random);
+        PartId alone = insert(block);
+        try (ThreadPool pool = new ThreadPool("test", 4)) {
+            store.writeOn(pool);
+            PartId pooled = insert(block);
+            List<PartFact> facts = Stream.of(alone, pooled)
+                    .map(part -> table.index().find(part).orElseThrow().fact())
+                    .toList();
+            assertThat(facts.getLast().contentChecksum()).isEqualTo(facts.getFirst().contentChecksum());
+            store.pending().ingestDue(PendingParts.SMALL_PART_WAIT);
+            assertThat(store.pending().count()).isZero();
+            table.index().describe(pooled).orElseThrow().stored().newReader().verify();
+        }
+    }
+
+    @Test
+    void aFileIsCheckedInStretchesAndItsDamageIsFoundAtTheEnd() throws IOException {
+        PartId part = insert(1000);
+        StoredPart stored = table.index().describe(part).orElseThrow().stored();
+        byte[] bytes = Files.readAllBytes(file(part));
+        bytes[10] ^= 1;
+        Files.write(file(part), bytes);
+        FileCheck check = new FileCheck(stored);
+        for (long left = bytes.length; left > 1000; left -= 1000) {
+            assertThat(check.read(1000)).isEqualTo(1000);
+        }
+        assertThat(stored.isDamaged()).isFalse();
+        assertThatThrownBy(() -> check.read(1000)).isInstanceOf(CorruptionException.class);
+        assertThat(stored.isDamaged()).isTrue();
+    }
+
+    @Test
+    void theScratchFileOfAMergeHoldsCompressedRows() throws IOException {
+        Schema schema = new Schema(List.of(new Field("s", StringType.STRING)));
+        PartSpec spec = new PartSpec(new PartId(7, 7), new UUID(7, 7), "all", TableLayout.of(schema, List.of()), 1,
+                List.of());
+        try (Preparation preparation = store.begin("merge"); StreamedPart part = preparation.stream(spec)) {
+            for (int granule = 0; granule < 40; granule++) {
+                StringColumnBuilder texts = new StringColumnBuilder(PartLayout.GRANULE_ROWS);
+                for (int row = 0; row < PartLayout.GRANULE_ROWS; row++) {
+                    texts.append("the same long beginning, again and again and again, and then " + random.nextLong());
+                }
+                part.addGranule(new Block(schema, List.of(texts.build()), PartLayout.GRANULE_ROWS), SortKey.NONE);
+            }
+            long scratchBytes;
+            try (Stream<Path> files = Files.list(directory.resolve("tmp"))) {
+                scratchBytes = Files.size(files.findFirst().orElseThrow());
+            }
+            PartFact fact = part.finish(0, 1, () -> {});
+            StoredPart stored = preparation.ingest().getFirst();
+            assertThat(scratchBytes).isLessThan(fact.sizeBytes()).isLessThan(stored.valueBytes() / 4);
+            stored.newReader().verify();
+            store.pending().ingestDue(Duration.ZERO);
+            stored.newReader().verify();
+            stored.release();
+        }
+    }
+}
