@@ -53,6 +53,7 @@ record StorageWiring(ReplicaContext context, Replicas replicas, TransferPorts tr
         IngestBudget ingestMemory = IngestBudget.ofHeap(memory).shownIn(start.meters());
         MergeLimits mergeLimits = start.config().merges().limits();
         Merges merges = start.keep(new Merges(context, mergeLimits, memory));
+        merges.share(calls, Merges.LEAST_SHARED_BYTES);
         MergeMeters.showIn(start.meters(), merges);
         return new StorageWiring(context, replicas, transfer, memory, ingestMemory, mergeLimits, merges, calls,
                 rescueCalls);

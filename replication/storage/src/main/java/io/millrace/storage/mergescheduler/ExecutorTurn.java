@@ -5,11 +5,13 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.storage.replica.TableReplica;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,10 +51,7 @@ public final class ExecutorTurn {
             expected.put(partition, new Expected(sources.getFirst().partId(), context.nowNs()));
             return false;
         }
-        Duration maxWait = context.limits()
-                .takeoverAfter()
-                .plusSeconds(sources.stream().mapToLong(PartFact::sizeBytes).sum() / SLOWEST_BYTES)
-                .multipliedBy(rank);
+        Duration maxWait = timeFor(sources).multipliedBy(rank);
         if (context.nowNs() - left.sinceNs() < maxWait.toNanos()) {
             return false;
         }
@@ -60,6 +59,13 @@ public final class ExecutorTurn {
                 maxWait.toSeconds());
         takenOver.add(partition);
         return true;
+    }
+
+    /** How long work on these parts is left to another replica. */
+    Duration timeFor(List<PartFact> sources) {
+        return context.limits()
+                .takeoverAfter()
+                .plusSeconds(sources.stream().mapToLong(PartFact::sizeBytes).sum() / SLOWEST_BYTES);
     }
 
     /** There is no work now. */
@@ -74,16 +80,18 @@ public final class ExecutorTurn {
 
     /** How many live replicas come before this one, by rendezvous hashing. */
     long rank(String partition) {
-        UUID mine = weight(partition, replica.replica());
-        return replica.changes()
-                .livePeers()
-                .stream()
-                .filter(peer -> weight(partition, peer).compareTo(mine) > 0)
-                .count();
+        return ranking(partition).indexOf(replica.replica());
     }
 
-    private UUID weight(String partition, String name) {
-        return UUID.nameUUIDFromBytes(
-                (replica.path().path() + "/" + partition + "/" + name).getBytes(StandardCharsets.UTF_8));
+    /** The live replicas and this one, in the order that all of them compute for this piece of work. */
+    List<String> ranking(String key) {
+        return Stream.concat(replica.changes().livePeers().stream(), Stream.of(replica.replica()))
+                .sorted(Comparator.comparing((String name) -> weight(key, name)).reversed())
+                .toList();
+    }
+
+    private UUID weight(String key, String name) {
+        return UUID
+                .nameUUIDFromBytes((replica.path().path() + "/" + key + "/" + name).getBytes(StandardCharsets.UTF_8));
     }
 }

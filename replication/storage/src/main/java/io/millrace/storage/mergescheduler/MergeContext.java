@@ -11,16 +11,19 @@ import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the merges of all tables of a node share.
  *
  * @param coldMergeQueue      of the thread {@code merge-cold}
  * @param mutationThreads keeps one thread free of mutations, so that new parts are still merged
+ * @param line            null until merges are shared with other replicas
  */
 record MergeContext(ReplicaContext replicas, MergeLimits limits, MemoryBudget memory,
         MergeQueue mergeQueue, MergeQueue coldMergeQueue, MergeHistory history, InsertLoad load,
-        Semaphore mutationThreads, MergeMemory planned) {
+        Semaphore mutationThreads, MergeMemory planned, AtomicReference<MergeOffers.@Nullable Line> line) {
 
     long nowNs() {
         return replicas.ticker().nanoTime();

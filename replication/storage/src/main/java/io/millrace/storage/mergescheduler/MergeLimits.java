@@ -37,9 +37,13 @@ public record MergeLimits(int threadCount, long memoryBytes, long totalBytes, Du
                 Duration.ofSeconds(60));
     }
 
-    /** A quarter of the processors, two to eight threads, which share a quarter of the heap. */
+    /**
+     * A thread for each processor, and at least two. They share a quarter of the heap. One merge is planned for a half to an eighth of that,
+     * so that more threads do not make merges narrower.
+     */
     public static MergeLimits ofMachine() {
-        int threadCount = Math.clamp(Runtime.getRuntime().availableProcessors() / 4, 2, 8);
-        return of(threadCount, Runtime.getRuntime().maxMemory() / 4 / threadCount);
+        int processors = Runtime.getRuntime().availableProcessors();
+        int shares = Math.clamp(processors / 4, 2, 8);
+        return of(shares, Runtime.getRuntime().maxMemory() / 4 / shares).withThreadCount(Math.max(2, processors));
     }
 }

@@ -6,6 +6,7 @@ import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.storage.merge.MergePolicy;
@@ -23,12 +24,13 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +50,9 @@ final class MergeScheduler {
     /** One thread stays free of larger merges, so that new parts do not pile up behind them. */
     private static final long LARGE_BYTES = 64 << 20;
 
+    /** How long an offered merge waits for sources that are still being fetched, and how long its executor waits for the log. */
+    private static final Duration CATCH_UP = Duration.ofSeconds(2);
+
     private record BackOff(int failureCount, Deadline end) {}
 
     private final MergeContext context;
@@ -58,8 +63,11 @@ final class MergeScheduler {
     private final MergeRunner runner;
     private final boolean isCold;
     private final ExecutorTurn turn;
+    private final MergeOffers offers;
+    /** The sources of the background merges that run here or were offered to others. Guarded by itself. */
+    private final Set<PartId> chosen = new HashSet<>();
     private final Map<String, BackOff> backOffs = new ConcurrentHashMap<>();
-    /** Sources of failed merges, and until when they are left out. */
+    /** Sources of failed merges and of those that another replica has just committed, and until when they are left out. */
     private final Map<PartId, Deadline> setAside = new ConcurrentHashMap<>();
 
     MergeScheduler(MergeContext context, TableReplica replica, Supplier<MergeRecipe> recipe, MergeClaims claims,
@@ -72,6 +80,7 @@ final class MergeScheduler {
         this.runner = runner;
         this.isCold = isCold;
         this.turn = new ExecutorTurn(context, replica, isCold ? "merges of cold parts" : "merges");
+        this.offers = new MergeOffers(context, replica, turn);
     }
 
     /** Runs at most one merge. Returns when to visit again; empty if only a change of the parts can bring work. */
@@ -154,14 +163,102 @@ final class MergeScheduler {
             turn.expectNothing(partition);
             return covered.isEmpty() ? pauseByAge(parts) : SOON;
         }
-        long affordableBytes = affordableBytes(ownCount(parts));
-        if (sizeBytes(sources) > affordableBytes) {
-            sources = select(parts, affordableBytes, failureCount);
+        sources = within(patientBytes(waitingCount(parts)), sources, parts, failureCount);
+        if (sources.isEmpty() || !turn.take(partition, sources)) {
+            return SOON;
+        }
+        long localBytes = localBytes();
+        List<NodeInfo> takers = offers.takers(sources, sizeBytes(sources) <= localBytes);
+        if (takers.isEmpty()) {
+            sources = within(localBytes, sources, parts, failureCount);
         }
         if (sources.isEmpty()) {
             return SOON;
         }
-        return turn.take(partition, sources) ? mergeOrSetAside(partition, sources, failureCount) : SOON;
+        if (!choose(sources)) {
+            return Duration.ZERO; // another thread was quicker
+        }
+        if (!takers.isEmpty()) {
+            offer(sources, takers);
+            return Duration.ZERO;
+        }
+        try {
+            if (!isCold && sizeBytes(sources) > SMALL_BYTES) {
+                revisit(partition); // there may be a merge for another thread
+            }
+            return mergeOrSetAside(partition, sources, failureCount);
+        } finally {
+            forget(sources);
+        }
+    }
+
+    /** The best merge up to this size, given the best of all. */
+    private List<PartFact> within(long mostBytes, List<PartFact> best, List<PartRecord> parts, int failureCount) {
+        return sizeBytes(best) > mostBytes ? select(parts, mostBytes, failureCount) : best;
+    }
+
+    private boolean choose(List<PartFact> sources) {
+        List<PartId> ids = sources.stream().map(PartFact::partId).toList();
+        synchronized (chosen) {
+            return ids.stream().noneMatch(chosen::contains) && chosen.addAll(ids);
+        }
+    }
+
+    private boolean isChosen(PartId part) {
+        synchronized (chosen) {
+            return chosen.contains(part);
+        }
+    }
+
+    private void forget(List<PartFact> sources) {
+        synchronized (chosen) {
+            sources.forEach(part -> chosen.remove(part.partId()));
+        }
+    }
+
+    private void revisit(String partition) {
+        context.mergeQueue().plan(new MergeQueue.Visit(replica.tableId(), partition, false), Duration.ZERO);
+    }
+
+    private void offer(List<PartFact> sources, List<NodeInfo> takers) {
+        offers.offer(sources, takers, isCommitted -> {
+            if (isCommitted) {
+                sources.forEach(part -> setAside.put(part.partId(), context.deadline(CATCH_UP)));
+            }
+            forget(sources);
+            revisit(sources.getFirst().tablePartition());
+        });
+    }
+
+    /** Runs a merge that the executor has chosen, if this replica would and can make it. Returns whether it is committed. */
+    boolean mergeOffered(List<PartId> ids, Allowance allowance) {
+        Retry retry = Retry.doubling(Duration.ofMillis(10), Duration.ofMillis(100));
+        if (ids.isEmpty() || !retry.await(context.deadline(CATCH_UP),
+                () -> !claims.isRunning() || ids.stream().allMatch(id -> index.describe(id).isPresent()), () -> {})) {
+            return false;
+        }
+        List<VisiblePart> here = ids.stream().flatMap(id -> index.describe(id).stream()).toList();
+        List<PartFact> sources = here.stream().map(VisiblePart::fact).toList();
+        MergeRecipe current = recipe.get();
+        long estimateBytes = MergePolicy.memoryBytes(here);
+        if (here.size() < ids.size() || !claims.isRunning()
+                || !here.stream().allMatch(part -> isMergeable(part, current))
+                || sizeBytes(sources) > Math.min(localBytes(), current.settings().maxResultBytes())
+                || estimateBytes > context.limits().totalBytes() || !context.planned().tryReserve(estimateBytes)) {
+            return false;
+        }
+        try {
+            return merge(RunningMerge.Reason.BACKGROUND, sources, allowance) == MergeRunner.Outcome.COMMITTED;
+        } catch (SupersededException e) {
+            context.replicas().faults().fault("merging parts", e);
+            return false;
+        } catch (RuntimeException e) {
+            // The executor tries it too, and deals with a failure that is not this node's.
+            LOG.info("An offered merge of {} has failed: {}", replica.path(), e.toString());
+            return false;
+        } finally {
+            context.planned().release(estimateBytes);
+        }
     }
 
     /**
@@ -200,15 +297,29 @@ final class MergeScheduler {
         return Duration.ofMillis(Math.clamp(ageMs / 4, SOON.toMillis(), LONGEST_PAUSE.toMillis()));
     }
 
-    private long affordableBytes(int partCount) {
-        long mostBytes = context.roomBytes() / 2; // the other half of the room is for inserts
+    /**
+     * The parts that wait for a merge. Those that are being merged or are too large for another do not count: they would make a long history
+     * or a busy table look crowded, and its merges narrow. Near the limit for inserts all count.
+     */
+    private int waitingCount(List<PartRecord> parts) {
         MergeSettings settings = recipe.get().settings();
-        boolean isPatient = partCount < PATIENT_PARTS
-                && IntStream.of(settings.partsToDelayInsert(), settings.partsToThrowInsert())
-                        .allMatch(limit -> limit == 0 || partCount < limit / 2);
-        if (isPatient && context.load().isHeavy(context.nowNs())) {
-            return Math.min(mostBytes, SMALL_BYTES);
-        }
+        int all = ownCount(parts);
+        return all >= settings.insertLimit() / 2 ? all
+                : ownCount(parts.stream()
+                        .filter(part -> part.fact().sizeBytes() <= settings.maxResultBytes() / 2
+                                && !isChosen(part.partId()))
+                        .toList());
+    }
+
+    /** The largest merge that is worth its cost now. */
+    private long patientBytes(int partCount) {
+        boolean isPatient = partCount < PATIENT_PARTS && partCount < recipe.get().settings().insertLimit() / 2;
+        return isPatient && context.load().isHeavy(context.nowNs()) ? SMALL_BYTES : Long.MAX_VALUE;
+    }
+
+    /** The largest merge that this node has room and a thread for. */
+    private long localBytes() {
+        long mostBytes = context.roomBytes() / 2; // the other half of the room is for inserts
         long largeCount = context.history()
                 .running()
                 .stream()
@@ -230,26 +341,32 @@ final class MergeScheduler {
                     && !runs.getLast().getLast().fact().coldDisk().equals(part.fact().coldDisk())) {
                 runs.add(new ArrayList<>());
             }
-            if (here.isPresent() && isWithinReach(part.fact()) && !here.get().stored().mergeNotes().isUnsorted()
-                    && claims.isFree(part.fact())
-                    && !runner.waitsForQuorum(part.fact()) && !current.settings().prefersNotToMerge(part.fact())
-                    && !setAside.containsKey(part.partId()) && !index.mutations().isStuck(part.fact())
-                    && part.fact().schemaVersion() <= current.layout().schemaVersion()) {
+            if (here.isPresent() && isMergeable(here.get(), current)) {
                 runs.getLast().add(here.get());
             } else if (!runs.getLast().isEmpty()) {
                 runs.add(new ArrayList<>());
             }
         }
+        int waitingCount = waitingCount(parts);
         List<VisiblePart> sources = List.of();
         for (int halvings = Math.min(failureCount, 4); halvings >= 0 && sources.isEmpty(); halvings--) {
             sources = new MergePolicy(current.settings(), maxResultBytes, context.limits().memoryBytes() >> halvings)
-                    .select(runs, ownCount(parts), context.replicas().clock().millis());
+                    .select(runs, waitingCount, context.replicas().clock().millis());
         }
         if (sources.isEmpty()) {
             sources = new MergePolicy(current.settings(), maxResultBytes, context.limits().totalBytes()).select(runs,
-                    ownCount(parts), context.replicas().clock().millis());
+                    waitingCount, context.replicas().clock().millis());
         }
         return sources.stream().map(VisiblePart::fact).toList();
+    }
+
+    private boolean isMergeable(VisiblePart here, MergeRecipe current) {
+        PartFact part = here.fact();
+        return isWithinReach(part) && !here.stored().mergeNotes().isUnsorted() && claims.isFree(part)
+                && !isChosen(part.partId())
+                && !runner.waitsForQuorum(part) && !current.settings().prefersNotToMerge(part)
+                && !setAside.containsKey(part.partId())
+                && !index.mutations().isStuck(part) && part.schemaVersion() <= current.layout().schemaVersion();
     }
 
     /** How many live replicas come before this one. */
@@ -259,11 +376,8 @@ final class MergeScheduler {
 
     private Duration run(RunningMerge.Reason reason, List<PartFact> sources) {
         String partition = sources.getFirst().tablePartition();
-        MergeRule extraRule = reason == RunningMerge.Reason.BACKGROUND && isSettledPartition(sources)
-                ? recipe.get().settledRule()
-                : MergeRule.KEEP_ALL;
         try (Allowance allowance = new Allowance(context.memory(), context.limits().totalBytes(), 0, false)) {
-            switch (runner.run(reason, sources.stream().map(PartFact::partId).toList(), extraRule, allowance)) {
+            switch (merge(reason, sources, allowance)) {
                 case COMMITTED -> backOffs.remove(partition);
                 case OVERTAKEN -> turn.giveBack(partition);
                 case NOT_NOW -> {
@@ -272,6 +386,13 @@ final class MergeScheduler {
             }
             return Duration.ZERO;
         }
+    }
+
+    private MergeRunner.Outcome merge(RunningMerge.Reason reason, List<PartFact> sources, Allowance allowance) {
+        MergeRule extraRule = reason == RunningMerge.Reason.BACKGROUND && isSettledPartition(sources)
+                ? recipe.get().settledRule()
+                : MergeRule.KEEP_ALL;
+        return runner.run(reason, sources.stream().map(PartFact::partId).toList(), extraRule, allowance);
     }
 
     /** A part that arrives from now on is newer than all sources, so nothing older can be left out. */

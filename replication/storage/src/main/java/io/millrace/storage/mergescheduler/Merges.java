@@ -2,6 +2,7 @@ package io.millrace.storage.mergescheduler;
 
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.storage.call.PeerCalls;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.TableReplica;
@@ -9,14 +10,15 @@ import io.millrace.storage.table.TableStorage;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +27,9 @@ import org.slf4j.LoggerFactory;
  * For any thread. Close it before the replicas.
  */
 public final class Merges implements AutoCloseable {
+    /** A smaller merge is done sooner than another replica is asked. */
+    public static final long LEAST_SHARED_BYTES = 1 << 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(Merges.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
@@ -32,7 +37,10 @@ public final class Merges implements AutoCloseable {
 
     private final MergeContext context;
     private final Map<UUID, TableMerges> tables = new ConcurrentHashMap<>();
-    private final List<Task> threads = new ArrayList<>();
+    private final MergeThreads threads;
+    private final Task coldThread;
+    /** For the merges that other replicas offer. */
+    private final Semaphore offered;
     private volatile boolean isHeldBack;
 
     /** @param memory where background merges take their memory from */
@@ -41,12 +49,40 @@ public final class Merges implements AutoCloseable {
                 new MergeQueue(replicas.ticker(), replicas.threads().newSignal()),
                 new MergeQueue(replicas.ticker(), replicas.threads().newSignal()), new MergeHistory(),
                 new InsertLoad(replicas.ticker().nanoTime()), new Semaphore(Math.max(1, limits.threadCount() - 1)),
-                new MergeMemory(limits));
+                new MergeMemory(limits), new AtomicReference<>());
+        this.offered = new Semaphore(Math.max(1, limits.threadCount() - 1));
         replicas.store().deletion().start(replicas.loops());
-        for (int i = 0; i < limits.threadCount(); i++) {
-            threads.add(replicas.threads().start("merge-" + i, () -> run(context.mergeQueue())));
+        this.threads = new MergeThreads(context, visit -> visit(visit, context.mergeQueue()));
+        threads.start();
+        this.coldThread = replicas.threads()
+                .start("merge-cold", () -> MergeThreads.serve(context, context.coldMergeQueue(), visit -> {
+                    visit(visit, context.coldMergeQueue());
+                    return true;
+                }));
+    }
+
+    /** From now on this node gives merges of at least this size to other replicas, and takes theirs. */
+    public void share(PeerCalls calls, long leastBytes) {
+        MergeOffer.SERVICE.serve(calls, (offer, call) -> {
+            try (Allowance allowance = newAllowance()) {
+                call.raw().onBroken(allowance::cancel); // the executor gives it to another replica then
+                call.send(new MergeOffer.Answer(take(offer, allowance)));
+            }
+        });
+        context.line().set(new MergeOffers.Line(calls, leastBytes));
+    }
+
+    private boolean take(MergeOffer offer, Allowance allowance) {
+        TableMerges table = tables.get(offer.tableId());
+        if (table == null || isHeldBack || history().running().size() >= context.limits().threadCount()
+                || !offered.tryAcquire()) {
+            return false;
         }
-        threads.add(replicas.threads().start("merge-cold", () -> run(context.coldMergeQueue())));
+        try {
+            return table.mergeOffered(offer.sources(), allowance);
+        } finally {
+            offered.release();
+        }
     }
 
     /**
@@ -92,20 +128,12 @@ public final class Merges implements AutoCloseable {
         return context.load().isHeavy(context.nowNs());
     }
 
-    private void run(MergeQueue mergeQueue) {
-        try {
-            for (MergeQueue.Visit visit = mergeQueue.take(); visit != null; visit = mergeQueue.take()) {
-                TableMerges table = tables.get(visit.tableId());
-                if (table != null && isHeldBack && !visit.partition().equals(TableStorage.MUTATIONS)) {
-                    mergeQueue.plan(visit, HELD_BACK);
-                } else if (table != null) {
-                    table.visit(visit);
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException | Error e) {
-            context.replicas().faults().fault("merging parts", e);
+    private void visit(MergeQueue.Visit visit, MergeQueue mergeQueue) {
+        TableMerges table = tables.get(visit.tableId());
+        if (table != null && isHeldBack && !visit.partition().equals(TableStorage.MUTATIONS)) {
+            mergeQueue.plan(visit, HELD_BACK);
+        } else if (table != null) {
+            table.visit(visit);
         }
     }
 
@@ -118,7 +146,7 @@ public final class Merges implements AutoCloseable {
         Deadline deadline = context.deadline(STOP_TIMEOUT);
         context.replicas().store().deletion().stop(STOP_TIMEOUT);
         try {
-            for (Task thread : threads) {
+            for (Task thread : Stream.concat(threads.all().stream(), Stream.of(coldThread)).toList()) {
                 if (!thread.join(Duration.ofNanos(Math.max(1, deadline.remainingNs())))) {
                     LOG.info("A merge still waits for another server; it will end in the background");
                 }

@@ -178,7 +178,7 @@ public final class TableMerges implements AutoCloseable {
 
     /** Looks at all table partitions again. Call it when the merge settings have changed. */
     public void reconsider() {
-        replica.storage().index().partitions().forEach(this::changed);
+        replica.storage().index().mergeablePartitions().forEach(this::changed);
         changed(TableStorage.MUTATIONS);
     }
 
@@ -200,6 +200,11 @@ public final class TableMerges implements AutoCloseable {
         if (mutations.hasWork()) {
             planMutations(LOOK_DELAY);
         }
+    }
+
+    /** Whether it has committed this background merge, which another replica has chosen. */
+    boolean mergeOffered(List<PartId> sources, Allowance allowance) {
+        return scheduler.mergeOffered(sources, allowance);
     }
 
     void visit(MergeQueue.Visit visit) {

@@ -18,6 +18,14 @@
  * <li>Wait until this replica has applied the entry.</li>
  * </ol>
  *
+ * <h2>Steps of an offer</h2>
+ * One replica chooses all background merges of a table partition, and gives the larger ones away.
+ * <ol>
+ * <li>It ranks the live replicas for this merge, and calls those before itself in turn. All of them, if it has no room or thread itself.</li>
+ * <li>A replica that has the sources, memory and a free thread makes the merge during the call. A broken call cancels it.</li>
+ * <li>If none has committed it, the merge is chosen again, and for a while not offered.</li>
+ * </ol>
+ *
  * <h2>Steps of a relocation</h2> A <i>relocation</i> moves a part to another disk. It is a replacement with one source, whose result has
  * a new id and the source's rows, blocks, level and data version. So it applies no mutation, and those that were pending stay pending.
  * <ol>

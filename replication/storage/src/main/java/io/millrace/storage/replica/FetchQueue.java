@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Parts that are known but not here, of all tables, and the threads {@code fetch-<i>} that bring them. Tables take turns, each with its
  * oldest part; a long transfer yields to another table, or to a faster peer. Cold parts wait apart, for the threads {@code fetch-tail-<i>},
- * so that S3 holds up no other part. Any thread adds and removes; the monitor guards the map and is never held across I/O.
+ * so that S3 holds up no other part. So do large merged parts, for {@code fetch-large-<i>}, so that new rows never wait behind them.
+ * Any thread adds and removes; the monitor guards the map and is never held across I/O.
  */
 final class FetchQueue implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FetchQueue.class);
@@ -52,17 +53,20 @@ final class FetchQueue implements AutoCloseable {
     /** These threads mostly wait for S3's answers. */
     private static final int TAIL_THREADS = 4;
 
-    /** The fetches of one kind that no thread holds, and what wakes their threads. */
-    private record Lane(boolean isCold, WaitingFetches waiting, Signal work) {}
+    /** A merged part of this size may take seconds. */
+    private static final long LARGE_BYTES = 32 << 20;
+    private static final int LARGE_THREADS = Math.clamp(Runtime.getRuntime().availableProcessors() / 4, 3, 16);
+
+    /** The fetches of one kind that no thread holds, and what wakes their threads. These start with the first fetch. */
+    private record Lane(String name, int threadCount, AtomicBoolean isStarted, WaitingFetches waiting, Signal work) {}
 
     private final ReplicaContext context;
     private final Peers peers;
     private final PeerSpeeds speeds;
     private final Map<PartId, Fetch> queue = new LinkedHashMap<>();
     private final Lane files;
+    private final Lane largeFiles;
     private final Lane tails;
-    /** Most nodes never meet a cold part. */
-    private final AtomicBoolean hasTailThreads = new AtomicBoolean();
     /** The fetches that a thread holds, wanted or not. */
     private final List<Fetch> underWay = new ArrayList<>();
     private long addedCount;
@@ -73,19 +77,29 @@ final class FetchQueue implements AutoCloseable {
         this.context = context;
         this.peers = new Peers(context);
         this.speeds = new PeerSpeeds(context.ticker());
-        this.files = new Lane(false, new WaitingFetches(), context.threads().newSignal());
-        this.tails = new Lane(true, new WaitingFetches(), context.threads().newSignal());
-        start("fetch-", threadCount, files);
+        this.files = newLane("fetch-", threadCount);
+        this.largeFiles = newLane("fetch-large-", LARGE_THREADS);
+        this.tails = newLane("fetch-tail-", TAIL_THREADS);
+        start(files);
     }
 
-    private void start(String name, int threadCount, Lane lane) {
-        for (int i = 0; i < threadCount; i++) {
-            threads.add(context.threads().start(name + i, () -> run(lane)));
+    private Lane newLane(String name, int threadCount) {
+        return new Lane(name, threadCount, new AtomicBoolean(), new WaitingFetches(), context.threads().newSignal());
+    }
+
+    private void start(Lane lane) {
+        if (lane.isStarted().compareAndSet(false, true)) {
+            for (int i = 0; i < lane.threadCount(); i++) {
+                threads.add(context.threads().start(lane.name() + i, () -> run(lane)));
+            }
         }
     }
 
     private Lane laneOf(PartFact part) {
-        return part.isCold() ? tails : files;
+        if (part.isCold()) {
+            return tails;
+        }
+        return part.level() > 0 && part.sizeBytes() >= LARGE_BYTES ? largeFiles : files;
     }
 
     private WaitingFetches lineOf(Fetch fetch) {
@@ -100,9 +114,7 @@ final class FetchQueue implements AutoCloseable {
                 lineOf(fetch).add(fetch);
             }
         }
-        if (part.isCold() && hasTailThreads.compareAndSet(false, true)) {
-            start("fetch-tail-", TAIL_THREADS, tails);
-        }
+        start(laneOf(part));
         laneOf(part).work().raise();
     }
 
@@ -153,7 +165,8 @@ final class FetchQueue implements AutoCloseable {
 
     /** The parts of a table of which some bytes may have been received. */
     synchronized List<PartId> begun(TableReplica table) {
-        return Stream.concat(underWay.stream(), files.waiting().of(table))
+        return Stream.of(underWay.stream(), files.waiting().of(table), largeFiles.waiting().of(table))
+                .flatMap(some -> some)
                 .filter(fetch -> fetch.table() == table)
                 .map(fetch -> fetch.part().partId())
                 .toList();
@@ -174,7 +187,7 @@ final class FetchQueue implements AutoCloseable {
 
     private void run(Lane lane) {
         for (Fetch fetch = take(lane); fetch != null; fetch = take(lane)) {
-            if (lane.isCold()) {
+            if (fetch.part().isCold()) {
                 fetchTail(fetch);
             } else {
                 fetchBatch(fetch);
@@ -252,14 +265,16 @@ final class FetchQueue implements AutoCloseable {
     /** How many threads transfer a part of each table. */
     private synchronized Map<TableReplica, Long> threadCounts(Lane lane) {
         return underWay.stream()
-                .filter(fetch -> fetch.state() == FetchState.FETCHING && fetch.part().isCold() == lane.isCold())
+                .filter(fetch -> fetch.state() == FetchState.FETCHING && laneOf(fetch.part()).equals(lane))
                 .collect(Collectors.groupingBy(Fetch::table, Collectors.counting()));
     }
 
-    /** Whether a table waits that has fewer threads than this one. */
-    private synchronized boolean isAnotherTableOwedAThread(TableReplica table) {
-        Map<TableReplica, Long> counts = threadCounts(files);
-        return next(files).filter(other -> counts.getOrDefault(other.table(), 0L) < counts.getOrDefault(table, 0L))
+    /** Whether a table waits in the lane of this fetch that has fewer of its threads. */
+    private synchronized boolean isAnotherTableOwedAThread(Fetch fetch) {
+        Lane lane = laneOf(fetch.part());
+        Map<TableReplica, Long> counts = threadCounts(lane);
+        return next(lane)
+                .filter(other -> counts.getOrDefault(other.table(), 0L) < counts.getOrDefault(fetch.table(), 0L))
                 .isPresent();
     }
 
@@ -351,7 +366,7 @@ final class FetchQueue implements AutoCloseable {
             return Optional.empty();
         }
         PartDownload download = new PartDownload(context, fetch.table().tableId(), part, fetch::become, speeds,
-                peer -> !fetch.hadBadCopy() && (speeds.isSlow(peer) || isAnotherTableOwedAThread(fetch.table())));
+                peer -> !fetch.hadBadCopy() && (speeds.isSlow(peer) || isAnotherTableOwedAThread(fetch)));
         Optional<PartImports.Verified> file = askPeers(fetch, download);
         if (download.hasBadCopy()) {
             fetch.markBadCopy();
@@ -435,6 +450,7 @@ final class FetchQueue implements AutoCloseable {
     public void close() {
         isClosed = true;
         files.work().raise();
+        largeFiles.work().raise();
         tails.work().raise();
         for (Task thread : threads) {
             thread.interrupt();

@@ -1,5 +1,6 @@
 package io.millrace.storage.replica;
 
+import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.replica.ReplicaStatus;
 import io.millrace.storage.transfer.PeerAddress;
 import java.util.List;
@@ -23,7 +24,7 @@ final class Peers {
     private static final int FRESH_READ_TIMES = 10;
 
     /** A live replica and where its node serves parts. */
-    record Peer(String replica, PeerAddress address) {}
+    record Peer(String replica, NodeInfo node, PeerAddress address) {}
 
     private record Known(List<Peer> peers, long staleAtNs) {}
 
@@ -117,7 +118,8 @@ final class Peers {
     private Optional<Peer> peer(ReplicaStatus replica) {
         return context.members()
                 .find(replica.state().node())
-                .flatMap(node -> context.transfers().address(node.addresses()))
-                .map(address -> new Peer(replica.replica(), address));
+                .flatMap(node -> context.transfers()
+                        .address(node.addresses())
+                        .map(address -> new Peer(replica.replica(), node, address)));
     }
 }

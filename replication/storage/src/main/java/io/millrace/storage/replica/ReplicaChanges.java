@@ -2,6 +2,7 @@ package io.millrace.storage.replica;
 
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.member.NodeInfo;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
 import io.millrace.storage.transfer.PeerAddress;
@@ -91,6 +92,16 @@ public final class ReplicaChanges {
     /** The other live replicas. The answer may be a second old. */
     public List<String> livePeers() {
         return fetches.peers().of(replica).stream().map(Peers.Peer::replica).toList();
+    }
+
+    /** The node of another live replica. */
+    public Optional<NodeInfo> nodeOf(String other) {
+        return fetches.peers()
+                .of(replica)
+                .stream()
+                .filter(each -> each.replica().equals(other))
+                .map(Peers.Peer::node)
+                .findFirst();
     }
 
     /** Where another live replica is asked. */
