@@ -39,6 +39,7 @@ final class MergeWork {
     private final Dice dice;
     private final MergeLimits limits;
     private final MergeSettings settings;
+    private final boolean isShared;
 
     MergeWork(World world) {
         this.world = world;
@@ -49,6 +50,7 @@ final class MergeWork {
                 Duration.ofMillis(dice.spread(1, 3_000)),
                 Duration.ofMillis(dice.spread(1, 3_000)), Duration.ofMillis(dice.spread(1, 5_000)));
         this.settings = new MergeSettings(dice.between(2, 6), 1 << 30, dice.spread(1, 3_000), dice.between(2, 12), 0);
+        this.isShared = world.dice("shared merges").oneIn(2);
     }
 
     Merges startOn(NodeProcess process, ReplicaContext context) {
@@ -58,6 +60,11 @@ final class MergeWork {
                     () -> world.ttlWork().recipe(new ChangingRecipe(world, target.layout(), settings()))));
         }
         return merges;
+    }
+
+    /** In half of the worlds, executors offer every merge to the others. */
+    long leastSharedBytes() {
+        return isShared ? 0 : Long.MAX_VALUE;
     }
 
     private MergeSettings settings() {

@@ -237,15 +237,19 @@ final class NodeProcess {
         node.rejoined();
         merges = world.mergeWork().startOn(this, context);
         kept.push(merges());
+        NodeCalls calls = world.calls().start(node.name(), process, threads);
+        kept.push(calls);
+        merges().share(calls, world.mergeWork().leastSharedBytes());
         kept.push(world.recoveryWork().startOn(this, context));
         if (world.shardWork().isOn()) {
-            startSharded();
+            startSharded(calls);
         }
         if (world.coldWork().isOn()) {
-            NodeCalls calls = world.calls().start(node.name(), process, threads);
-            kept.push(calls);
             kept.push(untilDone(world.coldWork().sweepsOf(this, context, calls)::start));
         }
+        // The cluster is upgraded at some moment, and from then on parts are pending before the database has them.
+        kept.push(opened.pending()
+                .start(context.loops(), Duration.ofMillis(dice.between(0, 5_000)), () -> dice.between(0, 3) > 0));
         KafkaTableConsumer made2 = newConsumer(ledgers, instance);
         consumer = made2;
         made2.start();
@@ -254,7 +258,8 @@ final class NodeProcess {
                 world.plan().hashWindow());
         kept.push(untilDone(() -> new LogMaintenance(all, context, new Leases(znodes, ephemerals), "", limits,
                 () -> {})));
-        kept.push(new Scrub(all, context, new ScrubLimits(Duration.ofMillis(1_500), 1 << 20)));
+        // Each round checks all parts, as the judge expects after the calm. A tiny part counts as 64 KiB.
+        kept.push(new Scrub(all, context, new ScrubLimits(Duration.ofMillis(1_500), 1 << 28)));
         if (isStopping) {
             throw new Stopped();
         }
@@ -262,15 +267,13 @@ final class NodeProcess {
         world.trace(process, "is ready");
     }
 
-    private void startSharded() {
+    private void startSharded(NodeCalls calls) {
         String shard = world.shardWork().shardOf(node);
         Map<UUID, TableReplica> opened = new HashMap<>();
         for (ShardedTable table : ShardedTable.values()) {
             opened.put(table.id(), untilDone(() -> replicas().open(
                     new ReplicaSpec(table.id(), table.path(shard), node.name(), Tables.SPLIT.layout(), "simulated"))));
         }
-        NodeCalls calls = world.calls().start(node.name(), process, threads);
-        kept.push(calls);
         sharded = new ShardProcess(world.shardWork(), shard, Objects.requireNonNull(inserter), calls, merges(), opened);
     }
 
@@ -312,7 +315,8 @@ final class NodeProcess {
     private KafkaTableConsumer newConsumer(Ledgers ledgers, String instance) {
         Plan plan = world.plan();
         KafkaTableSettings settings = new KafkaTableSettings("broker:1", List.of(Tables.TOPIC), Tables.GROUP,
-                "TabSeparated", "", "", plan.consumersPerNode(), plan.maxBlockRows(), ErrorMode.DEFAULT, 1_000_000,
+                "TabSeparated", "", "", plan.consumersPerNode(), plan.maxBlockRows(), plan.maxBlockRows(),
+                ErrorMode.DEFAULT, 1_000_000,
                 50, plan.flushInterval(), Duration.ofMillis(500), Duration.ofMillis(100), 1, 0,
                 ReadSettings.DEFAULT, OutputSettings.DEFAULT, PositionSettings.NONE,
                 KafkaTableSettings.ClientSettings.NONE, Map.of());

@@ -32,6 +32,11 @@ public record UnknownField(String name, long messages, Origin first, String exam
         return new UnknownField(name, messages + later.messages, first, typed.example, typed.type);
     }
 
+    /** For a name that there is no room for. */
+    public UnknownField asOther() {
+        return new UnknownField(OTHERS, messages, first, "", "");
+    }
+
     /** For messages that are not stored yet, and will be read again. */
     public UnknownField uncounted() {
         return new UnknownField(name, 0, first, example, type);

@@ -67,6 +67,10 @@ public final class UnknownFields {
         return name.length >= watched.length && Arrays.equals(name, 0, watched.length, watched, 0, watched.length);
     }
 
+    public boolean addsColumns() {
+        return addsColumns;
+    }
+
     public int keptColumn() {
         return keptColumn;
     }

@@ -1,9 +1,11 @@
 package io.millrace.ingest.block;
 
+import io.millrace.ingest.fetch.BatchSlice;
 import io.millrace.ingest.fetch.MessageRun;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -11,9 +13,28 @@ import org.jspecify.annotations.Nullable;
 /** What polls brought and no block has taken yet. Owned by the consumer's thread. */
 public final class PolledRecords {
     private final Deque<MessageRun> runs = new ArrayDeque<>();
+    private final IdentityHashMap<MessageRun, DecodedSlice> decoded = new IdentityHashMap<>();
 
     public void add(Collection<MessageRun> polled) {
         runs.addAll(polled);
+    }
+
+    /** Puts what was cut off the first run back in front of it. */
+    public void addFirst(List<BatchSlice> slices) {
+        slices.reversed().forEach(runs::addFirst);
+    }
+
+    public void decoded(MessageRun slice, DecodedSlice rows) {
+        decoded.put(slice, rows);
+    }
+
+    /** What was decoded ahead of a run, once. */
+    public @Nullable DecodedSlice takeDecoded(MessageRun run) {
+        return decoded.remove(run);
+    }
+
+    public boolean hasDecoded() {
+        return !decoded.isEmpty();
     }
 
     @Nullable
@@ -22,7 +43,7 @@ public final class PolledRecords {
     }
 
     public void removeFirst() {
-        runs.removeFirst();
+        decoded.remove(runs.removeFirst());
     }
 
     public boolean isEmpty() {
@@ -35,9 +56,11 @@ public final class PolledRecords {
 
     public void clear() {
         runs.clear();
+        decoded.clear();
     }
 
     public void drop(Collection<TopicPartition> partitions) {
         runs.removeIf(run -> partitions.contains(run.topicPartition()));
+        decoded.keySet().removeIf(run -> partitions.contains(run.topicPartition()));
     }
 }

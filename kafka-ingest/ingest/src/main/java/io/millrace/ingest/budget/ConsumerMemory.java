@@ -13,6 +13,7 @@ public final class ConsumerMemory implements AutoCloseable {
     /** A fifth of a share or grant is for fetch responses. */
     private static final int FETCH_PART = 5;
     private static final int UNPACK_PART = 10;
+    private static final long MAX_BLOCK_BYTES = 256L << 20;
     private static final double MAX_VIEW_FACTOR = 1 << 16;
     private static final long LEAST_STEP_BYTES = 16 << 10;
     private static final long MAX_STEP_BYTES = 2 << 20;
@@ -59,6 +60,16 @@ public final class ConsumerMemory implements AutoCloseable {
     /** For work outside a node. */
     public static ConsumerMemory unlimited() {
         return new ConsumerMemory(IngestBudget.unlimited(), () -> {});
+    }
+
+    /**
+     * The size at which blocks are cut on a node with this heap, if that is more than the least. It is the block of one grant, so it does not
+     * shrink with the number of consumers.
+     */
+    public static long blockBytesFor(long heapBytes) {
+        long grantBytes = IngestBudget.ceilingBytesFor(heapBytes) / IngestBudget.TURNS_AT_ONCE;
+        return Math.min(MAX_BLOCK_BYTES,
+                (grantBytes - grantBytes / FETCH_PART - grantBytes / UNPACK_PART) / (COPIES + 1));
     }
 
     private long cost(Rooms of) {
@@ -154,14 +165,23 @@ public final class ConsumerMemory implements AutoCloseable {
 
     /** Call it before the open block outgrows its reservation. If false, the block is to be cut. */
     public boolean admitsBlock(long bytes) {
+        if (growBlock(bytes)) {
+            return true;
+        }
+        isShort |= rooms.blockBytes() < turn().blockBytes() / 2; // such blocks would make too many parts
+        return false;
+    }
+
+    /** The same for rows that can also come later, one by one. A refusal changes nothing. */
+    public boolean tryBlock(long bytes) {
+        return bytes <= rooms.blockBytes() || growBlock(bytes);
+    }
+
+    private boolean growBlock(long bytes) {
         long room = rooms.blockBytes();
         long wanted = Math.min(blockWithin(account.shareBytes(), rooms.unpackBytes()),
                 Math.max(bytes, room + Math.clamp(room, LEAST_STEP_BYTES, MAX_STEP_BYTES)));
-        if (wanted >= bytes && tryRooms(rooms.withBlock(wanted))) {
-            return true;
-        }
-        isShort |= room < turn().blockBytes() / 2; // such blocks would make too many parts
-        return false;
+        return wanted >= bytes && tryRooms(rooms.withBlock(wanted));
     }
 
     /** Call it before decoding a message larger than the block's reservation. If false, the consumer is short of memory. */

@@ -19,7 +19,7 @@ public final class IngestBudget {
     static final Duration TIMEOUT = Duration.ofSeconds(15);
     /** A waiter asks twice a second. One that has not for so long is busy or hangs, and loses its place. */
     static final Duration SILENCE = Duration.ofSeconds(6);
-    private static final int TURNS_AT_ONCE = 6;
+    static final int TURNS_AT_ONCE = 6;
     /** This part of the statements' budget is never borrowed. */
     private static final int SPARED_PART = 8;
 
@@ -47,8 +47,12 @@ public final class IngestBudget {
 
     /** Three sixteenths of the heap, and as much again if statements leave it. With their half, eleven sixteenths are given out. */
     public static IngestBudget ofHeap(MemoryBudget statements) {
-        long floorBytes = Runtime.getRuntime().maxMemory() / 16 * 3;
-        return new IngestBudget(floorBytes, 2 * floorBytes, statements, Ticker.SYSTEM);
+        long ceilingBytes = ceilingBytesFor(Runtime.getRuntime().maxMemory());
+        return new IngestBudget(ceilingBytes / 2, ceilingBytes, statements, Ticker.SYSTEM);
+    }
+
+    static long ceilingBytesFor(long heapBytes) {
+        return heapBytes / 16 * 6;
     }
 
     /** For work outside a node. */

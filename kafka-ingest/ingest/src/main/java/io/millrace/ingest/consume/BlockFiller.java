@@ -2,6 +2,8 @@ package io.millrace.ingest.consume;
 
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.DecoderUnavailableException;
+import io.millrace.ingest.block.BlockLimits;
+import io.millrace.ingest.block.DecodedSlice;
 import io.millrace.ingest.block.KeptMessage;
 import io.millrace.ingest.block.MessageRows;
 import io.millrace.ingest.block.PoisonException;
@@ -21,17 +23,18 @@ import io.millrace.values.text.ChangedTimes;
 import io.millrace.values.text.UnknownSchemaException;
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 
 /** Moves polled records into the open block until it is full (consume.3 and consume.4). Owned by the consumer's thread. */
 final class BlockFiller {
     private static final int LEAST_EXPECTED_ROWS = 256;
     /** Each unknown schema id costs requests. After this long with them, filling yields to the consumer's other work. */
     private static final long ASKING_NS = 250_000_000;
+    /** After this many blocks within the usual limits, a larger one is tried again. */
+    private static final int USUAL_BLOCKS = 100;
 
     private final BlockRules blocks;
     private final Subscription subscription;
@@ -41,6 +44,7 @@ final class BlockFiller {
     private final ConsumerMemory memory;
     private final PolledRecords polled = new PolledRecords();
     private final Tracing tracing = new Tracing();
+    private final DecodeAhead ahead;
     private Set<VirtualColumn> virtuals = EnumSet.noneOf(VirtualColumn.class);
     private RecordDecoder decoder;
     private OpenBlock open;
@@ -55,7 +59,10 @@ final class BlockFiller {
     private long fillStartNs;
     private boolean isOverdue;
     private boolean hasDecoded;
-
+    /** Cleared for the rest of a block when a slice was decoded in vain. */
+    private boolean decodesAhead;
+    /** How many more blocks keep to the usual limits. */
+    private int usualBlocksLeft;
     /** The most that the builders have held. */
     private long builderBytes;
     /** The next message is expected to be like the last. */
@@ -69,6 +76,7 @@ final class BlockFiller {
         this.timing = timing;
         this.assignment = assignment;
         this.log = log;
+        this.ahead = new DecodeAhead(blocks, memory);
         this.decoder = blocks.decoders().get();
         this.rows = new BlockBuilder(blocks.schema(), LEAST_EXPECTED_ROWS);
         this.virtualColumns = new VirtualColumns(virtuals, blocks.table(), LEAST_EXPECTED_ROWS);
@@ -93,13 +101,22 @@ final class BlockFiller {
         long sizeBytes = Math.max(open.sizeBytes(), rows.sizeBytes());
         builderBytes = Math.max(builderBytes, sizeBytes);
         ClosedBlock closed = open.close(subscription.ledgers().newToken(), subscription.group(), spare,
-                decoder.unknownFields().take());
+                decoder.unknownFields().take(), blocks.pool());
+        usualBlocksLeft = Math.max(0, usualBlocksLeft - 1);
         spare = new SpareArrays();
-        if (memory.cut(sizeBytes) || rows.sizeBytes() > 2 * blocks.limits().maxBytes()) {
+        if (memory.cut(sizeBytes) || rows.sizeBytes() > 2 * blocks.largeLimits().maxBytes()) {
             renewBuilders(); // do not keep builders that one giant message has inflated
         }
         open = newBlock();
         return closed;
+    }
+
+    /** Makes the next blocks keep to the usual limits. False if this one did. */
+    boolean fallBack(ClosedBlock failed) {
+        boolean wasLarge = usualBlocksLeft == 0 && !blocks.largeLimits().equals(blocks.limits())
+                && failed.counts().messages() > 1;
+        usualBlocksLeft = USUAL_BLOCKS;
+        return wasLarge;
     }
 
     /** A block that was cut and is settled; its rows are not read any more. */
@@ -169,6 +186,7 @@ final class BlockFiller {
             hasDecoded = false;
             renewDecoder();
         }
+        ahead.release();
         builderBytes = 0;
         spare = new SpareArrays();
         rows = new BlockBuilder(blocks.schema(), LEAST_EXPECTED_ROWS);
@@ -180,6 +198,7 @@ final class BlockFiller {
         rows.clear();
         decoder.unknownFields().clear();
         decodeNs = 0;
+        decodesAhead = true;
         Set<VirtualColumn> wanted = askedFor();
         if (wanted.equals(virtuals)) {
             virtualColumns.clear();
@@ -191,8 +210,9 @@ final class BlockFiller {
     }
 
     private OpenBlock emptyBlock() {
+        BlockLimits limits = usualBlocksLeft > 0 ? blocks.limits() : blocks.largeLimits();
         return new OpenBlock(rows, virtualColumns, tracing.newTrace(),
-                blocks.limits().withAgeOfAtLeast(blocks.sink().leastBlockAge()), timing.nowNs());
+                limits.withAgeOfAtLeast(blocks.sink().leastBlockAge()), timing.nowNs());
     }
 
     /** The virtual columns that the views want now. */
@@ -228,10 +248,10 @@ final class BlockFiller {
                 break;
             }
             try {
-                if (partition == null || partition.phase() != PartitionPhase.RUNNING || !fill(run, partition)) {
+                if (partition == null || partition.phase() != PartitionPhase.RUNNING) {
                     polled.drop(Set.of(run.topicPartition()));
-                } else if (!run.hasNext()) {
-                    polled.removeFirst();
+                } else {
+                    fillFirst(run, partition);
                 }
             } catch (ShortOfMemoryException e) {
                 forgetPolled();
@@ -241,36 +261,88 @@ final class BlockFiller {
             decodeNs += timing.nowNs() - startNs;
             log.read(open.messageCount() - messages, open.rowCount() - rows, open.payloadBytes() - bytes);
         }
-        ChangedTimes changed = decoder.changedTimes();
+        report(decoder.changedTimes());
+    }
+
+    private void report(ChangedTimes changed) {
         if (changed.count() > 0) {
             log.changedDates(changed.count(), changed.firstUnasked());
             changed.clear();
         }
     }
 
-    /** False if the topic partition stands still and the rest of its records is of no use. */
-    private boolean fill(MessageRun run, OwnedPartition partition) {
+    private void fillFirst(MessageRun polledFirst, OwnedPartition partition) {
         isUsed = true;
         hasDecoded = true;
+        boolean isCut = mayDecodeAhead(polledFirst, partition) && ahead.start(polled, polledFirst, open, virtuals);
+        MessageRun run = isCut ? Objects.requireNonNull(polled.first()) : polledFirst;
         open.enter(partition);
-        while (run.hasNext() && !open.isFull() && !isOverdue && hasRoom()) {
+        DecodedSlice slice = polled.takeDecoded(run);
+        if (slice != null && isUsable(slice, partition)) {
+            if (!hasRoom(slice.rows().sizeBytes())) {
+                polled.decoded(run, slice); // for the next block
+                return;
+            }
+            open.add(slice);
+            report(slice.changedTimes());
+            if (slice.isWhole()) {
+                passToEndOf(run);
+                polled.removeFirst();
+                return;
+            }
+        } else if (slice != null || isCut) {
+            decodesAhead = false;
+        }
+        switch (fill(run, partition)) {
+            case STANDS_STILL -> polled.drop(Set.of(run.topicPartition()));
+            case ENDED -> {
+                passToEndOf(run);
+                polled.removeFirst();
+            }
+            case GOES_ON -> {} // in the next block, or on the pool
+        }
+    }
+
+    private boolean mayDecodeAhead(MessageRun run, OwnedPartition partition) {
+        return ahead.divides(run) && decodesAhead && !polled.hasDecoded() && !open.isTraced()
+                && partition.suspectOffset() < partition.readOffset();
+    }
+
+    /** The type of a new column has to fit all values of the block, so one decoder must see them. */
+    private boolean isUsable(DecodedSlice slice, OwnedPartition partition) {
+        return slice.virtuals().equals(virtuals) && partition.suspectOffset() < slice.first().offset()
+                && open.takes(slice)
+                && !(decoder.unknownFields().addsColumns()
+                        && slice.unknownFields().stream().anyMatch(field -> !field.type().isEmpty()));
+    }
+
+    /** Why decoding a run has stopped. */
+    private enum Stop {
+        ENDED, GOES_ON,
+        /** Its topic partition does, and the rest of its records is of no use. */
+        STANDS_STILL
+    }
+
+    /** Decodes on this thread. */
+    private Stop fill(MessageRun run, OwnedPartition partition) {
+        while (run.hasNext() && !open.isFull() && !isOverdue && hasRoom(lastMessageBytes)) {
             Message message = run.next();
             if (message.offset() < partition.readOffset()) {
-                continue; // delivered twice
+                continue; // delivered twice, or decoded ahead
             }
             lastMessageBytes = message.valueLength();
             if (lastMessageBytes >= memory.blockRoomBytes() && !memory.admitsMessage(lastMessageBytes + 1L)) {
                 forgetPolled();
-                return false;
+                return Stop.STANDS_STILL;
             }
             try {
                 if (message.offset() == partition.suspectOffset() && !passesViews(message, partition)) {
-                    return false;
+                    return Stop.STANDS_STILL;
                 }
                 open.add(message, decoder);
             } catch (UserException e) {
                 if (waitsForRegistry(message, partition, e) || !broken(message, partition, e)) {
-                    return false;
+                    return Stop.STANDS_STILL;
                 }
                 partition.backoff().reset(); // the next id that a slow registry is asked for starts with a short pause
             } catch (DecoderUnavailableException e) {
@@ -278,21 +350,25 @@ final class BlockFiller {
                         + e.getMessage();
                 log.record(why);
                 waitAtMessage(partition, PartitionPhase.DECODER_UNAVAILABLE, why);
-                return false;
+                return Stop.STANDS_STILL;
+            }
+            if (mayDecodeAhead(run, partition)) {
+                return Stop.GOES_ON;
             }
         }
-        @Nullable
-        OffsetAndMetadata next = run.nextPosition();
-        if (!run.hasNext() && next != null) {
-            Optional<Integer> epoch = next.leaderEpoch();
-            open.passTo(next.offset(), epoch.orElse(-1));
-        }
-        return true;
+        return run.hasNext() ? Stop.GOES_ON : Stop.ENDED;
     }
 
-    /** Whether another message fits into the open block. If not, the block is full. */
-    private boolean hasRoom() {
-        long sizeBytes = open.sizeBytes() + lastMessageBytes;
+    private void passToEndOf(MessageRun run) {
+        OffsetAndMetadata next = run.nextPosition();
+        if (next != null) {
+            open.passTo(next.offset(), next.leaderEpoch().orElse(-1));
+        }
+    }
+
+    /** Whether so much more fits into the open block. If not, the block is full. */
+    private boolean hasRoom(long moreBytes) {
+        long sizeBytes = open.sizeBytes() + moreBytes;
         if (sizeBytes <= memory.blockRoomBytes() || open.messageCount() == 0 || memory.admitsBlock(sizeBytes)) {
             return true;
         }

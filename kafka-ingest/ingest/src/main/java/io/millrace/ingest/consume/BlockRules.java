@@ -1,5 +1,6 @@
 package io.millrace.ingest.consume;
 
+import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.RecordDecoder;
@@ -12,6 +13,9 @@ import java.util.function.Supplier;
  *
  * @param decoders   makes the decoder of one consumer
  * @param skipBroken broken messages passed over per block
+ * @param limits     those that a block keeps to after a larger one has touched too many table partitions
+ * @param largeLimits those of all other blocks
+ * @param pool       where large runs are decoded
  */
 record BlockRules(String table, Schema schema, Supplier<RecordDecoder> decoders, ErrorMode errorMode, long skipBroken,
-        BlockLimits limits, BlockSink sink) {}
+        BlockLimits limits, BlockLimits largeLimits, ThreadPool pool, BlockSink sink) {}

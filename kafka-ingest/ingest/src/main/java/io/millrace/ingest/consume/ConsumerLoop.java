@@ -249,6 +249,10 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
                 dropBoth();
                 turns.startOver(timing.nowNs());
             }
+            case Result.Failed(UserException e) when e.code() == ErrorCode.TOO_MANY_PARTS && filler.fallBack(block) -> {
+                log.record("a block is read again in smaller ones: " + e.describe());
+                dropBoth();
+            }
             case Result.Failed(StaleBlockException e) -> {
                 log.record("a block is read again: " + e.getMessage());
                 dropBoth();

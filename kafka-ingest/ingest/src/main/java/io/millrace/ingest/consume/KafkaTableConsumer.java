@@ -4,6 +4,7 @@ import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Signal;
+import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.formats.input.RowDecoder;
@@ -82,10 +83,20 @@ public final class KafkaTableConsumer implements AutoCloseable {
      * What a consumer needs from the node.
      *
      * @param baseFormat format settings of the server; those of the table are laid over them
+     * @param pool       where large runs are decoded
+     * @param largeBlockBytes at which blocks are cut, if it is more than the tuning says
      */
     public record Environment(Ledgers ledgers, FormatSettings baseFormat, Tuning tuning, Threads threads, Ticker ticker,
             InstantSource clock, RandomGenerator random, Failpoints failpoints, Meters meters, IngestBudget memory,
-            ShardRules shards) {}
+            ShardRules shards, ThreadPool pool, long largeBlockBytes) {
+        /** Consumers decode on their own threads, and blocks keep to the tuning's size. */
+        public Environment(Ledgers ledgers, FormatSettings baseFormat, Tuning tuning, Threads threads, Ticker ticker,
+                InstantSource clock, RandomGenerator random, Failpoints failpoints, Meters meters, IngestBudget memory,
+                ShardRules shards) {
+            this(ledgers, baseFormat, tuning, threads, ticker, clock, random, failpoints, meters, memory, shards,
+                    ThreadPool.NONE, 0);
+        }
+    }
 
     /**
      * Contacts no broker.
@@ -117,13 +128,17 @@ public final class KafkaTableConsumer implements AutoCloseable {
         Supplier<RecordDecoder> decoders = decoders(identity.schema(), settings, environment.baseFormat());
         Objects.requireNonNull(decoders.get()); // fails now if the format is wrong
         Tuning tuning = environment.tuning();
+        BlockLimits limits = new BlockLimits(settings.maxBlockRows(), tuning.maxBlockBytes(), settings.flushInterval());
+        // Not for a table that skips so many broken messages in a block: it would meet its limit sooner.
+        BlockLimits large = new BlockLimits(settings.largeBlockRows(),
+                Math.max(tuning.maxBlockBytes(), environment.largeBlockBytes()), settings.flushInterval());
         this.setup = new ConsumerSetup(identity,
                 new Subscription(settings.group(), settings.topics(),
                         PositionPolicy.of(resetPolicy, settings.positions()), environment.ledgers(), topicIds,
                         new Pins(environment.shards(), environment.ledgers(), settings.group(), environment.ticker())),
                 new BlockRules(identity.table(), identity.schema(), decoders, settings.errorMode(),
                         settings.skipBrokenMessages(),
-                        new BlockLimits(settings.maxBlockRows(), tuning.maxBlockBytes(), settings.flushInterval()),
+                        limits, settings.skipBrokenMessages() > 0 ? limits : large, environment.pool(),
                         sink),
                 new Timing(environment.ticker(), environment.clock(), environment.random(), settings.pollTimeout(),
                         settings.reschedule(), tuning),

@@ -1,10 +1,13 @@
 package io.millrace.ingest.consume;
 
+import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.formats.unknown.UnknownField;
+import io.millrace.formats.unknown.UnknownFields;
 import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.block.BlockTrace;
+import io.millrace.ingest.block.DecodedSlice;
 import io.millrace.ingest.block.RecordDecoder;
 import io.millrace.ingest.block.Rejection;
 import io.millrace.ingest.block.RunOrder;
@@ -13,13 +16,17 @@ import io.millrace.ingest.block.VirtualColumns;
 import io.millrace.ingest.fetch.Message;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +55,11 @@ final class OpenBlock {
     /** Runs of rows of one topic partition, three ints each: index of the tally, first row, end row. */
     private int[] runs = new int[48];
     private int runCount;
+    /** By the number of their run, which has no rows in the builders. */
+    private final Map<Integer, Block> decodedRuns = new HashMap<>();
+    private final Map<String, UnknownField> decodedFields = new LinkedHashMap<>();
+    private int decodedRows;
+    private long decodedBytes;
     private @Nullable PartitionTally current;
     private long unmeasuredBytes;
     private long measuredBytes;
@@ -143,6 +155,36 @@ final class OpenBlock {
         passed(tally, message);
     }
 
+    /** Whether these messages of the entered topic partition can be added as they are. */
+    boolean takes(DecodedSlice slice) {
+        return slice.first().offset() >= entered().endOffsetExclusive() && slice.rows().rowCount() <= rowsLeft()
+                && !isTraced();
+    }
+
+    /** Adds messages that it {@link #takes}. */
+    void add(DecodedSlice slice) {
+        PartitionTally tally = entered();
+        if (slice.rows().rowCount() > 0) {
+            leave();
+            enter(tally.partition());
+            decodedRuns.put(runCount, slice.rows());
+            leave();
+            enter(tally.partition());
+            decodedRows += slice.rows().rowCount();
+            decodedBytes += slice.rows().sizeBytes();
+        }
+        slice.unknownFields().forEach(field -> addTo(decodedFields, field));
+        tally.add(slice);
+        messageCount += slice.messageCount();
+        payloadBytes += slice.payloadBytes();
+    }
+
+    private static void addTo(Map<String, UnknownField> fields, UnknownField field) {
+        boolean hasRoom = fields.size() < UnknownFields.MAX_NAMES || fields.containsKey(field.name());
+        fields.merge(hasRoom ? field.name() : UnknownField.OTHERS, hasRoom ? field : field.asOther(),
+                UnknownField::plus);
+    }
+
     /** Adds a broken message as one row of defaults with its text: stream mode. */
     void addBroken(Message message, String why) {
         PartitionTally tally = entered();
@@ -192,13 +234,24 @@ final class OpenBlock {
 
     /** Cut by rows, bytes or topic partitions: no further message may be added. */
     boolean isFull() {
-        return isCrowded || rows.rowCount() >= limits.maxRows() || trace.isFull()
-                || sizeBytes() >= limits.maxBytes();
+        return isCrowded || rowsLeft() <= 0 || trace.isFull() || bytesLeft() <= 0;
+    }
+
+    long rowsLeft() {
+        return limits.maxRows() - rowCount();
+    }
+
+    long bytesLeft() {
+        return limits.maxBytes() - sizeBytes();
+    }
+
+    boolean isTraced() {
+        return trace.isOn();
     }
 
     /** Roughly: the last messages count with their payload. */
     long sizeBytes() {
-        return measuredBytes + unmeasuredBytes + trace.sizeBytes();
+        return measuredBytes + unmeasuredBytes + decodedBytes + trace.sizeBytes();
     }
 
     /** There is no memory for more: it is full as it is. */
@@ -240,7 +293,7 @@ final class OpenBlock {
     }
 
     int rowCount() {
-        return rows.rowCount();
+        return rows.rowCount() + decodedRows;
     }
 
     long messageCount() {
@@ -261,20 +314,46 @@ final class OpenBlock {
      *
      * @param memory becomes the closed block's
      */
-    ClosedBlock close(String token, String group, SpareArrays memory, List<UnknownField> unknownFields) {
+    ClosedBlock close(String token, String group, SpareArrays memory, List<UnknownField> unknownFields,
+            ThreadPool pool) {
         leave();
         List<PartitionTally> inOrder = new ArrayList<>(tallies.values());
         inOrder.sort(CANONICAL);
-        RunOrder order = order(inOrder);
+        List<Integer> wanted = runsOf(inOrder);
         Block built = virtuals.buildWith(rows);
+        Block whole = decodedRuns.isEmpty() ? order(wanted).apply(built, memory) : joined(built, wanted, pool);
         inOrder.removeIf(tally -> !tally.hasAdvanced());
         inOrder.forEach(tally -> tally.partition().dispatched());
-        return new ClosedBlock(order.apply(built, memory), memory,
+        return new ClosedBlock(whole, decodedRuns.isEmpty() ? memory : new SpareArrays(),
                 inOrder.stream().map(PartitionTally::partition).toList(),
                 inOrder.stream().map(PartitionTally::range).toList(),
                 inOrder.stream().map(tally -> tally.advance(token)).toList(),
                 inOrder.stream().map(PartitionTally::firstMessageMs).toList(), token, group, counts(inOrder), trace,
-                unknownFields);
+                withDecoded(unknownFields));
+    }
+
+    /** Those of the builders come first: only they can have the types of new columns. */
+    private List<UnknownField> withDecoded(List<UnknownField> ofBuilders) {
+        Map<String, UnknownField> all = new LinkedHashMap<>();
+        for (UnknownField field : ofBuilders) {
+            UnknownField other = decodedFields.remove(field.name());
+            all.put(field.name(), other == null ? field
+                    : other.first().offset() < field.first().offset() ? other.plus(field) : field.plus(other));
+        }
+        decodedFields.values().forEach(field -> addTo(all, field));
+        return List.copyOf(all.values());
+    }
+
+    /** Shares nothing with the builders, since some piece is not theirs. */
+    private Block joined(Block built, List<Integer> wanted, ThreadPool pool) {
+        List<Block> pieces = wanted.stream()
+                .map(run -> Objects.requireNonNullElseGet(decodedRuns.get(run),
+                        () -> built.slice(runs[run * 3 + 1], runs[run * 3 + 2])))
+                .toList();
+        Schema schema = built.schema();
+        return new Block(schema, pool.map(schema.size(),
+                i -> Columns.concat(schema.field(i).type(), pieces.stream().map(piece -> piece.column(i)).toList())),
+                rowCount());
     }
 
     private ClosedBlock.Counts counts(List<PartitionTally> inOrder) {
@@ -283,17 +362,22 @@ final class OpenBlock {
                 inOrder.stream().mapToLong(PartitionTally::filteredCount).sum(), errorRows, 0);
     }
 
-    private RunOrder order(List<PartitionTally> inOrder) {
+    /** The numbers of their runs that have rows. */
+    private List<Integer> runsOf(List<PartitionTally> inOrder) {
         List<PartitionTally> byIndex = new ArrayList<>(tallies.values());
         List<List<Integer>> runsOf = new ArrayList<>();
         byIndex.forEach(tally -> runsOf.add(new ArrayList<>()));
         for (int run = 0; run < runCount; run++) {
-            if (runs[run * 3 + 2] > runs[run * 3 + 1]) {
+            if (runs[run * 3 + 2] > runs[run * 3 + 1] || decodedRuns.containsKey(run)) {
                 runsOf.get(runs[run * 3]).add(run);
             }
         }
         List<Integer> wanted = new ArrayList<>();
         inOrder.forEach(tally -> wanted.addAll(runsOf.get(byIndex.indexOf(tally))));
+        return wanted;
+    }
+
+    private RunOrder order(List<Integer> wanted) {
         boolean isOrdered = true;
         for (int i = 1; i < wanted.size(); i++) {
             isOrdered &= wanted.get(i) > wanted.get(i - 1);

@@ -5,6 +5,7 @@ import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.znode.Versioned;
+import io.millrace.ingest.block.DecodedSlice;
 
 /** What one block has of one topic partition. Owned by the consumer's thread. */
 final class PartitionTally {
@@ -48,6 +49,15 @@ final class PartitionTally {
 
     void deadLettered() {
         deadLettered++;
+    }
+
+    void add(DecodedSlice slice) {
+        inserted += slice.insertedCount();
+        filtered += slice.filteredCount();
+        skipped += slice.skippedCount();
+        readTo(slice.last().offset() + 1, slice.last().leaderEpoch());
+        took(slice.first().timestampMs());
+        took(slice.last().timestampMs());
     }
 
     long messageCount() {

@@ -7,6 +7,7 @@ import io.millrace.ingest.block.BlockTrace;
 import io.millrace.ingest.block.MessageRows;
 import io.millrace.ingest.block.RecordDecoder;
 import io.millrace.ingest.block.VirtualColumn;
+import io.millrace.ingest.budget.ConsumerMemory;
 import io.millrace.ingest.fetch.ListedRun;
 import io.millrace.ingest.fetch.Message;
 import io.millrace.ingest.fetch.MessageRun;
@@ -42,7 +43,8 @@ public final class RangeReader {
     private static final Duration POLL = Duration.ofMillis(100);
 
     /** Only the ranges of a merged part can be this large. */
-    private static final long MAX_BYTES = 3L * Tuning.DEFAULT.maxBlockBytes();
+    private static final long MAX_BYTES = 3L
+            * Math.max(Tuning.DEFAULT.maxBlockBytes(), ConsumerMemory.blockBytesFor(Runtime.getRuntime().maxMemory()));
 
     private final KafkaTableSettings settings;
     private final MessageRows rows;

@@ -25,6 +25,13 @@ final class AbortedTransactions {
         }
     }
 
+    /** For another reader of the same batches from here on. */
+    AbortedTransactions copy() {
+        AbortedTransactions copy = new AbortedTransactions(List.copyOf(ahead));
+        copy.aborting.addAll(aborting);
+        return copy;
+    }
+
     /**
      * Whether the batch is to be passed over.
      *

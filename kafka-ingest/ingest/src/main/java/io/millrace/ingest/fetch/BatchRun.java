@@ -1,7 +1,9 @@
 package io.millrace.ingest.fetch;
 
+import io.millrace.ingest.budget.ShortOfMemoryException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -32,11 +34,12 @@ import org.jspecify.annotations.Nullable;
  * then the records, compressed together. A record: its length, attributes (1 byte), and as zigzag varints the distance of its timestamp and
  * of its offset from those of the batch; the key's length (-1 for none) and bytes, the value's likewise, and the headers.
  */
-final class BatchRun implements MessageRun {
+final class BatchRun implements BatchSlice {
     private static final byte[] NO_ANSWER = {};
 
     private final TopicPartition topicPartition;
     private final long from;
+    private final int epoch;
     private final Reading reading;
     private final MemoryRecords records;
     private final AbortedTransactions aborted;
@@ -76,12 +79,20 @@ final class BatchRun implements MessageRun {
     BatchRun(TopicPartition topicPartition, MemoryRecords records, @Nullable List<AbortedTransaction> aborted,
             long from,
             int epoch, Reading reading) {
+        this(new AbortedTransactions(reading.isReadCommitted() ? aborted : null), topicPartition, records, from, epoch,
+                reading);
+    }
+
+    private BatchRun(AbortedTransactions aborted, TopicPartition topicPartition, MemoryRecords records, long from,
+            int epoch,
+            Reading reading) {
         this.topicPartition = topicPartition;
         this.from = from;
+        this.epoch = epoch;
         this.reading = reading;
         this.records = records;
         this.answer = arrayOf(records.buffer());
-        this.aborted = new AbortedTransactions(reading.isReadCommitted() ? aborted : null);
+        this.aborted = aborted;
         long next = from;
         int nextEpoch = epoch;
         try {
@@ -108,13 +119,68 @@ final class BatchRun implements MessageRun {
         return count == null ? Integer.MAX_VALUE : Math.max(0, count);
     }
 
-    /** At least as many as there are messages to come; many more if that cannot be told. */
-    long recordsAhead() {
+    /** Many more if that cannot be told. */
+    @Override
+    public long recordsAhead() {
         return unenteredRecords + (foreign == null ? leftRecords : Integer.MAX_VALUE) + (isReady ? 1 : 0);
     }
 
-    /** The whole answer, which stays in memory for as long as any of its runs does. Empty when the run is over. */
+    @Override
+    public int sizeBytes() {
+        return records.sizeInBytes();
+    }
 
+    @Override
+    public int divisibleBytes() {
+        return leftRecords > 0 || isReady || foreign != null ? 0 : records.sizeInBytes() - passedBytes;
+    }
+
+    @Override
+    public @Nullable BatchRun cutOff(int leastBytes, long mostRecords) {
+        int sizeBytes = 0;
+        long recordCount = 0;
+        for (RecordBatch each : ahead(divisibleBytes()).batches()) {
+            recordCount += count(each);
+            if (sizeBytes >= leastBytes || recordCount > mostRecords) {
+                break;
+            }
+            sizeBytes += each.sizeInBytes();
+        }
+        if (sizeBytes == 0) {
+            return null;
+        }
+        BatchRun head = new BatchRun(aborted.copy(), topicPartition, ahead(sizeBytes), from, epoch, reading);
+        for (int end = passedBytes + sizeBytes; passedBytes < end;) {
+            MutableRecordBatch passed = batches.next();
+            passedBytes += passed.sizeInBytes();
+            unenteredRecords -= count(passed);
+            try {
+                boolean _ = isAborted(passed);
+            } catch (KafkaException e) {
+                throw damaged(passed.baseOffset(), e);
+            }
+        }
+        giveBack();
+        return head;
+    }
+
+    private MemoryRecords ahead(int sizeBytes) {
+        ByteBuffer buffer = records.buffer();
+        return MemoryRecords.readableRecords(buffer.slice(buffer.position() + passedBytes, sizeBytes));
+    }
+
+    @Override
+    public MessageRun copy(long mostUnpackedBytes) {
+        LongConsumer room = bytes -> {
+            if (bytes > mostUnpackedBytes) {
+                throw new ShortOfMemoryException(bytes);
+            }
+        };
+        return new BatchRun(aborted.copy(), topicPartition, ahead(divisibleBytes()), from, epoch,
+                new Reading(reading.isReadCommitted(), reading.isChecked(), new ArrayDeque<>(), room));
+    }
+
+    /** The whole answer, which stays in memory for as long as any of its runs does. Empty when the run is over. */
     byte[] answer() {
         return answer;
     }

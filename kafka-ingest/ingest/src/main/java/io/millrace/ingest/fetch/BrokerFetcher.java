@@ -45,6 +45,11 @@ import org.jspecify.annotations.Nullable;
  * {@link #wakeup}.
  */
 public final class BrokerFetcher implements AutoCloseable {
+    /** The default of {@code max.partition.fetch.bytes}. Requests of this size grow with the lag; those of any other do not. */
+    public static final int USUAL_FETCH_BYTES = 2 << 20;
+
+    /** A longer wait for an answer counts as distance. */
+    private static final long NEAR_MS = 10;
     /** The retry pause for a topic partition that we are not authorized to read, so that the others are read meanwhile. */
     private static final long FORBIDDEN_MS = 1000;
     private static final long TOO_LONG_MS = 5000;
@@ -72,6 +77,8 @@ public final class BrokerFetcher implements AutoCloseable {
     private @Nullable KafkaException failure;
     /** The run that was taken last, whose answer is in memory until it is read. */
     private @Nullable BatchRun taken;
+    /** Since the last run was taken. */
+    private long waitedMs;
     /** Why an answer was too long, and when. */
     private String tooLong = "";
     private long tooLongMs;
@@ -327,7 +334,9 @@ public final class BrokerFetcher implements AutoCloseable {
                     : Optional.of(partition.lastEpoch());
             builder.add(tp,
                     new FetchRequest.PartitionData(partition.topicId(), partition.fetchOffset(),
-                            FetchRequest.INVALID_LOG_START_OFFSET, fetch.fetchSize, metadata.leaderEpoch(tp),
+                            FetchRequest.INVALID_LOG_START_OFFSET,
+                            fetch.fetchSize * (fetch.fetchSize == USUAL_FETCH_BYTES ? partition.fetchFactor() : 1),
+                            metadata.leaderEpoch(tp),
                             lastEpoch));
             questions.put(tp, new Question(partition, partition.seeks()));
         }
@@ -451,6 +460,8 @@ public final class BrokerFetcher implements AutoCloseable {
         partitions.remove(next.topicPartition()); // to the end
         partitions.put(next.topicPartition(), next);
         taken = next.waiting();
+        next.paceFetches(waitedMs >= NEAR_MS);
+        waitedMs = 0;
         return take(next);
     }
 
@@ -466,7 +477,9 @@ public final class BrokerFetcher implements AutoCloseable {
     /** Waits for answers, at most so long. */
     public void await(long timeoutMs) {
         recount();
-        network().poll(timeoutMs, time.milliseconds());
+        long startMs = time.milliseconds();
+        network().poll(timeoutMs, startMs);
+        waitedMs += timeoutMs > 0 ? time.milliseconds() - startMs : 0;
         recount();
     }
 

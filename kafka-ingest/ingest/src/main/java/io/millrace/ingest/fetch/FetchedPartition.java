@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /** How far a topic partition has been fetched. Owned by the consumer's thread. */
 final class FetchedPartition {
     private static final int NO_NODE = -1;
+    /** A portion of this many messages is cut between batches, so that it can be divided further. */
+    private static final int LEAST_RECORDS_BY_BATCH = 4096;
+    private static final int MOST_FETCH_FACTOR = 8;
 
     private final TopicPartition topicPartition;
     private boolean hasPosition;
@@ -38,6 +41,7 @@ final class FetchedPartition {
     private long restsUntilMs;
     /** Since when the leader that is known is older than what was read; -1 if it is not. */
     private long aheadSinceMs = -1;
+    private int fetchFactor = 1;
     private int preferredNode = NO_NODE;
     private long preferredUntilMs;
 
@@ -164,6 +168,20 @@ final class FetchedPartition {
         lastEpoch = run.nextPosition().leaderEpoch().orElse(-1);
     }
 
+    /** How many times the usual size a request asks for. */
+    int fetchFactor() {
+        return fetchFactor;
+    }
+
+    /** Call it when an answer is taken. Larger answers only help a reader that lags and has to wait for them. */
+    void paceFetches(boolean wasAwaited) {
+        if (fetchOffset >= endOffset) {
+            fetchFactor = 1;
+        } else if (wasAwaited) {
+            fetchFactor = Math.min(MOST_FETCH_FACTOR, 2 * fetchFactor);
+        }
+    }
+
     /** What has come and was not taken yet; null if nothing has. */
     @Nullable
     BatchRun waiting() {
@@ -213,6 +231,13 @@ final class FetchedPartition {
         }
         LimitedRun before = portion;
         if (run.recordsAhead() > limit) {
+            BatchRun head = limit < LEAST_RECORDS_BY_BATCH ? null : run.cutOff(Integer.MAX_VALUE, limit);
+            if (head != null) {
+                portion = null;
+                deliveredOffset = head.nextPosition().offset();
+                deliveredEpoch = head.nextPosition().leaderEpoch().orElse(-1);
+                return head;
+            }
             OffsetAndMetadata from = before == null ? new OffsetAndMetadata(deliveredOffset) : before.nextPosition();
             LimitedRun next = new LimitedRun(run, limit, from.offset(), from.leaderEpoch().orElse(-1));
             portion = next;

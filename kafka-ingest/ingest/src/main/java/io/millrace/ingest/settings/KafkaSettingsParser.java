@@ -78,7 +78,9 @@ final class KafkaSettingsParser {
                 : session.maxBlockSize();
         return new KafkaTableSettings(text("kafka_broker_list"), topics(text("kafka_topic_list")),
                 text("kafka_group_name"), text("kafka_format"), text("kafka_schema"), text("kafka_client_id"),
-                (int) consumers, blockRows, errorMode(), unsigned("kafka_skip_broken_messages", 0),
+                (int) consumers, blockRows,
+                values.containsKey("kafka_max_block_size") ? blockRows : Math.max(1, session.maxInsertBlockSize()),
+                errorMode(), unsigned("kafka_skip_broken_messages", 0),
                 (int) Math.min(Integer.MAX_VALUE, Math.min(batch, blockRows)),
                 millis("kafka_flush_interval_ms", session.streamFlushInterval()),
                 millis("kafka_poll_timeout_ms", session.streamPollTimeout()),

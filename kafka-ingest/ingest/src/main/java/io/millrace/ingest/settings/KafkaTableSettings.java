@@ -17,7 +17,8 @@ import java.util.Set;
  * @param formatSchema      {@code file:Message}, or empty
  * @param clientId          empty: the node chooses
  * @param consumerCount     1 or more
- * @param maxBlockRows      rows after which a block is cut
+ * @param maxBlockRows      rows of a block as ClickHouse cuts it: by default the consumers share {@code max_insert_block_size}
+ * @param largeBlockRows    the same without that division, which is where blocks are cut unless they must be small
  * @param skipBrokenMessages broken messages passed over per block, in {@link ErrorMode#DEFAULT}
  * @param pollMaxBatch      messages per poll
  * @param flushInterval     age at which a block is cut
@@ -29,7 +30,8 @@ import java.util.Set;
  * @param formatSettings    settings that are not {@code kafka_*}, for the format, as given
  */
 public record KafkaTableSettings(String brokerList, List<String> topics, String group, String format,
-        String formatSchema, String clientId, int consumerCount, long maxBlockRows, ErrorMode errorMode,
+        String formatSchema, String clientId, int consumerCount, long maxBlockRows, long largeBlockRows,
+        ErrorMode errorMode,
         long skipBrokenMessages, int pollMaxBatch, Duration flushInterval, Duration pollTimeout, Duration reschedule,
         int maxRowsPerMessage, int skipBytes, ReadSettings reading, OutputSettings output, PositionSettings positions,
         ClientSettings client,

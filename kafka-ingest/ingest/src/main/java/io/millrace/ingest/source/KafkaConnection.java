@@ -226,10 +226,10 @@ public final class KafkaConnection implements RecordSources, TopicIds {
         properties.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
         properties.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
         properties.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, 16 << 20);
-        properties.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 2 << 20);
+        properties.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, BrokerFetcher.USUAL_FETCH_BYTES);
         properties.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
         properties.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, 30_000);
-        properties.put(ConsumerConfig.RECEIVE_BUFFER_CONFIG, 1 << 20);
+        properties.put(ConsumerConfig.RECEIVE_BUFFER_CONFIG, -1); // any size would turn off the kernel's own tuning
         properties.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, pollMaxBatch);
         properties.put(ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
         properties.put(ConsumerConfig.METRIC_REPORTER_CLASSES_CONFIG, NO_REPORTERS);

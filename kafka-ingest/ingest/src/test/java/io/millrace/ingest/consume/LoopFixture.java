@@ -9,6 +9,7 @@ import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.formats.unknown.UnknownFields;
@@ -119,7 +120,7 @@ final class LoopFixture {
                         topicIds, pins),
                 new BlockRules("queue", TestNode.SCHEMA,
                         () -> new RecordDecoder(decoder, 0, List.of(), new ChangedTimes(), new UnknownFields()), mode,
-                        skipBroken, limits,
+                        skipBroken, limits, limits, ThreadPool.NONE,
                         sink),
                 new Timing(world.ticker(), InstantSource.fixed(Instant.EPOCH), random, Duration.ofMillis(500),
                         Duration.ofMillis(500), TUNING),

@@ -8,9 +8,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -390,5 +393,58 @@ final class BatchRunTest {
         assertThat(one.hasNext()).isTrue();
         var _ = read(other);
         assertThat(read(one)).isEqualTo(wanted);
+    }
+
+    @Test
+    void slicesAndTheRestGiveTheMessagesOfTheWholeRun() {
+        for (int seed = 0; seed < 100; seed++) {
+            Random dice = new Random(seed);
+            ByteBuffer buffer = ByteBuffer.allocate(1 << 18);
+            List<AbortedTransaction> aborted = new ArrayList<>();
+            Map<Long, Long> openSince = new HashMap<>();
+            long offset = 0;
+            for (int batch = 0; batch < 40; batch++) {
+                long producer = dice.nextInt(3);
+                if (openSince.containsKey(producer) && dice.nextInt(3) == 0) {
+                    long first = openSince.remove(producer);
+                    boolean aborts = dice.nextBoolean();
+                    if (aborts) {
+                        aborted.add(new AbortedTransaction().setProducerId(producer).setFirstOffset(first));
+                    }
+                    buffer.put(MemoryRecords.withEndTransactionMarker(offset++, 0, EPOCH, producer, (short) 0,
+                            new EndTransactionMarker(aborts ? ControlRecordType.ABORT : ControlRecordType.COMMIT, 0))
+                            .buffer());
+                } else {
+                    openSince.putIfAbsent(producer, offset);
+                    SimpleRecord[] some = Stream.generate(() -> new SimpleRecord(7, new byte[dice.nextInt(50)]))
+                            .limit(1 + dice.nextInt(9))
+                            .toArray(SimpleRecord[]::new);
+                    buffer.put(
+                            MemoryRecords
+                                    .withTransactionalRecords(offset,
+                                            dice.nextBoolean() ? Compression.NONE : Compression.lz4().build(),
+                                            producer, (short) 0, 0, EPOCH, some)
+                                    .buffer());
+                    offset += some.length;
+                }
+            }
+            MemoryRecords records = MemoryRecords.readableRecords(buffer.flip());
+            long from = dice.nextInt(3);
+            BatchRun rest = run(records, from, aborted);
+            List<String> pieced = new ArrayList<>();
+            for (int cuts = dice.nextInt(30); cuts > 0; cuts--) {
+                int most = dice.nextInt(25);
+                BatchRun slice = rest.cutOff(1 + dice.nextInt(900), most);
+                if (slice != null) {
+                    assertThat(slice.recordsAhead()).isLessThanOrEqualTo(most);
+                    List<String> copied = read(slice.copy(1 << 20));
+                    assertThat(read(slice)).isEqualTo(copied);
+                    pieced.addAll(copied);
+                }
+            }
+            pieced.addAll(read(rest));
+            assertThat(pieced).as("seed %d", seed).isEqualTo(read(run(records, from, aborted)));
+            assertThat(rest.nextPosition().offset()).isEqualTo(offset);
+        }
     }
 }

@@ -230,7 +230,7 @@ public final class Consumption implements AutoCloseable {
         return new ViewSink(table.name().toString(), () -> planOf(table), () -> planNamed(DeadLetterTables.LETTERS),
                 shards, services.kafka().maxPartitions(), services.contexts(),
                 services.storage().ticker(),
-                BlockStage.VIEWS.in(services.kafka().meters()));
+                BlockStage.VIEWS.in(services.kafka().meters()), services.storage().context().store().pool());
     }
 
     private InsertPlan planNamed(QualifiedName table) {

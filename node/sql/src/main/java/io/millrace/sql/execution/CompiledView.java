@@ -8,6 +8,8 @@ import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.operator.Operator;
 import io.millrace.sql.operator.Run;
+import io.millrace.sql.plan.ArrayJoinNode;
+import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.ScanNode;
@@ -22,6 +24,7 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.UserException;
@@ -30,16 +33,22 @@ import io.millrace.values.type.Columns;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A materialized view's query over blocks of its source table. Wherever the query names the source table, also in a subquery or
@@ -49,6 +58,18 @@ import java.util.function.Supplier;
 public final class CompiledView {
     private static final ScopedValue<LongConsumer> GROWTH = ScopedValue.newInstance();
 
+    private static final ScopedValue<Pool> POOL = ScopedValue.newInstance();
+    /** Each slice of a block is planned anew, which does not pay for fewer rows. */
+    private static final int LEAST_SLICE_ROWS = 4096;
+    private static final int MOST_SLICES = 64;
+
+    /** Threads of the caller's. */
+    @FunctionalInterface
+    public interface Pool {
+        /** The results of the pieces 0 to {@code count - 1}, in that order. Throws what the first failed piece did. */
+        <T> List<T> map(int count, IntFunction<T> piece);
+    }
+
     private final Query query;
     private final TableDefinition source;
     private final TableResolver resolver;
@@ -57,7 +78,10 @@ public final class CompiledView {
     private final Set<String> required;
     /** Whether the query reads more than the rows of the block as they pass. Its constants may then change from block to block. */
     private final boolean looksAside;
-    private final List<String> picked; // source column per result column, empty when more is computed
+    /** The source column of each result column that is merely passed on, by the result's position. */
+    private final Map<Integer, String> picked;
+    /** Whether the query over a block is the query over its slices, one after another. */
+    private final boolean isRowByRow;
 
     private CompiledView(Query query, TableDefinition source, TableResolver resolver, Supplier<QueryContext> contexts) {
         this.query = query;
@@ -77,6 +101,7 @@ public final class CompiledView {
         });
         this.required = Set.copyOf(names);
         this.picked = picks(planned);
+        this.isRowByRow = !looksAside && withoutErrorMode(planned.node()).steps().allMatch(CompiledView::isRowByRow);
     }
 
     /**
@@ -146,16 +171,49 @@ public final class CompiledView {
         return ScopedValue.where(GROWTH, growth).call(work::get);
     }
 
+    /** Runs work during which views that treat each row alone divide large blocks among these threads. Their rows stay the same. */
+    public static <T> T sharing(Pool pool, Supplier<T> work) {
+        return ScopedValue.where(POOL, pool).call(work::get);
+    }
+
     /** All rows of the query over one block; perhaps none. Columns of the block may be shared by the result. */
     public Block apply(Block block) {
-        if (!picked.isEmpty()) {
-            List<Column> columns = new ArrayList<>(picked.size());
-            for (String name : picked) {
-                columns.add(Columns.full(block.column(name)));
-            }
-            return new Block(schema, columns, block.rowCount());
+        if (picked.size() == schema.size()) {
+            return new Block(schema, IntStream.range(0, schema.size()).mapToObj(i -> pick(block, i)).toList(),
+                    block.rowCount());
         }
-        QueryContext context = contexts.get();
+        LongConsumer growth = GROWTH.orElse(_ -> {});
+        int sliceCount = Math.min(MOST_SLICES, block.rowCount() / LEAST_SLICE_ROWS);
+        return isRowByRow && sliceCount > 1 && POOL.isBound() ? applyInSlices(block, sliceCount, POOL.get(), growth)
+                : run(block, contexts.get(), growth);
+    }
+
+    private Column pick(Block block, int position) {
+        return Columns.full(block.column(Objects.requireNonNull(picked.get(position))));
+    }
+
+    private Block applyInSlices(Block block, int sliceCount, Pool pool, LongConsumer growth) {
+        // Made on this thread, which knows the time of the block.
+        List<QueryContext> ofSlices = Stream.generate(contexts).limit(sliceCount).toList();
+        long[] sizeBytes = new long[sliceCount];
+        int rowsEach = Math.ceilDiv(block.rowCount(), sliceCount);
+        List<Block> results = pool.map(sliceCount, slice -> {
+            Block rows = block.slice(slice * rowsEach, Math.min(block.rowCount(), (slice + 1) * rowsEach));
+            try (Allowance heap = Allowance.unlimited()) {
+                return heap.during(() -> run(rows, ofSlices.get(slice), bytes -> {
+                    synchronized (sizeBytes) {
+                        sizeBytes[slice] = bytes;
+                        growth.accept(Arrays.stream(sizeBytes).sum());
+                    }
+                }));
+            }
+        });
+        return new Block(schema, pool.map(schema.size(), i -> picked.containsKey(i) ? pick(block, i)
+                : Columns.concat(schema.field(i).type(), results.stream().map(result -> result.column(i)).toList())),
+                results.stream().mapToInt(Block::rowCount).sum());
+    }
+
+    private Block run(Block block, QueryContext context, LongConsumer growth) {
         Analyzer analyzer = analyzer(context, new BlockInFlight(source, block), _ -> {});
         PlannedQuery planned = analyzer.planMaterializedView(query);
         // Optimizer rules pay off where tables are read. A view that reads only its block is planned too often for them.
@@ -167,10 +225,8 @@ public final class CompiledView {
             Batch batch;
             while ((batch = operator.next()) != null) {
                 blocks.add(result.block(batch));
-                if (GROWTH.isBound()) {
-                    sizeBytes += blocks.getLast().sizeBytes();
-                    GROWTH.get().accept(blocks.size() == 1 ? sizeBytes : 2 * sizeBytes); // several are joined in a copy
-                }
+                sizeBytes += blocks.getLast().sizeBytes();
+                growth.accept(blocks.size() == 1 ? sizeBytes : 2 * sizeBytes); // several are joined in a copy
             }
         }
         return concatenated(blocks);
@@ -276,20 +332,25 @@ public final class CompiledView {
         return new Block(new Schema(fields), columns, 0);
     }
 
-    /** The source column of each result column when the plan is a projection of plain columns over the scan. */
-    private static List<String> picks(PlannedQuery planned) {
-        if (!(withoutErrorMode(planned.node()) instanceof ProjectNode project
-                && project.input() instanceof ScanNode scan && scan
-                        .table() instanceof BlockInFlight)) {
-            return List.of();
-        }
-        List<String> names = new ArrayList<>();
-        for (Bound.Slot output : planned.outputs()) {
-            if (!(project.valueOf(output) instanceof Bound.Slot slot && scan.layout().has(slot.id()))) {
-                return List.of();
+    /** A function that looks at other rows or at the block counts as volatile. */
+    private static boolean isRowByRow(PlanNode step) {
+        return (step instanceof ScanNode || step instanceof ProjectNode || step instanceof FilterNode
+                || step instanceof ArrayJoinNode)
+                && step.expressions().stream().noneMatch(Bound::isVolatile);
+    }
+
+    /** Empty unless the plan is a projection over the scan. */
+    private static Map<Integer, String> picks(PlannedQuery planned) {
+        Map<Integer, String> names = new HashMap<>();
+        if (withoutErrorMode(planned.node()) instanceof ProjectNode project && project.input() instanceof ScanNode scan
+                && scan.table() instanceof BlockInFlight) {
+            for (int i = 0; i < planned.outputs().size(); i++) {
+                if (project.valueOf(planned.outputs().get(i)) instanceof Bound.Slot slot
+                        && scan.layout().has(slot.id())) {
+                    names.put(i, scan.columnOf(slot));
+                }
             }
-            names.add(scan.columnOf(slot));
         }
-        return names;
+        return Map.copyOf(names);
     }
 }

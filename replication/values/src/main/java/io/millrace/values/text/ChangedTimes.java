@@ -29,6 +29,15 @@ public final class ChangedTimes {
         return first;
     }
 
+    /** Adds these to the others, and begins anew. */
+    public void moveTo(ChangedTimes others) {
+        if (count > 0) {
+            others.count += count;
+            others.first = others.first.isEmpty() ? first : others.first;
+            clear();
+        }
+    }
+
     public void clear() {
         count = 0;
         first = "";

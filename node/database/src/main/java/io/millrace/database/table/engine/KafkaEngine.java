@@ -17,6 +17,7 @@ import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.SourceBlock;
 import io.millrace.ingest.block.VirtualColumn;
+import io.millrace.ingest.budget.ConsumerMemory;
 import io.millrace.ingest.consume.KafkaTableConsumer;
 import io.millrace.ingest.consume.Tuning;
 import io.millrace.ingest.pin.ShardRules;
@@ -152,7 +153,8 @@ public final class KafkaEngine implements OutboxEngine {
                 new KafkaTableConsumer.Environment(kafka.ledgers(),
                         formats.withSchemas(formats.schemas().withoutWaiting()), Tuning.DEFAULT, Threads.PLATFORM,
                         node.ticker(), InstantSource.system(), RandomGenerator.getDefault(), node.failpoints(),
-                        kafka.meters(), kafka.setup().memory(), shards));
+                        kafka.meters(), kafka.setup().memory(), shards, node.store().pool(),
+                        ConsumerMemory.blockBytesFor(Runtime.getRuntime().maxMemory())));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.millrace.database.table.insert;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.meter.Histogram;
+import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.table.distributed.ShardChoice;
@@ -16,6 +17,7 @@ import io.millrace.ingest.block.PoisonSearch;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.Rejection;
 import io.millrace.ingest.block.SourceBlock;
+import io.millrace.sql.execution.CompiledView;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.UserException;
@@ -43,6 +45,7 @@ public final class ViewSink implements BlockSink {
     private final Supplier<QueryContext> profile;
     private final Ticker ticker;
     private final Histogram views;
+    private final ThreadPool pool;
     /** As of the last block. */
     private volatile Duration leastBlockAge = Duration.ZERO;
 
@@ -55,7 +58,7 @@ public final class ViewSink implements BlockSink {
     public ViewSink(String table, Supplier<InsertPlan> plans, Supplier<InsertPlan> letterPlans, ShardWrites shards,
             long maxPartitions,
             Supplier<QueryContext> profile, Ticker ticker,
-            Histogram views) {
+            Histogram views, ThreadPool pool) {
         this.table = table;
         this.plans = plans;
         this.letterPlans = letterPlans;
@@ -64,6 +67,7 @@ public final class ViewSink implements BlockSink {
         this.profile = profile;
         this.ticker = ticker;
         this.views = views;
+        this.pool = pool;
     }
 
     @Override
@@ -114,8 +118,11 @@ public final class ViewSink implements BlockSink {
                 if (source.trace().isOn()) {
                     return isolate(plan, source.block(), source.trace().messages(), results, routed);
                 }
-                plan.pass(source.block(), rows -> routed.add(results.count(rows)));
-                return List.of();
+                Supplier<List<Rejection>> pass = () -> {
+                    plan.pass(source.block(), rows -> routed.add(results.count(rows)));
+                    return List.of();
+                };
+                return pool.threadCount() == 0 ? pass.get() : CompiledView.sharing(pool::map, pass);
             });
             views.record(ticker.nanoTime() - startNs);
         }
