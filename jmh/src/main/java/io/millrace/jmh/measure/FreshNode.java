@@ -40,14 +40,38 @@ public final class FreshNode implements AutoCloseable {
 
     private final LocalCluster files;
     private final LocalNode node;
-    private final MeasuredProcess process;
+    private final Options options;
+    private final Path directory;
     private final Teardown teardown;
+    private MeasuredProcess process;
 
-    private FreshNode(LocalCluster files, LocalNode node, MeasuredProcess process, Teardown teardown) {
+    private FreshNode(LocalCluster files, LocalNode node, Options options, Path directory, Teardown teardown)
+            throws IOException {
         this.teardown = teardown;
         this.files = files;
         this.node = node;
-        this.process = process;
+        this.options = options;
+        this.directory = directory;
+        this.process = launch();
+    }
+
+    private MeasuredProcess launch() throws IOException {
+        Map<String, String> environment = new HashMap<>();
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.put("MILLRACE_HEAP", options.heap() == null ? "" : options.heap().toString());
+        environment.put("MILLRACE_JAVA_OPTS", String.join(" ", options.jvmOptions()));
+        return teardown.add(MeasuredProcess.startSilent(node.name(),
+                List.of(options.distribution().script().toString(), "server", "--config", node.config().toString()),
+                environment, directory.resolve("logs").resolve(node.name() + ".out")));
+    }
+
+    /** Stops the node in order, and starts it again. Returns the time from that start until it is ready. */
+    public Duration restart() throws IOException, InterruptedException {
+        teardown.close(process);
+        long startNs = System.nanoTime();
+        process = launch();
+        awaitReady();
+        return Duration.ofNanos(System.nanoTime() - startNs);
     }
 
     /** Starts both with their files in {@code directory}, and waits until the node serves; {@code teardown} ends them. */
@@ -72,16 +96,9 @@ public final class FreshNode implements AutoCloseable {
                 .build();
         teardown.add(files);
         startZooKeeper(files);
-        Map<String, String> environment = new HashMap<>();
-        environment.put("JAVA_HOME", System.getProperty("java.home"));
-        environment.put("MILLRACE_HEAP", options.heap() == null ? "" : options.heap().toString());
-        environment.put("MILLRACE_JAVA_OPTS", String.join(" ", options.jvmOptions()));
         List<FreshNode> started = new ArrayList<>();
         for (LocalNode node : files.nodes()) {
-            MeasuredProcess process = teardown.add(MeasuredProcess.startSilent(node.name(),
-                    List.of(options.distribution().script().toString(), "server", "--config", node.config().toString()),
-                    environment, directory.resolve("logs").resolve(node.name() + ".out")));
-            started.add(new FreshNode(files, node, process, teardown));
+            started.add(new FreshNode(files, node, options, directory, teardown));
         }
         for (FreshNode node : started) {
             node.awaitOk("/ping");

@@ -11,6 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -63,6 +65,14 @@ public final class ThreadUsage {
         Map<String, Double> sums = new TreeMap<>();
         threads.values().forEach(each -> sums.merge(each.name(), each.cpuSeconds(), Double::sum));
         return sums;
+    }
+
+    /** CPU seconds by the thread's id, for the threads with such names. */
+    public Map<String, Double> secondsById(Predicate<String> name) {
+        return threads.entrySet()
+                .stream()
+                .filter(each -> name.test(each.getValue().name()))
+                .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().cpuSeconds()));
     }
 
     /** The CPU seconds by name since an earlier result of {@link #secondsByName}. */
