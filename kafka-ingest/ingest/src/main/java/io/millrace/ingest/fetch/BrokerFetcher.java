@@ -48,8 +48,6 @@ public final class BrokerFetcher implements AutoCloseable {
     /** The default of {@code max.partition.fetch.bytes}. Requests of this size grow with the lag; those of any other do not. */
     public static final int USUAL_FETCH_BYTES = 2 << 20;
 
-    /** A longer wait for an answer counts as distance. */
-    private static final long NEAR_MS = 10;
     /** The retry pause for a topic partition that we are not authorized to read, so that the others are read meanwhile. */
     private static final long FORBIDDEN_MS = 1000;
     private static final long TOO_LONG_MS = 5000;
@@ -77,7 +75,7 @@ public final class BrokerFetcher implements AutoCloseable {
     private @Nullable KafkaException failure;
     /** The run that was taken last, whose answer is in memory until it is read. */
     private @Nullable BatchRun taken;
-    /** Since the last run was taken. */
+    /** For answers, in all. */
     private long waitedMs;
     /** Why an answer was too long, and when. */
     private String tooLong = "";
@@ -460,8 +458,7 @@ public final class BrokerFetcher implements AutoCloseable {
         partitions.remove(next.topicPartition()); // to the end
         partitions.put(next.topicPartition(), next);
         taken = next.waiting();
-        next.paceFetches(waitedMs >= NEAR_MS);
-        waitedMs = 0;
+        next.paceFetches(time.milliseconds(), waitedMs);
         return take(next);
     }
 

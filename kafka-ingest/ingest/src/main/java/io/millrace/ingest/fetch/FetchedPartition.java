@@ -15,6 +15,9 @@ final class FetchedPartition {
     /** A portion of this many messages is cut between batches, so that it can be divided further. */
     private static final int LEAST_RECORDS_BY_BATCH = 4096;
     private static final int MOST_FETCH_FACTOR = 8;
+    /** A shorter wait for an answer, or one for less of the reader's time, is no sign of distance. */
+    private static final long NEAR_MS = 10;
+    private static final double LONG_WAIT_SHARE = 0.25;
 
     private final TopicPartition topicPartition;
     private boolean hasPosition;
@@ -42,6 +45,9 @@ final class FetchedPartition {
     /** Since when the leader that is known is older than what was read; -1 if it is not. */
     private long aheadSinceMs = -1;
     private int fetchFactor = 1;
+    /** When messages were taken last, or -1, and how long the fetcher had waited by then. */
+    private long takenMs = -1;
+    private long waitedAtTakeMs;
     private int preferredNode = NO_NODE;
     private long preferredUntilMs;
 
@@ -173,13 +179,20 @@ final class FetchedPartition {
         return fetchFactor;
     }
 
-    /** Call it when an answer is taken. Larger answers only help a reader that lags and has to wait for them. */
-    void paceFetches(boolean wasAwaited) {
+    /**
+     * Call it when messages are taken. Larger answers only help a reader that lags and spends much of its time waiting for them.
+     *
+     * @param waitedMs how long the fetcher has waited for answers in all
+     */
+    void paceFetches(long nowMs, long waitedMs) {
+        long sinceLastMs = waitedMs - waitedAtTakeMs;
         if (fetchOffset >= endOffset) {
             fetchFactor = 1;
-        } else if (wasAwaited) {
+        } else if (takenMs >= 0 && sinceLastMs >= NEAR_MS && sinceLastMs >= (nowMs - takenMs) * LONG_WAIT_SHARE) {
             fetchFactor = Math.min(MOST_FETCH_FACTOR, 2 * fetchFactor);
         }
+        takenMs = nowMs;
+        waitedAtTakeMs = waitedMs;
     }
 
     /** What has come and was not taken yet; null if nothing has. */
