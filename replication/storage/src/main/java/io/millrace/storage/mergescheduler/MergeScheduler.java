@@ -49,7 +49,8 @@ final class MergeScheduler {
     private static final long SMALL_BYTES = 1 << 20;
     /** One thread stays free of larger merges, so that new parts do not pile up behind them. */
     private static final long LARGE_BYTES = 64 << 20;
-
+    /** Not at once: a merge that cannot begin would be chosen again and again. */
+    private static final Duration NEXT_LOOK = Duration.ofMillis(100);
     /** How long an offered merge waits for sources that are still being fetched, and how long its executor waits for the log. */
     private static final Duration CATCH_UP = Duration.ofSeconds(2);
 
@@ -168,7 +169,9 @@ final class MergeScheduler {
             return SOON;
         }
         long localBytes = localBytes();
-        List<NodeInfo> takers = offers.takers(sources, sizeBytes(sources) <= localBytes);
+        // Another replica has got the parts later, and may not find the table partition settled yet.
+        List<NodeInfo> takers = isSettledPartition(sources) ? List.of()
+                : offers.takers(sources, sizeBytes(sources) <= localBytes);
         if (takers.isEmpty()) {
             sources = within(localBytes, sources, parts, failureCount);
         }
@@ -183,9 +186,6 @@ final class MergeScheduler {
             return Duration.ZERO;
         }
         try {
-            if (!isCold && sizeBytes(sources) > SMALL_BYTES) {
-                revisit(partition); // there may be a merge for another thread
-            }
             return mergeOrSetAside(partition, sources, failureCount);
         } finally {
             forget(sources);
@@ -217,7 +217,7 @@ final class MergeScheduler {
     }
 
     private void revisit(String partition) {
-        context.mergeQueue().plan(new MergeQueue.Visit(replica.tableId(), partition, false), Duration.ZERO);
+        context.mergeQueue().plan(new MergeQueue.Visit(replica.tableId(), partition, false), NEXT_LOOK);
     }
 
     private void offer(List<PartFact> sources, List<NodeInfo> takers) {
@@ -272,6 +272,9 @@ final class MergeScheduler {
             return SOON;
         }
         try {
+            if (!isCold && sizeBytes(sources) > SMALL_BYTES) {
+                revisit(partition); // there may be a merge for another thread
+            }
             return run(RunningMerge.Reason.BACKGROUND, sources);
         } catch (UserException e) {
             if (failureCount == 0 || e.code() == ErrorCode.ABORTED || e.code() == ErrorCode.NOT_ENOUGH_SPACE

@@ -100,24 +100,33 @@ final class ScaleIT {
         }
     }
 
-    /** Each merge goes to a replica by chance. That twelve of them all go to one happens once in 177,000 runs. */
+    /** Each merge but the last goes to a replica by chance. That all of them go to one happens in less than one of 100,000 runs. */
     @Test
     void theMergesOfOneTablePartitionAreMadeBySeveralReplicas() throws Exception {
         first().run("CREATE TABLE busy (k UInt64) ENGINE = MergeTree ORDER BY k"
                 + " SETTINGS max_parts_to_merge_at_once = 2, min_age_to_force_merge_seconds = 1");
-        for (int i = 0; i < 13; i++) {
+        for (TestNode node : cluster.nodes()) {
+            node.run("SYSTEM STOP MERGES busy");
+        }
+        for (int i = 0; i < 16; i++) {
             first().run("INSERT INTO busy SELECT intHash64(number) FROM numbers(" + i * 80_000 + ", 80000)");
+        }
+        for (TestNode node : cluster.nodes()) {
+            node.run("SYSTEM SYNC REPLICA busy");
+        }
+        for (TestNode node : cluster.nodes()) {
+            node.run("SYSTEM START MERGES busy");
         }
         List<Long> merges = new ArrayList<>();
         for (TestNode node : cluster.nodes()) {
-            node.await("SELECT count(), sum(rows) FROM system.parts WHERE table = 'busy' AND active", "1\t1040000");
+            node.await("SELECT count(), sum(rows) FROM system.parts WHERE table = 'busy' AND active", "1\t1280000");
         }
         for (TestNode node : cluster.nodes()) {
             node.await("SELECT count() FROM system.merges", "0");
             merges.add(Long.valueOf(node.ask(
                     "SELECT count() FROM system.part_log WHERE table = 'busy' AND event_type = 'MergeParts' AND error = 0")));
         }
-        assertThat(merges.stream().mapToLong(Long::longValue).sum()).isEqualTo(12);
+        assertThat(merges.stream().mapToLong(Long::longValue).sum()).isEqualTo(15);
         assertThat(merges).filteredOn(count -> count > 0).hasSizeGreaterThan(1);
     }
 }
