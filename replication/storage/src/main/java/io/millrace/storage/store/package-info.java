@@ -44,8 +44,8 @@
  *
  * <h2>Steps of taking in a received part</h2>
  * 1. Compare the file's size and checksum with what the log says, its blocks with their checksums, and what its manifest says of
- * table, part, rows and content with the log. 2. Link it, as in 2 and 3 above. The caller records it as local, together with
- * whatever else must become durable with it.
+ * table, part, rows and content with the log. 2. Link it and take it out of {@code tmp}, as above. The caller records it as local,
+ * together with whatever else must become durable with it.
  *
  * <p>The content is not decoded in 1. Its checksum was made of the values before they were encoded, the file's of the bytes
  * after; the log has both from the writer in one entry, so a file with the log's bytes has the log's content unless the writer
