@@ -1,5 +1,6 @@
 package io.millrace.clustertests.simulation;
 
+import io.millrace.coordination.codec.JsonCodec;
 import io.millrace.coordination.commit.BlockCommit;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.TargetCommit;
@@ -14,16 +15,15 @@ import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.thread.Signal;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.zkrecovery.RescueMode;
 import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.storage.medium.RecordChange;
 import io.millrace.storage.table.PartIndex;
 import io.millrace.storage.table.TableStorage;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -195,18 +196,15 @@ public final class MutantActions {
         try {
             Class<?> type = Class.forName("io.millrace.coordination.fence.WriterRecord", true,
                     WriterFence.class.getClassLoader());
-            Method decode = type.getDeclaredMethod("decode", String.class, String.class);
-            decode.setAccessible(true);
-            Object before = decode.invoke(null, found.get().text(), path);
-            for (Constructor<?> each : WriterFence.class.getDeclaredConstructors()) {
-                each.setAccessible(true);
-                Object failpoints = arguments.length > 6 ? arguments[6]
-                        : Failpoints.NONE;
-                return each.newInstance(znodes, arguments[1], arguments[2], before, found.get().version(), failpoints);
-            }
-            throw new IllegalStateException("no constructor");
-        } catch (InvocationTargetException e) {
-            throw new IllegalStateException(e.getCause());
+            Field codec = type.getDeclaredField("CODEC");
+            codec.setAccessible(true);
+            Object before = ((JsonCodec<?>) codec.get(null)).parse(found.get().text(), path);
+            WriterFence fence = new WriterFence(znodes, (Ticker) arguments[1], (String) arguments[2],
+                    (String) field(before, "installationId").get(before),
+                    (String) field(before, "instanceId").get(before),
+                    arguments.length > 6 ? (Failpoints) arguments[6] : Failpoints.NONE, new RescueMode());
+            ((AtomicInteger) field(fence, "version").get(fence)).set(found.get().version());
+            return fence;
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
