@@ -129,7 +129,8 @@ public final class KafkaTableConsumer implements AutoCloseable {
         Objects.requireNonNull(decoders.get()); // fails now if the format is wrong
         Tuning tuning = environment.tuning();
         BlockLimits limits = new BlockLimits(settings.maxBlockRows(), tuning.maxBlockBytes(), settings.flushInterval());
-        // Not for a table that skips so many broken messages in a block: it would meet its limit sooner.
+        // kafka_skip_broken_messages counts per block, so a table that sets it keeps small blocks: large ones would
+        // reach its limit sooner.
         BlockLimits large = new BlockLimits(settings.largeBlockRows(),
                 Math.max(tuning.maxBlockBytes(), environment.largeBlockBytes()), settings.flushInterval());
         this.setup = new ConsumerSetup(identity,

@@ -8,9 +8,9 @@
  * <h2>Threads</h2>
  * Each consumer has two: {@code kafka-<db>.<table>-<i>} polls, decodes and decides; {@code kafka-<db>.<table>-<i>-commit} takes
  * one block at a time through the sink. Nothing is shared but the hand-over of that block and of its result.
+ * An {@linkplain io.millrace.ingest.source.RecordSource#isResting idle} consumer has neither: it waits on a virtual thread.
  * On a node with a pool, both give their bulk work to it and wait: slices of a run ({@code DecodeAhead}), slices of a view's block, and the
  * columns of a part. The pool decides nothing. Whatever is unusual in a slice, the consumer's thread meets again by itself.
- * An {@linkplain io.millrace.ingest.source.RecordSource#isResting idle} consumer has neither: it waits on a virtual thread.
  *
  * <h2>Steps</h2>
  * These number the consumer's loop, and are cited as {@code consume.N}, like their failpoints. A "step of the commit" has the number that

@@ -75,7 +75,7 @@ public final class BrokerFetcher implements AutoCloseable {
     private @Nullable KafkaException failure;
     /** The run that was taken last, whose answer is in memory until it is read. */
     private @Nullable BatchRun taken;
-    /** For answers, in all. */
+    /** The total time spent waiting for the broker's answers. */
     private long waitedMs;
     /** Why an answer was too long, and when. */
     private String tooLong = "";

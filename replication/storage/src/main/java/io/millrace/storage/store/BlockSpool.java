@@ -11,7 +11,10 @@ import io.millrace.storage.sst.SstPairs;
 import io.millrace.storage.sst.StoredBlock;
 import org.jspecify.annotations.Nullable;
 
-/** Finished blocks of a part's file, in the order in which they came: the last few megabytes in memory, the rest in a scratch file in {@code tmp}. Owned by one thread; close it. */
+/**
+ * Finished blocks of a part's file, in the order in which they came: the last few megabytes in memory, the rest in a
+ * scratch file in {@code tmp}. Owned by one thread; close it.
+ */
 final class BlockSpool implements AutoCloseable {
     private static final int MEMORY_BYTES = 2 << 20;
     /** The JDK keeps a direct buffer as large as a thread's largest read or write. */

@@ -141,6 +141,7 @@ public final class PendingParts {
             });
         } catch (CorruptionException | IllegalStateException e) {
             // One damaged file fails the whole batch. Once it is reported, the next batch leaves it out.
+            // Every file is checked, not just those up to the first damaged one, so that all damage is reported now.
             if (batch.stream().filter(PendingParts::isDamaged).toList().isEmpty()) {
                 throw e;
             }

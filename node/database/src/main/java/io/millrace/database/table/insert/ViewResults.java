@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
-/** Counts what the views make of one block from Kafka against its consumer's memory. Owned by the thread that commits the block, or by one at a time of those that it waits for. */
+/**
+ * Counts what the views make of one block from Kafka against its consumer's memory. Used by one thread at a time: the
+ * one that commits the block, or a pool thread that it waits for.
+ */
 final class ViewResults {
     /** A column that a view only passes on takes no more memory. */
     private final Set<Column> counted = Collections.newSetFromMap(new IdentityHashMap<>());
