@@ -11,7 +11,8 @@ import java.util.function.Function;
  *
  * <p>The <i>growth</i> of a merge is the size of all its sources divided by the size of the largest. It counts values, not files: a small
  * file is mostly fixed bytes, and a merged one is compressed better. With growth g a row is written about log(total / insert) / log(g)
- * times. Fresh parts must reach a high growth. That threshold falls as parts get older and as the partition fills. Of the merges that pass
+ * times. Fresh parts must reach a high growth. That threshold falls as the partition fills, and with the time since its last
+ * insert: while inserts go on, old parts still get neighbours of their size. Of the merges that pass
  * it, the one that writes the fewest bytes for each part it removes is chosen.
  *
  * <p>A <i>run</i> is a list of parts of one partition that are neighbours in block order and free to be merged.
@@ -49,10 +50,16 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
     public <P> List<P> select(List<List<P>> runs, Function<P, MergeCandidate> describe, int partCount, long nowMs) {
         List<P> best = List.of();
         double leastCost = Double.MAX_VALUE;
+        long lastInsertMs = runs.reversed()
+                .stream()
+                .filter(run -> !run.isEmpty())
+                .mapToLong(run -> describe.apply(run.getLast()).sinceMs())
+                .findFirst()
+                .orElse(nowMs);
         for (List<P> run : runs) {
             List<MergeCandidate> parts = run.stream().map(describe).toList();
             for (int from = 0; from < parts.size() - 1; from += 1 + parts.size() / MAX_STARTS) {
-                Choice choice = bestPrefix(parts.subList(from, parts.size()), partCount, nowMs);
+                Choice choice = bestPrefix(parts.subList(from, parts.size()), partCount, lastInsertMs, nowMs);
                 if (choice.cost() < leastCost * LATER_ADVANTAGE) {
                     leastCost = choice.cost();
                     best = run.subList(from, from + choice.count());
@@ -64,7 +71,7 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
 
     private record Choice(int count, double cost) {}
 
-    private Choice bestPrefix(List<MergeCandidate> parts, int partCount, long nowMs) {
+    private Choice bestPrefix(List<MergeCandidate> parts, int partCount, long lastInsertMs, long nowMs) {
         int most = fittingCount(parts, settings.maxSourceCount());
         Choice best = new Choice(0, Double.MAX_VALUE);
         MergeWindow window = new MergeWindow();
@@ -76,7 +83,8 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
             if (i > 0) {
                 boolean isFull = window.count() == most && most < parts.size();
                 double cost = (double) (window.fileBytes() + MERGE_OVERHEAD_BYTES) / i;
-                if (cost < best.cost() && growth(window, nowMs) >= bar(window, isFull, partCount, nowMs)) {
+                double settling = settling(window, nowMs - Math.max(lastInsertMs, window.newestMs()));
+                if (cost < best.cost() && growth(window, settling) >= bar(window, isFull, partCount, settling, nowMs)) {
                     best = new Choice(window.count(), cost);
                 }
             }
@@ -95,20 +103,23 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
         return parts.size();
     }
 
-    private static double growth(MergeWindow window, long nowMs) {
-        long overheadBytes = 1 + (long) (PART_OVERHEAD_BYTES * settling(window, nowMs));
+    private static double growth(MergeWindow window, double settling) {
+        long overheadBytes = 1 + (long) (PART_OVERHEAD_BYTES * settling);
         return (double) (window.valueBytes() + window.count() * overheadBytes)
                 / (window.largestValueBytes() + overheadBytes);
     }
 
     /** From 0 for fresh parts to 1 for old ones. */
-    private static double settling(MergeWindow window, long nowMs) {
+    private static double settling(MergeWindow window, long quietMs) {
+        if (quietMs <= FRESH_MS) {
+            return 0;
+        }
         double maxWait = Math.sqrt(Math.max(1, window.fileBytes() / (double) (1 << 20)));
-        return Math.clamp(((nowMs - window.newestMs()) / maxWait - FRESH_MS) / (SETTLED_MS - FRESH_MS), 0, 1);
+        return Math.clamp((quietMs / maxWait - FRESH_MS) / (SETTLED_MS - FRESH_MS), 0, 1);
     }
 
     /** A full merge can take no more sources, so waiting would not make it better. While inserts wait, any merge will do. */
-    private double bar(MergeWindow window, boolean isFull, int partCount, long nowMs) {
+    private double bar(MergeWindow window, boolean isFull, int partCount, double settling, long nowMs) {
         int crowded = Math.min(CROWDED_PARTS, settings.insertLimit());
         double pressure = Math.clamp((partCount - crowded * 0.25) / (crowded * 0.75), 0, 1);
         long ageMs = nowMs - window.newestMs();
@@ -117,7 +128,7 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
             return 1;
         }
         double highest = isFull ? Math.clamp(window.count() * 0.6, LEAST_GROWTH, FRESH_GROWTH) : FRESH_GROWTH;
-        return highest - (highest - LEAST_GROWTH) * Math.max(pressure, settling(window, nowMs));
+        return highest - (highest - LEAST_GROWTH) * Math.max(pressure, settling);
     }
 
     /**

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,6 +85,26 @@ class MergePolicyTest {
             assertThat(parts.size()).isLessThan(40);
         }
         assertThat((double) mergedRows / insertCount).isLessThan(Math.log(insertCount) / Math.log(2));
+    }
+
+    @Test
+    @Tag("slow")
+    void soDoesADayOfFiveBlocksASecond() {
+        aDayOfEarlyFlushesRewritesARowAtMostSixTimes(200, 20);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, 1", "4000, 4"})
+    void aDayOfEarlyFlushesRewritesARowAtMostSixTimes(long periodMs, int rowCount) {
+        fixedBytes = 1500;
+        long insertedRows = 0;
+        for (; nowMs < DAY_MS; nowMs += periodMs) {
+            parts.add(new MergeCandidate(rowCount, fixedBytes + 50L * rowCount, 200L * rowCount, nowMs, 0));
+            insertedRows += rowCount;
+            mergeAll();
+            assertThat(parts.size()).isLessThan(50);
+        }
+        assertThat((double) mergedRows / insertedRows).isLessThanOrEqualTo(6);
     }
 
     @Test
