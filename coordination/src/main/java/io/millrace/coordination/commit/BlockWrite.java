@@ -51,6 +51,7 @@ final class BlockWrite implements FencedWrite<List<Long>> {
 
     private final BlockCommit commit;
     private final List<TargetCommit> wanted = new ArrayList<>();
+    private final List<LogEntry> entries = new ArrayList<>();
     private final List<Integer> generations = new ArrayList<>();
     private final List<ZnodeOp> ops = new ArrayList<>();
     private final List<Role> roles = new ArrayList<>();
@@ -60,6 +61,7 @@ final class BlockWrite implements FencedWrite<List<Long>> {
     private final Function<String, Optional<Znode>> reader;
     private final Runnable beforeEachTry;
     private final Failpoints failpoints;
+    private boolean isAnswered;
 
     /**
      * @param results   null where the target is still wanted
@@ -97,6 +99,7 @@ final class BlockWrite implements FencedWrite<List<Long>> {
             Versioned<LogHead> head = heads.computeIfAbsent(table, headOf);
             LogEntry entry = target.entry().with(scopes.get(wanted.size()));
             wanted.add(target);
+            entries.add(entry);
             generations.add(head.value().generation());
             add(new Role.Head(target), new ZnodeOp.Check(table.log(), head.version()));
             if (target.hash().isPresent()) {
@@ -131,6 +134,7 @@ final class BlockWrite implements FencedWrite<List<Long>> {
 
     @Override
     public List<Long> applied(List<String> paths) {
+        isAnswered = true;
         List<Long> indexes = new ArrayList<>();
         for (int i = 0; i < roles.size(); i++) {
             if (roles.get(i) instanceof Role.Entry) {
@@ -138,6 +142,14 @@ final class BlockWrite implements FencedWrite<List<Long>> {
             }
         }
         return indexes;
+    }
+
+    /** The entries as ZooKeeper has them, given the result of the write. None if the reply was lost, as an index may be a bound then. */
+    List<WrittenEntry> written(List<Long> indexes) {
+        return !isAnswered ? List.of()
+                : IntStream.range(0, wanted.size())
+                        .mapToObj(i -> new WrittenEntry(wanted.get(i).table(), indexes.get(i), entries.get(i)))
+                        .toList();
     }
 
     @Override

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,7 +100,12 @@ public final class Committer {
      * @param beforeEachTry called when no try before is under way any more; a RetriableException that it throws ends the call
      */
     public CommitOutcome commit(BlockCommit commit, Runnable beforeEachTry) {
-        return new BlockCall(commit, beforeEachTry).run();
+        return commit(commit, beforeEachTry, _ -> {});
+    }
+
+    /** @param onWritten gets the entries, before the call returns, if ZooKeeper's reply has named their indexes */
+    public CommitOutcome commit(BlockCommit commit, Runnable beforeEachTry, Consumer<WrittenEntry> onWritten) {
+        return new BlockCall(commit, beforeEachTry, onWritten).run();
     }
 
     /**
@@ -187,6 +193,7 @@ public final class Committer {
     private final class BlockCall {
         private final BlockCommit commit;
         private final Runnable beforeEachTry;
+        private final Consumer<WrittenEntry> onWritten;
         private final Deadline deadline = deadline();
         /** Null while the target is still wanted. */
         private List<@Nullable TargetResult> results;
@@ -194,7 +201,8 @@ public final class Committer {
         private SpreadHashes spread = SpreadHashes.NONE;
         private ScopeDetail detail = ScopeDetail.FULL;
 
-        BlockCall(BlockCommit commit, Runnable beforeEachTry) {
+        BlockCall(BlockCommit commit, Runnable beforeEachTry, Consumer<WrittenEntry> onWritten) {
+            this.onWritten = onWritten;
             this.commit = commit;
             this.beforeEachTry = beforeEachTry;
             this.results = new ArrayList<>(Collections.nCopies(commit.targets().size(), null));
@@ -251,6 +259,7 @@ public final class Committer {
                 try {
                     List<Long> indexes = fence.write(write, deadline);
                     failpoints.reach(CommitFailpoints.AFTER_MULTI);
+                    write.written(indexes).forEach(onWritten);
                     return committed(indexes);
                 } catch (RequestTooLargeException e) {
                     detail = detail.less(commit).orElseThrow(() -> e);

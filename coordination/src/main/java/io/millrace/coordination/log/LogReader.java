@@ -43,6 +43,15 @@ public final class LogReader {
         return end != null;
     }
 
+    /** The caller has this entry from its writer. If it follows the last one that was read, the next read goes on behind it. */
+    public void pass(long index) {
+        End before = end;
+        if (before != null && before.lastIndex() + 1 == index) {
+            ChildCounts counts = before.children();
+            end = new End(before.directory(), new ChildCounts(counts.changes() + 1, counts.present() + 1), index);
+        }
+    }
+
     /**
      * The entries above an index, in order, at most {@code maxEntries}; empty if there are none yet.
      *

@@ -41,7 +41,7 @@ public record PartFolder(Path path, String partition, long minBlock, long maxBlo
             Allowance.checkCurrent();
             Folders.create(folder);
             Path data = folder.resolve(DATA);
-            part.file()
+            part.syncedFile()
                     .ifPresentOrElse(file -> Folders.access(file, () -> Files.createLink(data, file)),
                             () -> download(data));
             Folders.write(folder.resolve(LABEL), label.encode());

@@ -30,6 +30,12 @@ public interface NamedPartFiles {
         }
     }
 
+    /** Makes the bytes of a file durable. Throws as {@link #open} does. */
+    void sync(PartDirectory directory, PartId part);
+
+    /** Makes the names in {@link PartDirectory#PARTS} durable. */
+    void syncNames();
+
     boolean exists(PartDirectory directory, PartId part);
 
     /** The parts that have a file there. */

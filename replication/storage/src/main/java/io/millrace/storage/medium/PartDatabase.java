@@ -63,8 +63,4 @@ public interface PartDatabase {
      * @param pending parts that are not in the database and keep their names
      */
     void matchNames(Set<PartId> pending);
-
-    default void matchNames() {
-        matchNames(Set.of());
-    }
 }

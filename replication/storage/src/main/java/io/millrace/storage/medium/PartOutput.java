@@ -19,6 +19,11 @@ public interface PartOutput extends SstSink, AutoCloseable {
     /** Ends the file; its bytes are durable when this returns. */
     Finished finish();
 
+    /** The same for a caller that makes the bytes durable later. A medium may still do so at once. */
+    default Finished finishUnsynced() {
+        return finish();
+    }
+
     @Override
     void close();
 }

@@ -5,8 +5,10 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.values.column.Column;
 import io.millrace.values.type.DataType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +56,19 @@ public record PartManifest(PartId partId, UUID tableId, String tablePartition, i
             }
         }
         return null;
+    }
+
+    /** A copy that holds no bounds of granules, and asks for them by column id. */
+    public PartManifest withBoundsFrom(IntFunction<ManifestColumn.Bounds> source) {
+        List<ManifestColumn> bare = new ArrayList<>();
+        for (ManifestColumn each : columns) {
+            int id = each.id();
+            bare.add(each.min() == null ? each
+                    : new ManifestColumn(id, each.name(), each.type(), each.checksum(), each.encodedBytes(),
+                            each.sizeBytes(), () -> source.apply(id)));
+        }
+        return new PartManifest(partId, tableId, tablePartition, schemaVersion, level, rowCount, bare, keyNames,
+                keyTypes, marks, contentChecksum, sourceRanges);
     }
 
     public long sizeBytes() {

@@ -13,6 +13,8 @@ final class PollInterval {
     private static final int WAITS_PER_LOOK = 5;
     private static final int TABLES_PER_SECOND_OF_WAIT = 80;
 
+    private static final int PUBLICATIONS_PER_SECOND = 20;
+
     private final IntSupplier tableCount;
     /** Set when there may be new entries; wake-ups for other reasons cost ZooKeeper nothing. */
     private volatile boolean isLogDue = true;
@@ -28,13 +30,19 @@ final class PollInterval {
     }
 
     /** Whether the log is to be read now. */
-    boolean takeLook(long nowNs) {
-        if (!isLogDue && nowNs - lookedAtNs < WAITS_PER_LOOK * idleWait().toNanos()) {
-            return false;
-        }
-        isLogDue = false; // before the read: what arrives meanwhile causes another
+    boolean isLookDue(long nowNs) {
+        return isLogDue || nowNs - lookedAtNs >= WAITS_PER_LOOK * idleWait().toNanos();
+    }
+
+    /** Call it before the read: what arrives meanwhile causes another. */
+    void takeLook(long nowNs) {
+        isLogDue = false;
         lookedAtNs = nowNs;
-        return true;
+    }
+
+    /** How often the applied index is published while blocks come from Kafka. All tables together write about 20 times a second at most. */
+    Duration streamingPublication() {
+        return RETRY.multipliedBy(1 + tableCount.getAsInt() / PUBLICATIONS_PER_SECOND);
     }
 
     void setIdle(boolean idle) {

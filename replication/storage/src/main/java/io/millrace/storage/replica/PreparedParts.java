@@ -7,6 +7,7 @@ import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.commit.TargetCommit;
 import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.commit.TruncatedOutcomeException;
+import io.millrace.coordination.commit.WrittenEntry;
 import io.millrace.coordination.failure.RequestTooLargeException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
@@ -23,8 +24,10 @@ import io.millrace.coordination.znode.ZnodeOp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -206,7 +209,7 @@ public final class PreparedParts implements AutoCloseable {
         long startNs = context.ticker().nanoTime();
         fate = Fate.UNKNOWN; // also if an error or an unforeseen failure interrupts the commit
         try {
-            outcome = context.committer().commit(commit, () -> requireRegistered(wanted)); // step 3
+            outcome = send(commit, wanted); // step 3
         } catch (TruncatedOutcomeException e) {
             fate = Fate.LEFT_TO_STATE;
             judgeLater(wanted, e.decidedBy());
@@ -245,6 +248,30 @@ public final class PreparedParts implements AutoCloseable {
                 yield g;
             }
         };
+    }
+
+    /** Commits, and offers the entries to the replicas here. */
+    private CommitOutcome send(BlockCommit commit, List<OfTarget> wanted) {
+        Map<TablePath, TableReplica> tables = new LinkedHashMap<>();
+        wanted.forEach(each -> tables.put(each.target().table().path(), each.target().table()));
+        tables.values().forEach(table -> table.own().commitBegins());
+        try {
+            List<WrittenEntry> written = new ArrayList<>();
+            CommitOutcome outcome = context.committer().commit(commit, () -> requireRegistered(wanted), written::add);
+            // Another node holds the parts of the other entries.
+            written.removeIf(each -> !tables.containsKey(each.table()));
+            SharedBatch batch = new SharedBatch(context.store(), context.ticker(), context.threads().newSignal(),
+                    written.size());
+            written.forEach(each -> Objects.requireNonNull(tables.get(each.table()))
+                    .own()
+                    .offer(new OwnEntries.Offer(each.logIndex(), each.entry(), batch)));
+            return outcome;
+        } finally {
+            for (TableReplica table : tables.values()) {
+                table.own().commitEnded();
+                table.lookSoon();
+            }
+        }
     }
 
     /** @param commitStartNs empty if another node has committed */

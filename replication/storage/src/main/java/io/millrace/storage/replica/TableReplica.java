@@ -20,6 +20,7 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.zkrecovery.RescueModeException;
 import io.millrace.storage.journal.TailPiece;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.store.StoreBatch;
 import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.transfer.TableState;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +65,7 @@ public final class TableReplica {
     private final PollInterval pace;
     private final LogComparison comparison;
     private final LogReachability standing;
+    private final OwnEntries own = new OwnEntries();
     private final List<LogStop> stops = new CopyOnWriteArrayList<>();
 
     // Written by the owner thread alone.
@@ -87,7 +90,7 @@ public final class TableReplica {
         this.reader = log.newReader();
         this.registry = new ReplicaRegistry(context.znodes(), spec.path());
         this.undecided = new UndecidedParts(spec.path(), storage, context.fence(), log);
-        this.publisher = new ProgressPublisher(context, registry, spec);
+        this.publisher = new ProgressPublisher(context, registry, spec, pace);
         this.firstFill = new FirstFill(context.store(), storage, fetches, state.progress().appliedIndex());
         this.presence = new ReplicaPresence(spec, context, registry, log);
         this.losses = new PartLosses(spec, context);
@@ -159,6 +162,15 @@ public final class TableReplica {
 
     public LogReachability standing() {
         return standing;
+    }
+
+    OwnEntries own() {
+        return own;
+    }
+
+    /** Another live replica that has not kept up with the log lately, if there is one. Known only while blocks come quickly. */
+    public Optional<String> laggingPeer() {
+        return publisher.laggingPeer();
     }
 
     LogComparison comparison() {
@@ -251,7 +263,8 @@ public final class TableReplica {
 
     /** Waits for a wake-up since {@link #doWork} last began, or until the next poll is due. */
     void await() throws InterruptedException {
-        wakes.awaitBeyond(wakesSeen, pace.nextWait());
+        wakes.awaitBeyond(wakesSeen,
+                phase == ReplicaPhase.FOLLOWING && own.isWaiting() ? OwnEntries.REPLY_WAIT : pace.nextWait());
     }
 
     boolean isIdle() {
@@ -262,13 +275,14 @@ public final class TableReplica {
     int doWork() {
         wakesSeen = wakes.count();
         pace.setIdle(false);
+        List<OwnEntries.Offer> offers = own.take(state.progress().appliedIndex());
         try {
             int done = inbox.takeArrived()
                     + inbox.takeDamaged(lost -> fetches.add(this, lost.fact(), lost.origin(), -1));
             standing.foreignLog().filter(_ -> phase.next().contains(ReplicaPhase.GONE)).ifPresent(this::giveUp);
             switch (phase) {
                 case REGISTERING -> done += register();
-                case FOLLOWING -> done += followIfDue();
+                case FOLLOWING -> done += applyOwn(offers) ? offers.size() : followIfDue();
                 case CLONING -> done += cloneState();
                 case GONE, CLOSED -> {
                 }
@@ -276,7 +290,7 @@ public final class TableReplica {
             if (phase == ReplicaPhase.FOLLOWING) {
                 firstFill.update(state.progress().appliedIndex());
                 undecided.judge(state.progress().appliedIndex(), () -> deadline(SETTLE_TIMEOUT));
-                publisher.publish(state.progress(), done == 0);
+                publisher.publish(state.progress(), done == 0 && !own.isWaiting());
                 pace.setIdle(done == 0 && firstFill.isComplete());
             }
             return done;
@@ -371,10 +385,28 @@ public final class TableReplica {
         }
     }
 
+    /** False if they are left to a read of the log, as a stop needs to know ZooKeeper's transaction of each entry. */
+    private boolean applyOwn(List<OwnEntries.Offer> offers) {
+        if (offers.isEmpty() || !stops.isEmpty() || undecided.hasLeftovers()) {
+            offers.forEach(offer -> offer.batch().leave());
+            return false;
+        }
+        context.failpoints().reach(ReplicaFailpoints.BEFORE_READ);
+        long nowMs = context.clock().millis();
+        offers.stream().skip(1).forEach(offer -> offer.batch().leave());
+        apply(offers.stream()
+                .map(offer -> new IndexedEntry(offer.logIndex(), offer.entry().at(offer.logIndex()), nowMs, 0))
+                .toList(), offers.getFirst().batch()::write);
+        offers.forEach(offer -> reader.pass(offer.logIndex()));
+        return true;
+    }
+
     private int followIfDue() {
-        if (!pace.takeLook(context.ticker().nanoTime())) {
+        long nowNs = context.ticker().nanoTime();
+        if (!pace.isLookDue(nowNs) || own.isReplyAwaited(nowNs)) {
             return 0;
         }
+        pace.takeLook(nowNs);
         try {
             int done = follow();
             standing.setAwaitsPeer(false);
@@ -408,6 +440,11 @@ public final class TableReplica {
             }
             return 0;
         }
+        apply(entries, context.store()::commit);
+        return entries.size();
+    }
+
+    private void apply(List<IndexedEntry> entries, Consumer<StoreBatch> writer) {
         EntryApplication application = new EntryApplication(storage, state.progress());
         entries.forEach(application::apply);
         context.failpoints().reach(ReplicaFailpoints.BEFORE_APPLY);
@@ -417,13 +454,13 @@ public final class TableReplica {
         }
         state.note(TailPiece.applied(spec.tableId(), spec.path(), context.clock().millis(),
                 state.progress().appliedIndex(), entries), application.change());
-        state.commit(application.change(), application.progress());
+        state.commit(application.change().writeWith(writer), application.progress());
+        publisher.applied(entries.getLast().entry());
         application.lost().forEach(losses::applied);
         context.failpoints().reach(ReplicaFailpoints.AFTER_APPLY);
         context.committer().seen(spec.path(), state.progress().appliedIndex());
         application.removed().forEach(part -> fetches.remove(this, part));
         application.added().forEach(added -> queueUnlessHere(added.fact(), added.origin(), added.loggedAtMs()));
-        return entries.size();
     }
 
     private int cloneState() {

@@ -17,7 +17,7 @@
  * The numbers are those of the {@linkplain io.millrace.coordination.commit commit}. The inserting thread runs these:
  *
  * <pre>
- * 1. Write every target's parts as files, synced; move them into the store; record them as prepared, synced.
+ * 1. Write every target's parts as files; move them into the store; record them as prepared, synced.
  * 2. The caller sends the rows for Kafka tables that have no outbox.
  * 3. One multi: ledgers, block hashes, log entries of all targets.
  * </pre>
@@ -29,11 +29,11 @@
  * <h2>Steps of following</h2>
  *
  * <pre>
- * 1. Read the entries above the applied index.
+ * 1. Read the entries above the applied index. Those that this node has just written come from their writer, if they are next.
  * 2. Apply them in order: one synced batch of part set, applied index and state hash; then the new snapshot is visible.
  * 3. Queue what is known but not here. The tables share the fetchers in turn. These take a part from its origin, unless that is
  *    slow or unreachable, else from another live replica; they check it, and hand it to the owner thread, which makes it local.
- * 4. Publish applied index and state hash.
+ * 4. Publish applied index and state hash; only now and then while blocks come from Kafka.
  * </pre>
  *
  * <h2>Steps of cloning</h2>

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -32,6 +33,8 @@ final class IngestedFiles {
     private volatile Consumer<PartId> lossListener = part -> {
     };
 
+    private volatile @Nullable Map<PartId, Path> listed;
+
     IngestedFiles(Database database, PartFiles files, StoreFailures failures) {
         this.database = database;
         this.files = files;
@@ -44,6 +47,7 @@ final class IngestedFiles {
 
     /** RocksDB looks at the neighbours of what it takes in, so a damaged or lost one would stop all inserts. */
     void add(List<PartId> parts, List<Path> moved) {
+        listed = null;
         List<String> tmpFiles = moved.stream().map(Path::toString).toList();
         try {
             database.db().ingestExternalFile(database.parts(), tmpFiles, database.moving());
@@ -139,6 +143,20 @@ final class IngestedFiles {
         }
     }
 
+    /** As {@link #paths}. The result is kept for {@link #takeListed}, since it takes half a second for 50,000 files. */
+    Map<PartId, Path> list() {
+        Map<PartId, Path> found = paths();
+        listed = found;
+        return found;
+    }
+
+    /** The last {@link #list} if nothing has changed since, or else a new one. Meant for startup, when only one thread is here. */
+    Map<PartId, Path> takeListed() {
+        Map<PartId, Path> known = listed;
+        listed = null;
+        return known == null ? paths() : known;
+    }
+
     Map<PartId, Path> paths() {
         Map<PartId, Path> found = new HashMap<>();
         for (LiveFileMetaData file : database.db().getLiveFilesMetaData()) {
@@ -150,6 +168,7 @@ final class IngestedFiles {
     }
 
     void delete(List<PartId> parts) {
+        listed = null;
         List<byte[]> ranges = new ArrayList<>();
         for (PartId part : parts) {
             ranges.add(PartLayout.keyPrefix(part));

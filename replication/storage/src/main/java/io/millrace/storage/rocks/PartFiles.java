@@ -24,6 +24,8 @@ final class PartFiles {
     private static final Logger LOG = LoggerFactory.getLogger(PartFiles.class);
     private static final String SUFFIX = ".sst";
     private static final int ID_LENGTH = 32;
+    /** Names become files of their own when a store is copied without its links. That hits all, so a start compares only so many. */
+    private static final int SAMPLED_LINKS = 1000;
 
     private final Path directory;
 
@@ -51,6 +53,10 @@ final class PartFiles {
         for (PartId part : parts) {
             link(path(PartDirectory.PARTS, part), path(PartDirectory.TMP, part));
         }
+        syncNames();
+    }
+
+    void syncNames() throws IOException {
         DirectoryStore.force(path(PartDirectory.PARTS));
     }
 
@@ -66,7 +72,7 @@ final class PartFiles {
 
     void link(PartId part, Path databaseFile) throws IOException {
         link(path(PartDirectory.PARTS, part), databaseFile);
-        DirectoryStore.force(path(PartDirectory.PARTS));
+        syncNames();
         LOG.info("part {}: linked again from {}", part, databaseFile);
     }
 
@@ -112,6 +118,7 @@ final class PartFiles {
     /** Makes the names in {@code parts} second names of these files, and keeps no others but those of the pending parts. */
     void match(Map<PartId, Path> databaseFiles, Set<PartId> pending) throws IOException {
         Set<PartId> there = new HashSet<>();
+        boolean hasCopies = false;
         Path parts = path(PartDirectory.PARTS);
         for (String name : names(PartDirectory.PARTS)) {
             PartId part = partOf(name).orElse(null);
@@ -119,8 +126,12 @@ final class PartFiles {
             if (inDatabase == null && (part == null || !pending.contains(part))) {
                 LOG.info("removing part file without a record {}", parts.resolve(name));
                 Files.deleteIfExists(parts.resolve(name));
-            } else if (inDatabase != null && isSameOrOnly(parts.resolve(name), inDatabase)) {
-                there.add(part);
+            } else if (inDatabase != null) {
+                if ((!hasCopies && there.size() >= SAMPLED_LINKS) || isSameOrOnly(parts.resolve(name), inDatabase)) {
+                    there.add(part);
+                } else {
+                    hasCopies = true;
+                }
             }
         }
         boolean isChanged = false;
@@ -132,7 +143,7 @@ final class PartFiles {
             }
         }
         if (isChanged) {
-            DirectoryStore.force(path(PartDirectory.PARTS));
+            syncNames();
         }
     }
 

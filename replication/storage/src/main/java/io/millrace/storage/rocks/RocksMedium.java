@@ -16,11 +16,13 @@ import io.millrace.storage.medium.RecordChange;
 import io.millrace.storage.part.ChunkStarts;
 import io.millrace.storage.part.PartLayout;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -239,6 +241,21 @@ public final class RocksMedium implements Medium {
         return withFile(in, part, () -> Files.size(files.path(in, part)));
     }
 
+    @Override
+    public void sync(PartDirectory in, PartId part) {
+        var _ = withFile(in, part, () -> {
+            try (FileChannel file = FileChannel.open(files.path(in, part), StandardOpenOption.WRITE)) {
+                file.force(false);
+                return true;
+            }
+        });
+    }
+
+    @Override
+    public void syncNames() {
+        failures.run("syncing the names of part files", files::syncNames);
+    }
+
     private <T> T withFile(PartDirectory in, PartId part, StoreFailures.FileCall<T> call) {
         try {
             return call.call();
@@ -329,7 +346,7 @@ public final class RocksMedium implements Medium {
 
     @Override
     public Set<PartId> ingested() {
-        return ingested.paths().keySet();
+        return Collections.unmodifiableSet(ingested.list().keySet());
     }
 
     @Override
@@ -377,7 +394,7 @@ public final class RocksMedium implements Medium {
 
     @Override
     public void matchNames(Set<PartId> pending) {
-        failures.run("comparing part files with the database", () -> files.match(ingested.paths(), pending));
+        failures.run("comparing part files with the database", () -> files.match(ingested.takeListed(), pending));
     }
 
     @Override

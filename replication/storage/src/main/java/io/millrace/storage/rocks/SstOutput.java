@@ -83,8 +83,14 @@ final class SstOutput implements PartOutput {
 
     @Override
     public Finished finish() {
-        buffers.table.finish(this::append);
+        Finished file = finishUnsynced();
         failures.run("finishing " + path.getFileName(), () -> channel.force(false));
+        return file;
+    }
+
+    @Override
+    public Finished finishUnsynced() {
+        buffers.table.finish(this::append);
         return new Finished(sizeBytes, hash.finish());
     }
 

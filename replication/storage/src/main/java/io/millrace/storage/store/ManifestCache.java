@@ -5,7 +5,6 @@ import io.millrace.storage.part.PartManifest;
 import io.millrace.values.column.Column;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Bounds the heap that manifests take: the parts that got theirs first give them up first. Reading takes no lock. For any thread. */
 final class ManifestCache {
@@ -25,13 +24,25 @@ final class ManifestCache {
         return loadCount;
     }
 
-    synchronized void add(StoredPart part, PartManifest manifest) {
+    /** @param hasBounds if not, they come with {@link #grow} */
+    synchronized void add(StoredPart part, PartManifest manifest, boolean hasBounds) {
         remove(part);
-        long sizeBytes = heapBytes(manifest);
+        long sizeBytes = heapBytes(manifest, hasBounds);
         holders.put(part, sizeBytes);
         heldBytes += sizeBytes;
         part.keep(manifest);
         shrink();
+    }
+
+    synchronized void grow(StoredPart part, long sizeBytes) {
+        if (holders.computeIfPresent(part, (_, before) -> before + sizeBytes) != null) {
+            heldBytes += sizeBytes;
+            shrink();
+        }
+    }
+
+    synchronized long heldBytes() {
+        return heldBytes;
     }
 
     /** Stops counting a part that is no longer used. */
@@ -53,18 +64,14 @@ final class ManifestCache {
         }
     }
 
-    private static long heapBytes(PartManifest manifest) {
+    private static long heapBytes(PartManifest manifest, boolean hasBounds) {
         long sizeBytes = COLUMN_BYTES + manifest.sourceRanges().size() * 48L;
         for (ManifestColumn column : manifest.columns()) {
-            sizeBytes += COLUMN_BYTES + valueBytes(column.min()) + valueBytes(column.max());
+            sizeBytes += COLUMN_BYTES + (hasBounds ? column.bounds().get().sizeBytes() : 0);
         }
         for (Column marks : manifest.marks()) {
             sizeBytes += COLUMN_BYTES + marks.sizeBytes();
         }
         return sizeBytes;
-    }
-
-    private static long valueBytes(@Nullable Column values) {
-        return values == null ? 0 : values.sizeBytes();
     }
 }

@@ -105,6 +105,7 @@ public final class PartDeletion {
             store.reach(StoreFailpoints.DELETE_INGESTED_AFTER);
             parts.forEach(part -> store.medium().delete(PartDirectory.PARTS, part)); // step 2
             parts.forEach(store.pending()::remove);
+            store.unsynced().forget(parts);
             store.reach(StoreFailpoints.DELETE_AFTER);
             LOG.debug("parts {}: bytes deleted", parts);
         });

@@ -47,7 +47,7 @@ public final class PartImports {
     public List<StoredPart> takeIn(List<Verified> files) {
         List<PartId> parts = files.stream().map(file -> file.fact().partId()).toList();
         return deletingOnFailure(parts, () -> {
-            ingest(parts);
+            link(parts);
             parts.forEach(quarantine::discardQuietly);
             store.reach(StoreFailpoints.IMPORT_AFTER);
             return files.stream().map(file -> store.remember(file.fact(), file.manifest())).toList();
@@ -60,7 +60,7 @@ public final class PartImports {
     }
 
     /** Links the files into {@code parts}, all or none. They are pending then, or in the first layout in the database. // steps 2 and 3 */
-    void ingest(List<PartId> parts) {
+    void link(List<PartId> parts) {
         store.enter();
         try {
             store.medium().link(parts);
@@ -79,7 +79,19 @@ public final class PartImports {
         }
     }
 
+    /** As {@link #link} with no sync: the batch gets copies of the files. */
+    void takeInUnsynced(List<PartId> parts, StoreBatch batch) {
+        store.runInside(() -> {
+            try {
+                parts.forEach(part -> store.unsynced().takeIn(part, batch));
+            } catch (RuntimeException e) {
+                throw unlinked(e, parts);
+            }
+        });
+    }
+
     private RuntimeException unlinked(RuntimeException failure, List<PartId> parts) {
+        store.unsynced().forget(parts);
         for (PartId part : parts) {
             store.pending().remove(part);
             try {

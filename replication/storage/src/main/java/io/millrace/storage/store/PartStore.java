@@ -62,6 +62,7 @@ public final class PartStore implements AutoCloseable {
     private final DamageReports damage = new DamageReports();
     private final PartDeletion deletion = new PartDeletion(this);
     private final PendingParts pending = new PendingParts(this);
+    private final UnsyncedFiles unsynced = new UnsyncedFiles(this);
     private final StoredStatistics statistics = new StoredStatistics(this);
     private final ManifestCache manifests = new ManifestCache();
     /** Memory for building projections. One budget for all writers, as neither their number nor their rows bound the pieces. */
@@ -129,6 +130,8 @@ public final class PartStore implements AutoCloseable {
                 "Parts that are read from their own files until RocksDB takes them in.", pending::count);
         meters.gauge("millrace_part_manifest_loads_total", "Manifests of parts that were read from the disk.",
                 manifests::loadCount);
+        meters.gauge("millrace_part_manifest_cache_bytes", "Heap that the cached manifests of parts take.",
+                manifests::heldBytes);
         medium.showIn(meters, question -> () -> {
             try {
                 enter();
@@ -225,6 +228,10 @@ public final class PartStore implements AutoCloseable {
 
     StoredStatistics statistics() {
         return statistics;
+    }
+
+    UnsyncedFiles unsynced() {
+        return unsynced;
     }
 
     public PendingParts pending() {
@@ -441,6 +448,7 @@ public final class PartStore implements AutoCloseable {
     /** Waits for running operations, then closes the medium. References may outlive it. */
     @Override
     public void close() {
+        unsynced.syncBeforeClose();
         if (gate.close()) {
             medium.close();
             LOG.debug("store {} closed", medium.place());

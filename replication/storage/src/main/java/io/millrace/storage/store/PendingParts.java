@@ -135,7 +135,8 @@ public final class PendingParts {
         try {
             store.runInside(() -> {
                 store.reach(StoreFailpoints.INGEST_BEFORE);
-                store.medium().ingestLinked(parts); // step 1
+                store.unsynced().sync(parts); // step 1
+                store.medium().ingestLinked(parts); // step 2
                 parts.forEach(readers::remove);
                 store.reach(StoreFailpoints.INGEST_AFTER);
             });

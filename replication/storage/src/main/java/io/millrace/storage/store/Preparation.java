@@ -41,6 +41,7 @@ public final class Preparation implements AutoCloseable {
     private final PartScratch scratch;
     private final PartDestination destination;
     private final List<Written> written = new ArrayList<>();
+    private final List<PartId> unsynced = new ArrayList<>();
     private boolean isDone;
 
     Preparation(PartStore store, String token, PartScratch scratch, Optional<ColdPlace> place) {
@@ -51,8 +52,8 @@ public final class Preparation implements AutoCloseable {
     }
 
     /**
-     * Sorts {@code rows[0, rowCount)} of the block (all of it when {@code rows} is null) and writes them as one part's file,
-     * synced. // step 1
+     * Sorts {@code rows[0, rowCount)} of the block (all of it when {@code rows} is null) and writes them as one part's file.
+     * // step 1
      *
      * @return the fact for the log, block numbers still to come
      * @throws RetriableException when the disk is full or fails
@@ -76,12 +77,13 @@ public final class Preparation implements AutoCloseable {
                         ? PartWriter.write(spec, block, key, rows, rowCount, output, scratch,
                                 new PooledColumns(store, codecs, output))
                         : PartWriter.write(spec, block, key, rows, rowCount, output, scratch);
-                file = output.finish();
+                file = output.finishUnsynced();
             }
             PartFact fact = PartFact.inserted(spec.partId(), spec.tablePartition(), manifest.rowCount(),
                     file.sizeBytes(), manifest.contentChecksum(), file.checksum(), manifest.schemaVersion(),
                     manifest.sourceRanges());
             note(manifest, fact);
+            unsynced.add(fact.partId());
             store.reach(PrepareFailpoints.WRITE_AFTER);
             return fact;
         } catch (RuntimeException e) {
@@ -136,8 +138,8 @@ public final class Preparation implements AutoCloseable {
         List<StoredPart> parts = new ArrayList<>();
         if (!written.isEmpty()) {
             try {
-                takeIn(parts);
                 StoreBatch batch = new StoreBatch();
+                takeIn(parts, batch);
                 parts.forEach(part -> batch.putPart(
                         new PartRecord(part.tableId(), part.fact(), PartState.PREPARED, token, "", store.nowMs())));
                 store.commit(batch);
@@ -152,13 +154,19 @@ public final class Preparation implements AutoCloseable {
         return parts;
     }
 
-    private void takeIn(List<StoredPart> parts) {
+    private void takeIn(List<StoredPart> parts, StoreBatch batch) {
         if (destination.place().isPresent()) {
             written.forEach(each -> parts.add(store.coldParts().takeIn(each.manifest().tableId(), each.fact())));
-        } else {
-            store.imports().ingest(written.stream().map(each -> each.fact().partId()).toList());
-            written.forEach(each -> parts.add(store.remember(each.fact(), each.manifest())));
+            return;
         }
+        if (unsynced.size() == written.size()
+                && store.unsynced().admits(written.stream().mapToLong(each -> each.fact().sizeBytes()).sum())) {
+            store.imports().takeInUnsynced(unsynced, batch);
+        } else {
+            store.runInside(() -> unsynced.forEach(part -> store.medium().sync(PartDirectory.TMP, part)));
+            store.imports().link(written.stream().map(each -> each.fact().partId()).toList());
+        }
+        written.forEach(each -> parts.add(store.remember(each.fact(), each.manifest())));
     }
 
     private static void deleteQuietly(PartStore store, PartId part) {

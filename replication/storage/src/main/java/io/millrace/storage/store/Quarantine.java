@@ -34,8 +34,10 @@ public final class Quarantine {
         store.runInside(() -> {
             store.reach(StoreFailpoints.ASIDE_BEFORE);
             if (medium.exists(PartDirectory.PARTS, part) || medium.relink(part)) {
+                store.unsynced().sync(List.of(part));
                 medium.move(part, PartDirectory.PARTS, PartDirectory.QUARANTINE); // step 1
             }
+            store.unsynced().forget(List.of(part));
             store.reach(StoreFailpoints.ASIDE_MOVED);
             medium.deleteIngested(part); // step 2
             store.pending().remove(part);
@@ -86,7 +88,7 @@ public final class Quarantine {
             PartManifest manifest = new ReceivedFile(medium, PartDirectory.QUARANTINE).verifyWithContent(tableId,
                     expected);
             medium.addName(part, PartDirectory.QUARANTINE, PartDirectory.TMP);
-            store.imports().ingest(List.of(part));
+            store.imports().link(List.of(part));
             discardQuietly(part);
             LOG.info("Part {} passed verification and is restored from quarantine", part);
             return Optional.of(manifest);

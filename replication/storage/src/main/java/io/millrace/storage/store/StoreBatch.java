@@ -32,6 +32,10 @@ public final class StoreBatch {
         return this;
     }
 
+    public void addAll(StoreBatch other) {
+        changes.addAll(other.changes);
+    }
+
     public boolean isEmpty() {
         return changes.isEmpty();
     }

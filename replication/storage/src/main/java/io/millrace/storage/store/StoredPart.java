@@ -24,6 +24,7 @@ import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -150,6 +151,10 @@ public final class StoredPart {
     }
 
     private PartManifest loadManifest() {
+        return loaded(readManifest());
+    }
+
+    private PartManifest readManifest() {
         if (!tryRetain()) {
             throw new RetriableException("part " + partId() + " was removed, or its table was closed");
         }
@@ -157,7 +162,6 @@ public final class StoredPart {
             PartManifest manifest = ReceivedFile
                     .checked(ManifestCodec.decode(chunk(bytes, PartLayout.MANIFEST_COLUMN_ID, 0, 0)), tableId, fact);
             store.manifests().countLoad();
-            loaded(manifest);
             return manifest;
         } catch (CorruptionException e) {
             throw damaged(e);
@@ -166,9 +170,15 @@ public final class StoredPart {
         }
     }
 
-    void loaded(PartManifest manifest) {
+    /** Returns what is cached of it. */
+    PartManifest loaded(PartManifest whole) {
+        boolean isByColumn = whole.granuleCount() > LoadedBounds.MOST_GRANULES_KEPT_WHOLE;
+        PartManifest manifest = !isByColumn ? whole
+                : whole.withBoundsFrom(new LoadedBounds(whole, this::readManifest,
+                        sizeBytes -> store.manifests().grow(this, sizeBytes))::of);
         latest = new WeakReference<>(manifest);
-        store.manifests().add(this, manifest);
+        store.manifests().add(this, manifest, !isByColumn);
+        return manifest;
     }
 
     void keep(@Nullable PartManifest manifest) {
@@ -179,6 +189,16 @@ public final class StoredPart {
     /** The whole part as one file of the file system, where there is one; there while a reference is held. */
     public Optional<Path> file() {
         return bytes.path();
+    }
+
+    /** The same, for a hard link that may outlive the part: its bytes are durable. */
+    public Optional<Path> syncedFile() {
+        try {
+            store.runInside(() -> store.unsynced().sync(List.of(partId())));
+        } catch (CorruptionException e) {
+            throw damaged(e);
+        }
+        return file();
     }
 
     /** The bytes of that file; close it while holding a reference. */

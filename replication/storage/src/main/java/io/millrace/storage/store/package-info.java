@@ -10,6 +10,8 @@
  * <p>A part is <i>pending</i> while its file is in {@code parts} and not yet in the database; it is read from that file. Only the second
  * layout, of format level 8, has pending parts and statistics. A store changes to it once all nodes are upgraded.
  *
+ * <p>The file of a small inserted part is <i>unsynced</i> while the write-ahead log has a copy of it instead. Only pending parts are.
+ *
  * <p>The bytes of a <i>cold</i> part are an object on an S3 disk. The node keeps only the file tail, with the manifest and the index of
  * blocks; for its state, the tail counts as its bytes.
  *
@@ -32,15 +34,17 @@
  *                                        version 4, only for cold parts, has disk and folder after those
  *   'S' | length(1) name | key       entry of a {@link MetaSpace}, its bytes are its owner's
  *                                    the space "statistics" has those of each part by its id, written without a sync
+ *                                    the space "unsynced" has the bytes of each unsynced file by its part's id
  * </pre>
  *
  * <h2>Steps of taking in a block's parts</h2>
- * 1. Write each part to {@code tmp}, sync. 2. Link the files into {@code parts}, sync the directory. 3. Remove their names
- * in {@code tmp}; in the first layout, have RocksDB ingest them from there in one call. 4. Record the parts as prepared, synced.
+ * 1. Write each part to {@code tmp}. 2. Sync the files, link them into {@code parts}, sync the directory. 3. Remove their names
+ * in {@code tmp}; in the first layout, have RocksDB ingest them from there in one call. 4. Record the parts as prepared, synced. A small
+ * block leaves out the syncs of step 2, and the batch of step 4 has copies of its files.
  *
  * <h2>Steps of ingesting pending parts</h2>
- * 1. Give a batch of files spare names in {@code tmp}, and have RocksDB ingest those in one call. Their bytes stay as they are. No record
- * changes: a start sees which files the database has.
+ * 1. Sync the unsynced files of a batch, and delete their copies. 2. Give its files spare names in {@code tmp}, and have RocksDB ingest
+ * those in one call. Their bytes stay as they are. No record changes: a start sees which files the database has.
  *
  * <h2>Steps of taking in a received part</h2>
  * 1. Compare the file's size and checksum with what the log says, its blocks with their checksums, and what its manifest says of
@@ -69,7 +73,8 @@
  * 1. Move its file from {@code parts} to {@code quarantine}, sync. 2. Take it out of the database.
  *
  * <h2>Steps of opening</h2>
- * 1. Empty {@code tmp}. 2. Delete the bytes of parts that no record names, and the tails of known parts; quarantine the bytes of known
+ * 1. Empty {@code tmp}, and write each unsynced file again that differs from its copy.
+ * 2. Delete the bytes of parts that no record names, and the tails of known parts; quarantine the bytes of known
  * parts, and in the first layout what is left of parts that the database has lost. 3. Make the names in {@code parts} those of the database
  * and of the pending parts; delete from {@code quarantine} what no record names, and what is here again. A part with statistics is then
  * opened by its record and the size of its file. Its manifest is read and checked when it is first needed.

@@ -44,12 +44,14 @@ public final class PartIndex {
     /** The parts that left holes. */
     private final Map<PartId, PartFact> holes = new HashMap<>();
     private final Map<String, Integer> partsByPartition = new TreeMap<>();
-    private final Map<String, Integer> hotPartsByPartition = new HashMap<>();
+    private final PartitionCounts hotParts = new PartitionCounts();
+    /** Those of them that no merge has made. */
+    private final PartitionCounts unmergedParts = new PartitionCounts();
     /** Counts stand-ins too. */
     private final Map<String, Integer> coldPartsByPartition = new HashMap<>();
-    /** For each number of parts that are not cold, how many table partitions have it. */
-    private final NavigableMap<Integer, Integer> partitionsByParts = new TreeMap<>();
     private @Nullable PartSet shown;
+    /** The bounds that queries have used in the last list of parts. The next takes over those of the parts that stay in front. */
+    private PartSet.KnownBounds earlier = PartSet.KnownBounds.NONE;
     private MutationList mutations = MutationList.NONE;
     private long rowCount;
     private long setRowCount;
@@ -73,6 +75,7 @@ public final class PartIndex {
             changeCount++;
             outdated = shown;
             shown = null;
+            earlier = outdated == null ? earlier : outdated.knownBounds();
         }
         if (outdated != null) {
             outdated.release();
@@ -92,7 +95,7 @@ public final class PartIndex {
             setSizeBytes += record.fact().sizeBytes();
         }
         if (record.fact().isCold()) {
-            addTo(coldPartsByPartition, position.partition(), 1);
+            PartitionCounts.addTo(coldPartsByPartition, position.partition(), 1);
         }
         if (member.visible() != null) {
             visible.put(position, member.visible());
@@ -116,7 +119,7 @@ public final class PartIndex {
             setSizeBytes -= member.record().fact().sizeBytes();
         }
         if (member.record().fact().isCold()) {
-            addTo(coldPartsByPartition, position.partition(), -1);
+            PartitionCounts.addTo(coldPartsByPartition, position.partition(), -1);
         }
         if (visible.remove(position) != null) {
             rowCount -= member.record().fact().rowCount();
@@ -124,25 +127,14 @@ public final class PartIndex {
     }
 
     private void count(PartFact part, int step) {
-        addTo(partsByPartition, part.tablePartition(), step);
+        PartitionCounts.addTo(partsByPartition, part.tablePartition(), step);
         if (part.isCold()) {
             return;
         }
-        int after = addTo(hotPartsByPartition, part.tablePartition(), step);
-        if (after != step) {
-            addTo(partitionsByParts, after - step, -1);
+        hotParts.add(part.tablePartition(), step);
+        if (part.level() == 0) {
+            unmergedParts.add(part.tablePartition(), step);
         }
-        if (after != 0) {
-            addTo(partitionsByParts, after, 1);
-        }
-    }
-
-    private static <K> int addTo(Map<K, Integer> counts, K key, int step) {
-        int count = counts.merge(key, step, Integer::sum);
-        if (count == 0) {
-            counts.remove(key);
-        }
-        return count;
     }
 
     /** Empty when the table is closed. */
@@ -151,7 +143,8 @@ public final class PartIndex {
             return Optional.empty();
         }
         if (shown == null) {
-            shown = new PartSet(visible.values());
+            shown = new PartSet(visible.values(), earlier);
+            earlier = PartSet.KnownBounds.NONE;
         }
         shown.retain();
         return Optional.of(new PartSnapshot(shown, absent(), mutations));
@@ -315,7 +308,12 @@ public final class PartIndex {
 
     /** The number of parts of the set in the table partition that has most, without cold ones. Cheap enough to ask before each insert. */
     public synchronized int mostPartsInPartition() {
-        return partitionsByParts.isEmpty() ? 0 : partitionsByParts.lastKey();
+        return hotParts.highest();
+    }
+
+    /** The same for the parts that no merge has made. */
+    public synchronized int mostUnmergedInPartition() {
+        return unmergedParts.highest();
     }
 
     /** The mutations change in one step with the parts. A snapshot has those of its moment. */

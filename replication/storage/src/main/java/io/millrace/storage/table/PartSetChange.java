@@ -9,6 +9,7 @@ import io.millrace.storage.store.StoreBatch;
 import io.millrace.storage.store.StoredPart;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Changes of a table's part set that become durable and visible together, with what the caller adds to the batch (the applied
@@ -41,8 +42,17 @@ public final class PartSetChange {
     private final List<Op> ops = new ArrayList<>();
     private final StoreBatch batch = new StoreBatch();
 
-    PartSetChange(TableStorage table) {
+    private Consumer<StoreBatch> writer;
+
+    PartSetChange(TableStorage table, Consumer<StoreBatch> writer) {
         this.table = table;
+        this.writer = writer;
+    }
+
+    /** Sets what makes the batch durable. It must keep the contract of {@code PartStore#commit}. */
+    public PartSetChange writeWith(Consumer<StoreBatch> other) {
+        writer = other;
+        return this;
     }
 
     /**
@@ -136,6 +146,6 @@ public final class PartSetChange {
      *                                                             change may be committed again
      */
     public void commit() {
-        table.commit(ops, batch);
+        table.commit(ops, batch, writer);
     }
 }

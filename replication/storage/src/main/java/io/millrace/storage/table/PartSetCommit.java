@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,8 +50,8 @@ final class PartSetCommit {
     }
 
     /** Returns the table partitions that have changed. */
-    Set<String> run(List<PartSetChange.Op> ops, StoreBatch batch) {
-        List<PartCover.Difference> differences = write(ops, batch);
+    Set<String> run(List<PartSetChange.Op> ops, StoreBatch batch, Consumer<StoreBatch> writer) {
+        List<PartCover.Difference> differences = write(ops, batch, writer);
         came.keySet().forEach(prepared::remove);
         swappedUpTo.ifPresent(table.swap()::begin);
         lost.forEach(part -> table.index().addHole(part.fact()));
@@ -72,7 +73,8 @@ final class PartSetCommit {
         return partitions;
     }
 
-    private List<PartCover.Difference> write(List<PartSetChange.Op> ops, StoreBatch batch) {
+    private List<PartCover.Difference> write(List<PartSetChange.Op> ops, StoreBatch batch,
+            Consumer<StoreBatch> writer) {
         try {
             ops.forEach(this::apply);
             table.record(mutations, batch);
@@ -86,7 +88,7 @@ final class PartSetCommit {
                     batch.putPart(each.after());
                 }
             }
-            store.commit(batch);
+            writer.accept(batch);
             cover.accept();
             return differences;
         } finally {

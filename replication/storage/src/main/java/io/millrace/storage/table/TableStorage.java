@@ -271,15 +271,15 @@ public final class TableStorage implements AutoCloseable {
 
     /** Starts a change of the part set. */
     public PartSetChange change() {
-        return new PartSetChange(this);
+        return new PartSetChange(this, store::commit);
     }
 
-    void commit(List<PartSetChange.Op> ops, StoreBatch batch) {
+    void commit(List<PartSetChange.Op> ops, StoreBatch batch, Consumer<StoreBatch> writer) {
         if (!isChanging.compareAndSet(false, true)) {
             throw new IllegalStateException("table " + tableId + ": two threads change the part set");
         }
         try {
-            new PartSetCommit(this, store, cover, prepared, clock.millis()).run(ops, batch).forEach(listener);
+            new PartSetCommit(this, store, cover, prepared, clock.millis()).run(ops, batch, writer).forEach(listener);
             if (ops.stream().anyMatch(PartSetChange.SetMutations.class::isInstance)) {
                 listener.accept(MUTATIONS);
             }

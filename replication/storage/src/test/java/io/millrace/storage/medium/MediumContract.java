@@ -301,7 +301,7 @@ public abstract class MediumContract {
         m.close();
         disk().loseName(A);
         m = open();
-        m.matchNames();
+        m.matchNames(Set.of());
         assertThat(m.list(PartDirectory.PARTS)).containsExactly(A);
         assertThat(read(m, PartDirectory.PARTS, A)).isEqualTo(before);
         disk().crash(m);

@@ -256,7 +256,18 @@ final class MemoryMedium implements Medium {
         syncNames();
     }
 
-    private void syncNames() {
+    @Override
+    public void sync(PartDirectory directory, PartId part) {
+        before(DiskStep.SYNC_FILE);
+        synchronized (disk) {
+            disk.requireWritable("finishing part", part);
+            MemoryFile file = file(directory, part);
+            file.synced = file.length;
+        }
+    }
+
+    @Override
+    public void syncNames() {
         before(DiskStep.SYNC_DIRECTORY);
         synchronized (disk) {
             disk.requireOpen(this);

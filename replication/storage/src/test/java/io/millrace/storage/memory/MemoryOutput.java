@@ -44,16 +44,22 @@ final class MemoryOutput implements PartOutput {
 
     @Override
     public Finished finish() {
-        synchronized (disk) {
-            disk.requireOpen(medium);
-            disk.take(PairFormat.END_BYTES, "finishing part", part);
-            file.append(PairFormat.end(pairCount), 0, PairFormat.END_BYTES);
-        }
+        Finished finished = finishUnsynced();
         disk.hook.before(DiskStep.SYNC_FILE);
         synchronized (disk) {
             disk.requireOpen(medium);
             disk.requireWritable("finishing part", part);
             file.synced = file.length;
+        }
+        return finished;
+    }
+
+    @Override
+    public Finished finishUnsynced() {
+        synchronized (disk) {
+            disk.requireOpen(medium);
+            disk.take(PairFormat.END_BYTES, "finishing part", part);
+            file.append(PairFormat.end(pairCount), 0, PairFormat.END_BYTES);
             FileHash hash = new FileHash();
             hash.update(file.bytes, 0, file.length);
             return new Finished(file.length, hash.finish());

@@ -8,10 +8,13 @@ import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.memory.MemoryDisk;
+import io.millrace.storage.part.BoundsTree;
+import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.PartSpec;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnFixtures;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.type.Block;
@@ -23,6 +26,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +47,32 @@ class ManifestCacheTest {
                             TableLayout.of(rows.schema(), List.of("k")), 0, List.of()),
                     rows, SortKey.of(rows, List.of("k")), null, 1);
             return preparation.ingest().getFirst();
+        }
+    }
+
+    @Test
+    void aLargePartKeepsTheBoundsOfOnlyThoseColumnsThatAreAskedFor() {
+        int rowCount = (LoadedBounds.MOST_GRANULES_KEPT_WHOLE + 1) * PartLayout.GRANULE_ROWS;
+        Column numbers = new LongColumn(LongStream.range(0, rowCount).toArray(), 0, rowCount);
+        Block rows = new Block(
+                new Schema(List.of(new Field("a", NumberType.UINT64), new Field("b", NumberType.UINT64))),
+                List.of(numbers, numbers), rowCount);
+        TableLayout layout = TableLayout.of(rows.schema(), List.of());
+        StoredPart part;
+        try (Preparation preparation = store.begin("insert")) {
+            preparation.write(new PartSpec(new PartId(1, 1), new UUID(1, 1), "all", layout, 0, List.of()), rows,
+                    SortKey.NONE, null, rowCount);
+            part = preparation.ingest().getFirst();
+        }
+        long bareBytes = store.manifests().heldBytes();
+        assertThat(bareBytes).isLessThan(1000);
+
+        for (int round = 0; round < 2; round++) {
+            System.gc();
+            BoundsTree.Level granules = part.granuleBounds(layout.column("b")).level(0);
+            assertThat(ColumnFixtures.plainValues(granules.greatest())).hasSize(129).endsWith(rowCount - 1L);
+            assertThat(store.manifests().heldBytes() - bareBytes).isEqualTo(2 * 129 * Long.BYTES);
+            assertThat(store.manifests().loadCount()).isEqualTo(1);
         }
     }
 

@@ -21,10 +21,13 @@ import io.millrace.storage.store.PendingParts;
 import io.millrace.storage.store.Preparation;
 import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.store.StreamedPart;
+import io.millrace.values.column.ColumnFixtures;
+import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -33,12 +36,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,10 +118,10 @@ final class PendingPartsIT {
     @Test
     void aSmallPartComesAndGoesWithoutTheListOfFilesAndWithTheSameStepsBesideAnyNumberOfOthers() {
         Map<String, Integer> alone = stepsOfAnInsertAndItsRemoval();
-        // One sync each for the file and its name, and three for the records: prepared, added and removed.
+        // No sync for the file and its name, and three for the records: prepared, added and removed.
         assertThat(alone).doesNotContainKeys(FILE_LIST_STEPS)
                 .containsEntry("create", 1)
-                .containsEntry("link", 1)
+                .doesNotContainKeys("link", "sync", "syncNames")
                 .containsEntry("write", 3);
         for (int i = 0; i < 60; i++) {
             insert(1);
@@ -230,6 +235,29 @@ final class PendingPartsIT {
             assertThat(store.pending().count()).isZero();
             table.index().describe(pooled).orElseThrow().stored().newReader().verify();
         }
+    }
+
+    @Test
+    void afterAChangeOnlyTheBoundsOfThePartsFromThereOnAreWorkedOutAgain() {
+        List<PartId> parts = List.of(insert(1), insert(2), insert(3));
+        List<Long> asked = new ArrayList<>();
+        Supplier<List<Object>> rowCounts = () -> {
+            asked.clear();
+            try (PartSnapshot snapshot = table.snapshot()) {
+                return ColumnFixtures.plainValues(snapshot.bounds("rows", NumberType.UINT64, part -> {
+                    asked.add(part.rowCount());
+                    return new LongColumn(new long[] {part.rowCount()}, 0, 1);
+                }).orElseThrow().level(0).least());
+            }
+        };
+        assertThat(rowCounts.get()).containsExactly(1L, 2L, 3L);
+        insert(4);
+        insert(5);
+        assertThat(rowCounts.get()).containsExactly(1L, 2L, 3L, 4L, 5L);
+        assertThat(asked).containsExactly(4L, 5L);
+        table.change().remove(parts.get(2)).commit();
+        assertThat(rowCounts.get()).containsExactly(1L, 2L, 4L, 5L);
+        assertThat(asked).containsExactly(4L, 5L);
     }
 
     @Test

@@ -6,10 +6,10 @@ import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.storage.part.ManifestColumn;
-import io.millrace.storage.part.PartManifest;
+import io.millrace.storage.part.ChunkDecoder;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.store.StoredPart;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.LongColumn;
@@ -160,22 +160,28 @@ final class Expiry {
                 .orElse(0);
     }
 
-    /** A time before which no row of the part expires, from its granule statistics. */
-    long notBefore(PartManifest part) {
+    /** A time before which no row of the part expires, from its statistics. */
+    long notBefore(StoredPart part) {
         return endsOf(part).map(ends -> Arrays.stream(times(ends)).min().orElse(NEVER) - DISORDER_SECONDS)
                 .orElse(Long.MIN_VALUE);
     }
 
-    /** The least and greatest values of the part's granules, if the expression rises with them. */
-    Optional<Block> endsOf(PartManifest part) {
-        ManifestColumn known = risesWith == null ? null : part.column(risesWith.id());
-        if (risesWith == null || known == null || known.min() == null || known.max() == null
-                || !risesWith.isCurrentIn(part)) {
+    /** The least and greatest values of the part, or else of its granules, if the expression rises with them. */
+    Optional<Block> endsOf(StoredPart part) {
+        if (risesWith == null) {
             return Optional.empty();
         }
-        Schema schema = new Schema(List.of(new Field(risesWith.name(), risesWith.type())));
         // The greatest values too: they wrap around at the end of their type.
-        Column ends = Columns.concat(known.type(), List.of(known.min(), known.max()));
+        Column ends = part.statistics().bounds(risesWith, new ChunkDecoder());
+        if (ends == null) {
+            Column least = risesWith.boundsIn(part.manifest(), false);
+            Column greatest = risesWith.boundsIn(part.manifest(), true);
+            if (least == null || greatest == null) {
+                return Optional.empty();
+            }
+            ends = Columns.concat(risesWith.type(), List.of(least, greatest));
+        }
+        Schema schema = new Schema(List.of(new Field(risesWith.name(), risesWith.type())));
         return Optional.of(new Block(schema, List.of(ends), ends.rowCount()));
     }
 }

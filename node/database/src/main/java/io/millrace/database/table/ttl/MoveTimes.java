@@ -59,7 +59,7 @@ record MoveTimes(List<Expiry> moves, Optional<Expiry> deletion, AddedColumns add
     }
 
     private long lastOf(Expiry rule, PartSnapshot part, Allowance allowance) {
-        long last = rule.endsOf(part.parts().getFirst().manifest())
+        long last = rule.endsOf(part.parts().getFirst().stored())
                 .map(rule::lastOf)
                 .orElseGet(() -> Stream
                         .generate(PartBounds.rows(part, rule.requiredColumns().distinct().toList(), added,

@@ -62,7 +62,7 @@ final class PartBounds {
                 if (held == null) {
                     return Optional.empty();
                 }
-                long notBefore = ttl.notBefore(held.parts().getFirst().manifest());
+                long notBefore = ttl.notBefore(held.parts().getFirst().stored());
                 found = notBefore > nowSeconds ? new Known(new TableTtl.Bounds(notBefore, notBefore), false)
                         : new Known(allowance.during(() -> read(held, nowSeconds, allowance)), true);
                 known.put(part, found);

@@ -5,7 +5,7 @@ import io.millrace.database.table.mergetree.MergeTreeDefinition;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.part.ColumnCodec;
-import io.millrace.storage.part.PartManifest;
+import io.millrace.storage.store.StoredPart;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
@@ -53,7 +53,7 @@ public final class TableTtl {
     }
 
     /** A time before which the part need not be looked at. Reads no rows; nothing is ever deleted on this estimate alone. */
-    public long notBefore(PartManifest part) {
+    public long notBefore(StoredPart part) {
         return actions.stream().mapToLong(action -> action.expiry().notBefore(part)).min().orElse(Expiry.NEVER);
     }
 
