@@ -28,6 +28,7 @@ final class Cells {
         all.addAll(QuorumCells.all());
         all.addAll(AsyncInsertCells.all());
         all.addAll(OutboxCells.all());
+        all.addAll(FreshReadCells.all());
         all.addAll(TtlCells.all());
         all.addAll(LossCells.all());
         return all;

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
  * <ul>
  * <li>{@code sql}: statements that end with a semicolon at the end of a line. They go to the first node, unless the block
  * begins with {@value #ON_EVERY_NODE} or {@value #ON_CLICKHOUSE}. The latter is not run.
- * <li>{@code text}: the result of the query right before it, as a terminal shows it. Rows take a moment, so it is awaited.
+ * <li>{@code text}: the result of the query right before it, as a terminal shows it. Rows take a moment, so it is awaited,
+ * unless the query itself waits for Kafka.
  * <li>{@code sh}: {@code ./millrace produce}, or a pipe from ClickHouse into {@code ./millrace sql}.
  * <li>{@code yaml}, like an indented block, is only for reading.
  * </ul>
@@ -97,9 +98,13 @@ final class StartPage {
         }
     }
 
-    private void awaitResult(String shown) throws InterruptedException {
+    private void awaitResult(String shown) throws IOException, InterruptedException {
         assertThat(lastStatement).as("the statement of %s before\n%s", name, shown).startsWith("SELECT");
         AtomicReference<String> answer = new AtomicReference<>("");
+        if (lastStatement.contains("wait_for_kafka = 1")) {
+            assertThat(sql.run(lastStatement + " FORMAT PrettyCompactNoEscapes")).as(lastStatement).isEqualTo(shown);
+            return;
+        }
         Await.until(name + ": " + lastStatement + " gives\n" + shown, TIMEOUT, () -> {
             answer.set(sql.run(lastStatement + " FORMAT PrettyCompactNoEscapes"));
             return shown.equals(answer.get());

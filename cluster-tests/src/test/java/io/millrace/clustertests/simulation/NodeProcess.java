@@ -317,7 +317,7 @@ final class NodeProcess {
         KafkaTableSettings settings = new KafkaTableSettings("broker:1", List.of(Tables.TOPIC), Tables.GROUP,
                 "TabSeparated", "", "", plan.consumersPerNode(), plan.maxBlockRows(), plan.maxBlockRows(),
                 ErrorMode.DEFAULT, 1_000_000,
-                50, plan.flushInterval(), Duration.ofMillis(500), Duration.ofMillis(100), 1, 0,
+                50, plan.flushInterval(), plan.seed() % 2 == 0, Duration.ofMillis(500), Duration.ofMillis(100), 1, 0,
                 ReadSettings.DEFAULT, OutputSettings.DEFAULT, PositionSettings.NONE,
                 KafkaTableSettings.ClientSettings.NONE, Map.of());
         Tuning tuning = new Tuning(1 << 20, Duration.ofSeconds(2), Duration.ofSeconds(2), Duration.ofSeconds(3),

@@ -55,7 +55,8 @@ final class ClusterView {
 
     private NodeState state(Node node) throws IOException, InterruptedException {
         List<String> rows = sql.rows(node.http(),
-                "SELECT count(), sum(number), sum(review_comments), sum(comment_id), min(created_at), max(created_at) FROM KafkaEngine.github",
+                "SELECT count(), sum(number), sum(review_comments), sum(comment_id), min(created_at), max(created_at) FROM KafkaEngine.github"
+                        + " SETTINGS wait_for_kafka = 1",
                 TIMEOUT).getFirst();
         String parts = sql.rows(node.http(),
                 "SELECT count() FROM system.parts WHERE active AND database = 'KafkaEngine' AND table = 'github'",

@@ -83,7 +83,7 @@ public final class DemoMain {
         screen.heading("Try it, on any node");
         screen.line("  curl " + first
                 + "/ -d 'SELECT event_type, count() AS c FROM " + table
-                + " GROUP BY event_type ORDER BY c DESC FORMAT PrettyCompact'");
+                + " GROUP BY event_type ORDER BY c DESC SETTINGS wait_for_kafka = 1 FORMAT PrettyCompact'");
         screen.line("  ./millrace sql --port " + last.httpPort()
                 + " 'SELECT repo_name, count() AS events FROM " + table
                 + " GROUP BY repo_name ORDER BY events DESC LIMIT 10'");

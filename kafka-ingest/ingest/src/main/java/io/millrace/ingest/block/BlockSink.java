@@ -20,6 +20,11 @@ public interface BlockSink {
         return Duration.ZERO;
     }
 
+    /** How seldom the targets want the blocks of a consumer that flushes early. It must not block. */
+    default FlushDelay flushDelay() {
+        return FlushDelay.NONE;
+    }
+
     /**
      * Runs the views, sorts and writes the parts of every target, without making anything visible. Called on the consumer's
      * commit thread; the block may have no row, then only ledgers advance.

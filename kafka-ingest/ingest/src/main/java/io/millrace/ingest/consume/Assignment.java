@@ -88,6 +88,15 @@ final class Assignment {
         return owned.isEmpty();
     }
 
+    boolean isBeingRead(OwnedPartition partition) {
+        return partition.phase() == PartitionPhase.RUNNING && !pauses.isPausedAlone(partition.topicPartition());
+    }
+
+    /** Whether it is read here, and its broker has reported messages that were not polled yet. */
+    boolean isBehind(OwnedPartition partition) {
+        return isCurrent(partition) && isBeingRead(partition) && source.lag(partition.topicPartition()).orElse(0) > 0;
+    }
+
     /** Puts the client where the topic partition is to be read next. */
     void seek(OwnedPartition partition) {
         source.seek(partition.topicPartition(), partition.position());

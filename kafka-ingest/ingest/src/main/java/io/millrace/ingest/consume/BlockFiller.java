@@ -45,6 +45,7 @@ final class BlockFiller {
     private final PolledRecords polled = new PolledRecords();
     private final Tracing tracing = new Tracing();
     private final DecodeAhead ahead;
+    private final SkipSpan skips;
     private Set<VirtualColumn> virtuals = EnumSet.noneOf(VirtualColumn.class);
     private RecordDecoder decoder;
     private OpenBlock open;
@@ -77,6 +78,7 @@ final class BlockFiller {
         this.assignment = assignment;
         this.log = log;
         this.ahead = new DecodeAhead(blocks, memory);
+        this.skips = new SkipSpan(blocks.limits());
         this.decoder = blocks.decoders().get();
         this.rows = new BlockBuilder(blocks.schema(), LEAST_EXPECTED_ROWS);
         this.virtualColumns = new VirtualColumns(virtuals, blocks.table(), LEAST_EXPECTED_ROWS);
@@ -95,8 +97,9 @@ final class BlockFiller {
         return polled;
     }
 
-    /** Ends the open block and begins the next. */
-    ClosedBlock cut() {
+    /** Ends the open block and begins the next. {@code isEarly}: only because of an {@link EarlyFlush}. */
+    ClosedBlock cut(boolean isEarly) {
+        skips.cut(open, isEarly, timing.nowNs());
         log.filled(open.ageNs(timing.nowNs()), decodeNs);
         long sizeBytes = Math.max(open.sizeBytes(), rows.sizeBytes());
         builderBytes = Math.max(builderBytes, sizeBytes);
@@ -430,7 +433,7 @@ final class BlockFiller {
             return true;
         }
         UserException named = named(partition.topicPartition(), message, e);
-        if (open.brokenCount() < blocks.skipBroken()) {
+        if (skips.skippedWith(open, timing.nowNs()) < blocks.skipBroken()) {
             open.skipBroken(message);
             log.record("skipped: " + named.describe());
             return true;

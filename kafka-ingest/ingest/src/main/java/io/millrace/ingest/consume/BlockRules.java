@@ -4,8 +4,10 @@ import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.RecordDecoder;
+import io.millrace.ingest.budget.CommitBudget;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.values.type.Schema;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -16,6 +18,7 @@ import java.util.function.Supplier;
  * @param limits     those that a block keeps to after a larger one has touched too many table partitions
  * @param largeLimits those of all other blocks
  * @param pool       where large runs are decoded
+ * @param commits    for early flushes; empty if the table has a flush interval
  */
 record BlockRules(String table, Schema schema, Supplier<RecordDecoder> decoders, ErrorMode errorMode, long skipBroken,
-        BlockLimits limits, BlockLimits largeLimits, ThreadPool pool, BlockSink sink) {}
+        BlockLimits limits, BlockLimits largeLimits, ThreadPool pool, BlockSink sink, Optional<CommitBudget> commits) {}

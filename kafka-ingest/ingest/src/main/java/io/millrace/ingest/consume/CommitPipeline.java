@@ -19,7 +19,6 @@ import io.millrace.ingest.source.TopicIds;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,14 +57,18 @@ final class CommitPipeline {
      * A finished block.
      *
      * @param keepsRows the block's rows may still be read
+     * @param write     how long its views and parts took
+     * @param commit    how long it took from then on
      */
-    record Finished(ClosedBlock block, Result result, boolean keepsRows) {}
+    record Finished(ClosedBlock block, Result result, boolean keepsRows, Duration write, Duration commit) {}
 
     private static final class InFlight {
         /** Replaced when views reject messages. */
         private volatile ClosedBlock block;
         /** Written before the result, read after it. */
         private boolean keepsRows = true;
+        private long writeNs;
+        private long totalNs;
         private volatile @Nullable Result result;
 
         private final ViewRoom views;
@@ -90,7 +93,9 @@ final class CommitPipeline {
     private final TopicIds topicIds;
     private final ShardRules rules;
     private final Executor executor;
-    /** Raised when the block in flight has its result. */
+    /** Asks the brokers while the block is written. */
+    private final Executor questions;
+    /** Raised when the block in flight has its result, and when the brokers have answered. */
     private final Signal done;
     private final Ticker ticker;
     private final Retry backoff;
@@ -100,12 +105,14 @@ final class CommitPipeline {
     private volatile boolean closed;
     private volatile String obstacle = "";
 
-    CommitPipeline(BlockSink sink, TopicIds topicIds, ShardRules rules, Executor executor, Signal done, Ticker ticker,
+    CommitPipeline(BlockSink sink, TopicIds topicIds, ShardRules rules, Executor executor, Executor questions,
+            Signal done, Ticker ticker,
             Retry backoff, ConsumerLog log) {
         this.sink = sink;
         this.topicIds = topicIds;
         this.rules = rules;
         this.executor = executor;
+        this.questions = questions;
         this.done = done;
         this.ticker = ticker;
         this.backoff = backoff;
@@ -166,16 +173,18 @@ final class CommitPipeline {
             return Optional.empty();
         }
         inFlight = null;
-        return Optional.of(new Finished(current.block, current.result, current.keepsRows));
+        return Optional.of(new Finished(current.block, current.result, current.keepsRows,
+                Duration.ofNanos(current.writeNs), Duration.ofNanos(current.totalNs - current.writeNs)));
     }
 
-    /** Waits until no block is being worked on. */
+    /** Waits until the block that is being worked on now, if any, has its result. Any thread. */
     boolean await(Duration timeout) {
+        InFlight awaited = inFlight;
         long endNs = ticker.nanoTime() + timeout.toNanos();
         try {
             while (true) {
                 long seen = done.count();
-                if (!isBusy()) {
+                if (awaited == null || awaited.result != null) {
                     return true;
                 }
                 long leftNs = endNs - ticker.nanoTime();
@@ -207,6 +216,7 @@ final class CommitPipeline {
         } finally {
             flight.views.close();
             obstacle = "";
+            flight.totalNs = ticker.nanoTime() - flight.submittedNs;
             flight.result = result;
             done.raise();
         }
@@ -214,6 +224,8 @@ final class CommitPipeline {
 
     private Result take(InFlight flight) {
         backoff.reset();
+        TopicIdQuestion question = new TopicIdQuestion(topicIds, flight.block.ranges(), done);
+        questions.execute(question::askAhead);
         PreparedInsert prepared = null;
         while (prepared == null) {
             if (!obeysRule(flight)) {
@@ -235,7 +247,8 @@ final class CommitPipeline {
                 throw e;
             }
         }
-        return commit(flight, prepared);
+        flight.writeNs = ticker.nanoTime() - flight.submittedNs;
+        return commit(flight, prepared, question);
     }
 
     /** Asked before and after the views, since they may be of the catalog of either moment. */
@@ -249,7 +262,7 @@ final class CommitPipeline {
     }
 
     /** Keeps no reference of its own to the block, whose rows may be let go of meanwhile. */
-    private Result commit(InFlight flight, PreparedInsert prepared) {
+    private Result commit(InFlight flight, PreparedInsert prepared, TopicIdQuestion question) {
         int rowCount = flight.block.block().rowCount();
         BooleanSupplier meanwhile = () -> {
             if (flight.isMemoryWanted && flight.holdsRows && prepared.forgetRows()) {
@@ -269,7 +282,7 @@ final class CommitPipeline {
                 log.record("messages that a view went without: " + flight.block.counts().rejected() + ". The first: "
                         + rejections.getFirst().error());
             }
-            Result refused = refusedTopic(flight.block.ranges(), meanwhile);
+            Result refused = refusedTopic(flight.block.ranges(), question, meanwhile);
             if (refused != null) {
                 return refused;
             }
@@ -337,17 +350,18 @@ final class CommitPipeline {
      * committed, or messages of a topic that was created again would be counted for the one before; so it is asked again until
      * there is one. Only a topic that does not exist for a while is given up, since the block holds up the other topics.
      */
-    private @Nullable Result refusedTopic(List<SourceRange> ranges, BooleanSupplier meanwhile) {
+    private @Nullable Result refusedTopic(List<SourceRange> ranges, TopicIdQuestion question,
+            BooleanSupplier meanwhile) {
         backoff.reset();
         long missingSinceNs = ticker.nanoTime();
         while (true) {
             RuntimeException failure;
             try {
                 String missing = null;
-                Map<String, Optional<String>> now = new HashMap<>();
+                Map<String, Optional<String>> now = question.answer();
                 for (SourceRange range : ranges) {
                     // Each range: a topic's ledgers may be of different ids, where only some of them have moved on.
-                    Optional<String> id = now.computeIfAbsent(range.topic(), topicIds::lookup);
+                    Optional<String> id = now.getOrDefault(range.topic(), Optional.empty());
                     if (id.isEmpty()) {
                         missing = range.topic();
                     } else if (TopicIds.areOfTwo(id.get(), range.topicId())) {

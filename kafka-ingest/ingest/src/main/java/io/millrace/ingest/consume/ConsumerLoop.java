@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 final class ConsumerLoop implements ConsumerRebalanceListener {
     /** While the older block is awaited polls only keep the membership alive. */
     private static final Duration COMMIT_WAIT = Duration.ofMillis(50);
+    /** The same when the next block is to be flushed early. */
+    private static final Duration EARLY_WAIT = Duration.ofMillis(10);
 
     private final ConsumerSetup setup;
     private final Timing timing;
@@ -49,6 +51,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
     private final Parking parking;
     private final Acquisition acquisition;
     private final BlockFiller filler;
+    private final EarlyFlush early;
     private final ConsumerMemory memory;
     private final MemoryBackoff turns;
     private final ConsumerControl steering;
@@ -74,11 +77,12 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
                 owner);
         this.memory = new ConsumerMemory(setup.memory(), source::rouse);
         this.filler = new BlockFiller(setup.blocks(), setup.subscription(), timing, assignment, log, memory);
+        this.early = new EarlyFlush(setup.blocks(), assignment, setup.awaited(), timing.nowNs());
         this.turns = new MemoryBackoff(memory, source, assignment, filler, pipeline, timing.nowNs());
         this.steering = new ConsumerControl(setup.subscription(), timing, setup.pauses(), assignment, acquisition,
                 filler, log,
                 seeks);
-        this.display = new StateDisplay(timing, setup.pauses(), source, assignment, topicWatch, parking, log);
+        this.display = new StateDisplay(timing, setup.pauses(), source, assignment, topicWatch, parking, early, log);
         this.blockBackoff = timing.newBackoff();
     }
 
@@ -134,8 +138,13 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         if (backingOff) {
             ns = Math.min(ns, backOffUntilNs - nowNs);
         }
+        if (filler.open().hasProgress() && early.dueInNs(nowNs) > 0) {
+            ns = Math.min(ns, early.dueInNs(nowNs));
+        }
         if (pipeline.isBusy() && filler.open().isDue(nowNs)) {
             ns = COMMIT_WAIT.toNanos();
+        } else if (wantsEarlyFlush(nowNs)) {
+            ns = Math.min(ns, EARLY_WAIT.toNanos());
         }
         // Not zero: an idle loop must not spin.
         return Duration.ofNanos(Math.max(1_000_000, ns));
@@ -186,7 +195,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         OpenBlock open = filler.open();
         boolean isCut = open.isFull() || open.isDue(nowNs) || steering.wantsCut() || hasGap() || turns.isYielding();
         if (!isCut) {
-            return false;
+            return wantsEarlyFlush(nowNs) && submit(true);
         }
         if (!open.hasProgress()) {
             if (open.isDue(nowNs)) {
@@ -195,20 +204,25 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
             }
             return false;
         }
-        return submit();
+        return submit(false);
+    }
+
+    private boolean wantsEarlyFlush(long nowNs) {
+        return filler.polled().isEmpty() && filler.open().hasProgress() && early.isWanted(nowNs);
     }
 
     private boolean hasGap() {
         return assignment.inPhase(PartitionPhase.OFFSET_GAP).stream().anyMatch(OwnedPartition::hasUncommitted);
     }
 
-    private boolean submit() {
+    private boolean submit(boolean isEarly) {
         if (pipeline.unsettled().isPresent()) {
             return false;
         }
         setup.failpoints().reach(ConsumerFailpoints.BEFORE_HAND_OVER);
         turns.handedOver(filler.open().sizeBytes());
-        ClosedBlock closed = filler.cut();
+        ClosedBlock closed = filler.cut(isEarly);
+        early.cut(timing.nowNs());
         pipeline.submit(closed, memory.newViewRoom(closed.block().sizeBytes())); // consume.5
         steering.blockEnded();
         return true;
@@ -222,6 +236,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         }
         memory.landed();
         ClosedBlock block = finished.get().block();
+        early.finished(finished.get().write(), finished.get().commit());
         if (!finished.get().keepsRows()) {
             filler.takeBack(block);
         }
@@ -373,7 +388,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         }
         settle();
         if (filler.open().hasProgress() && deadlineNs - timing.nowNs() > 0) {
-            submit();
+            submit(false);
             if (!await(deadlineNs)) {
                 return false;
             }

@@ -6,7 +6,7 @@ import io.millrace.ingest.budget.IngestBudget;
 
 /** The dependencies shared by all consumers of a table. The code that builds a consumer gives each component only what it uses. */
 record ConsumerSetup(KafkaTableConsumer.Identity identity, Subscription subscription, BlockRules blocks, Timing timing,
-        PauseSwitch pauses, Threads threads, Failpoints failpoints, IngestBudget memory) {
+        PauseSwitch pauses, AwaitedOffsets awaited, Threads threads, Failpoints failpoints, IngestBudget memory) {
 
     /** As {@code database.table}. */
     String tableName() {

@@ -24,6 +24,9 @@ public record ConsumerStatus(String database, String table, int index, String co
         @Nullable Instant lastUsed, Counts counts, Optional<Stalled> stalled) {
     static final String REFUSED = "refused by the brokers: ";
 
+    /** Begins the reason of a consumer that flushes less often than it would like to. */
+    public static final String HELD_BACK = "flushes only every ";
+
     public ConsumerStatus {
         assignments = List.copyOf(assignments);
         exceptions = List.copyOf(exceptions);

@@ -77,6 +77,7 @@ final class ConsumerThread implements Runnable {
         this.commits = new Worker(setup.threads(), name + "-commit");
         this.pipeline = new CommitPipeline(setup.blocks().sink(), setup.subscription().topicIds(),
                 setup.subscription().pins().rules(), commits,
+                question -> setup.threads().startLight(name + "-topics", question),
                 setup.threads().newSignal(),
                 timing.ticker(), timing.newBackoff(), log);
         this.topicWatch = new TopicWatch(setup.subscription().topicIds(), setup.subscription().topics(), commits,
@@ -172,6 +173,11 @@ final class ConsumerThread implements Runnable {
     void rejoin() {
         isRejoinAsked.set(true);
         rouse();
+    }
+
+    /** Any thread. */
+    boolean awaitBlockInFlight(Duration timeout) {
+        return pipeline.await(timeout);
     }
 
     /** Makes an idle consumer check its commands. */

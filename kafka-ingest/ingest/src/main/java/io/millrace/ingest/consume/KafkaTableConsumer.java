@@ -2,6 +2,7 @@ package io.millrace.ingest.consume;
 
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.ledger.Ledgers;
+import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.ThreadPool;
@@ -12,6 +13,7 @@ import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.OneColumnDecoder;
 import io.millrace.ingest.block.RecordDecoder;
+import io.millrace.ingest.budget.CommitBudget;
 import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.ingest.pin.Pins;
 import io.millrace.ingest.pin.ShardRules;
@@ -31,7 +33,9 @@ import io.millrace.values.type.Schema;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -88,13 +92,13 @@ public final class KafkaTableConsumer implements AutoCloseable {
      */
     public record Environment(Ledgers ledgers, FormatSettings baseFormat, Tuning tuning, Threads threads, Ticker ticker,
             InstantSource clock, RandomGenerator random, Failpoints failpoints, Meters meters, IngestBudget memory,
-            ShardRules shards, ThreadPool pool, long largeBlockBytes) {
+            ShardRules shards, ThreadPool pool, long largeBlockBytes, CommitBudget commits) {
         /** Consumers decode on their own threads, and blocks keep to the tuning's size. */
         public Environment(Ledgers ledgers, FormatSettings baseFormat, Tuning tuning, Threads threads, Ticker ticker,
                 InstantSource clock, RandomGenerator random, Failpoints failpoints, Meters meters, IngestBudget memory,
                 ShardRules shards) {
             this(ledgers, baseFormat, tuning, threads, ticker, clock, random, failpoints, meters, memory, shards,
-                    ThreadPool.NONE, 0);
+                    ThreadPool.NONE, 0, new CommitBudget(CommitBudget.commitsPerSecondFor(1)));
         }
     }
 
@@ -139,11 +143,12 @@ public final class KafkaTableConsumer implements AutoCloseable {
                         new Pins(environment.shards(), environment.ledgers(), settings.group(), environment.ticker())),
                 new BlockRules(identity.table(), identity.schema(), decoders, settings.errorMode(),
                         settings.skipBrokenMessages(),
-                        limits, settings.skipBrokenMessages() > 0 ? limits : large, environment.pool(),
-                        sink),
+                        limits, settings.skipBrokenMessages() > 0 ? limits : large, environment.pool(), sink,
+                        Optional.of(environment.commits()).filter(_ -> settings.flushesEarly())),
                 new Timing(environment.ticker(), environment.clock(), environment.random(), settings.pollTimeout(),
                         settings.reschedule(), tuning),
-                new PauseSwitch(), environment.threads(), environment.failpoints(), environment.memory());
+                new PauseSwitch(), new AwaitedOffsets(), environment.threads(), environment.failpoints(),
+                environment.memory());
         ConsumerMeters meters = ConsumerMeters.of(environment.meters());
         for (int i = 0; i < settings.consumerCount(); i++) {
             ConsumerLog log = new ConsumerLog(identity.database(), identity.table(), i, connection.clientId(i),
@@ -275,6 +280,26 @@ public final class KafkaTableConsumer implements AutoCloseable {
 
     private void rouse() {
         slots.forEach(slot -> slot.thread.rouse());
+    }
+
+    /**
+     * Makes the consumers flush as soon as they have read these ranges, within the next two seconds. Returns at once.
+     *
+     * @return what keeps a consumer of this node from getting there, if anything does
+     */
+    public Optional<Hindrance> flushUpTo(List<SourceRange> ranges) {
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        ranges.forEach(
+                range -> ends.put(new TopicPartition(range.topic(), range.topicPartition()),
+                        range.endOffsetExclusive()));
+        setup.awaited().add(ends, setup.timing().nowNs());
+        rouse();
+        return Hindrance.among(status(), ends, setup.pauses(), setup.blocks().skipBroken() > 0);
+    }
+
+    /** Waits until the blocks that are being committed now have reached all their targets. False if the time was too short. */
+    public boolean awaitBlocksInFlight(Duration timeout) {
+        return slots.stream().allMatch(slot -> slot.thread.awaitBlockInFlight(timeout));
     }
 
     /** Whether a block may still be committed after STOP or PAUSE. */

@@ -140,6 +140,10 @@ final class OwnedPartition {
         return readOffset;
     }
 
+    long dispatchedOffset() {
+        return dispatchedOffset;
+    }
+
     int readLeaderEpoch() {
         return readLeaderEpoch;
     }

@@ -15,6 +15,7 @@ final class StateDisplay {
     private final Assignment assignment;
     private final TopicWatch topicWatch;
     private final Parking parking;
+    private final EarlyFlush early;
     private final ConsumerLog log;
     private long shownNs;
     private long connectedNs;
@@ -23,7 +24,8 @@ final class StateDisplay {
     private String refusal = "";
 
     StateDisplay(Timing timing, PauseSwitch pauses, RecordSource source, Assignment assignment, TopicWatch topicWatch,
-            Parking parking, ConsumerLog log) {
+            Parking parking, EarlyFlush early, ConsumerLog log) {
+        this.early = early;
         this.parking = parking;
         this.pauses = pauses;
         this.source = source;
@@ -75,7 +77,8 @@ final class StateDisplay {
             log.become(ConsumerState.BACKING_OFF, obstacle);
         } else {
             log.become(isBehind ? ConsumerState.COMMIT_BOUND : ConsumerState.CONSUMING,
-                    refused.orElseGet(this::whatWaits));
+                    refused.or(() -> Optional.of(whatWaits()).filter(text -> !text.isEmpty()))
+                            .orElseGet(() -> early.describe(nowNs)));
         }
     }
 

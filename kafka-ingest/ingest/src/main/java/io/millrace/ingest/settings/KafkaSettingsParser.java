@@ -83,6 +83,7 @@ final class KafkaSettingsParser {
                 errorMode(), unsigned("kafka_skip_broken_messages", 0),
                 (int) Math.min(Integer.MAX_VALUE, Math.min(batch, blockRows)),
                 millis("kafka_flush_interval_ms", session.streamFlushInterval()),
+                session.flushesEarly() && unsigned("kafka_flush_interval_ms", 0) == 0,
                 millis("kafka_poll_timeout_ms", session.streamPollTimeout()),
                 Duration.ofMillis(unsigned("kafka_consumer_reschedule_ms", 500)),
                 (int) Math.max(1, Math.min(Integer.MAX_VALUE, rowsPerMessage())),

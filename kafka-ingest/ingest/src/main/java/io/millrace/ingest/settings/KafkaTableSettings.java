@@ -22,6 +22,7 @@ import java.util.Set;
  * @param skipBrokenMessages broken messages passed over per block, in {@link ErrorMode#DEFAULT}
  * @param pollMaxBatch      messages per poll
  * @param flushInterval     age at which a block is cut
+ * @param flushesEarly      nobody has named that age, so a consumer that has caught up cuts its block sooner
  * @param pollTimeout       wait of one poll
  * @param reschedule        first pause after a failure
  * @param maxRowsPerMessage rows per message of INSERT with row formats; 1 or more
@@ -32,7 +33,8 @@ import java.util.Set;
 public record KafkaTableSettings(String brokerList, List<String> topics, String group, String format,
         String formatSchema, String clientId, int consumerCount, long maxBlockRows, long largeBlockRows,
         ErrorMode errorMode,
-        long skipBrokenMessages, int pollMaxBatch, Duration flushInterval, Duration pollTimeout, Duration reschedule,
+        long skipBrokenMessages, int pollMaxBatch, Duration flushInterval, boolean flushesEarly, Duration pollTimeout,
+        Duration reschedule,
         int maxRowsPerMessage, int skipBytes, ReadSettings reading, OutputSettings output, PositionSettings positions,
         ClientSettings client,
         Map<String, String> formatSettings) {
@@ -86,9 +88,17 @@ public record KafkaTableSettings(String brokerList, List<String> topics, String 
      * @param streamPollTimeout     {@code stream_poll_timeout_ms}
      * @param maxInsertBlockSize    {@code max_insert_block_size}
      * @param maxBlockSize          {@code max_block_size}
+     * @param flushesEarly          {@code stream_flush_interval_ms} is not set
      */
     public record SessionDefaults(boolean disableConsumersLimit, Duration streamFlushInterval,
-            Duration streamPollTimeout, long maxInsertBlockSize, int maxBlockSize) {
+            Duration streamPollTimeout, long maxInsertBlockSize, int maxBlockSize, boolean flushesEarly) {
+        /** With a flush interval that was named. */
+        public SessionDefaults(boolean disableConsumersLimit, Duration streamFlushInterval, Duration streamPollTimeout,
+                long maxInsertBlockSize, int maxBlockSize) {
+            this(disableConsumersLimit, streamFlushInterval, streamPollTimeout, maxInsertBlockSize, maxBlockSize,
+                    false);
+        }
+
         /** ClickHouse's. */
         public static final SessionDefaults CLICKHOUSE = new SessionDefaults(false, DEFAULT_FLUSH, DEFAULT_POLL,
                 DEFAULT_BLOCK_ROWS, DEFAULT_POLL_BATCH);

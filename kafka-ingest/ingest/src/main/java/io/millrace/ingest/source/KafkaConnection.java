@@ -1,5 +1,7 @@
 package io.millrace.ingest.source;
 
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.SourceRange;
 import io.millrace.ingest.connection.KnownBrokers;
 import io.millrace.ingest.fetch.BrokerFetcher;
 import io.millrace.ingest.fetch.SideChannel;
@@ -50,6 +52,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.jspecify.annotations.Nullable;
@@ -319,6 +322,42 @@ public final class KafkaConnection implements RecordSources, TopicIds {
                 .topics()
                 .stream()
                 .anyMatch(topic -> !topic.isInternal() && isFound.test(topic.name()));
+    }
+
+    /**
+     * What these topics and patterns hold now, each range from offset 0. It leaves out empty topic partitions, and for a consumer that reads
+     * only committed messages all from the first open transaction on.
+     *
+     * @throws RetriableException no answer in time, or not allowed
+     */
+    public List<SourceRange> ends(List<String> topics, Duration within) {
+        Predicate<String> isRead = TopicPattern.of(topics).asMatchPredicate();
+        MetadataRequest.Builder question = topics.stream().anyMatch(TopicPattern::isPattern)
+                ? MetadataRequest.Builder.allTopics()
+                : MetadataRequest.Builder.forTopicNames(topics, false);
+        try {
+            KnownBrokers known = brokers();
+            Map<TopicPartition, String> ids = new HashMap<>();
+            for (var topic : ((MetadataResponse) known.retrying(within, once -> known.askAny(question, once)))
+                    .topicMetadata()) {
+                if (topic.error() != Errors.UNKNOWN_TOPIC_OR_PARTITION && isRead.test(topic.topic())
+                        && (!topic.isInternal() || topics.contains(topic.topic()))) {
+                    topic.error().maybeThrow();
+                    topic.partitionMetadata().forEach(each -> ids.put(each.topicPartition, topic.topicId().toString()));
+                }
+            }
+            return new OffsetLookup(known, config.isolation())
+                    .at(ids.keySet(), ListOffsetsRequest.LATEST_TIMESTAMP, within)
+                    .entrySet()
+                    .stream()
+                    .filter(end -> end.getValue() > 0)
+                    .map(end -> new SourceRange(Objects.requireNonNull(ids.get(end.getKey())), end.getKey().topic(),
+                            end.getKey().partition(), 0, end.getValue()))
+                    .toList();
+        } catch (KafkaException | IllegalStateException e) { // the latter if the table was closed meanwhile
+            throw new RetriableException(
+                    "the brokers do not tell where its topics end (" + e.getClass().getSimpleName() + ")", e);
+        }
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.millrace.coordination.znode.Versioned;
 import io.millrace.formats.unknown.UnknownFields;
 import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.block.RecordDecoder;
+import io.millrace.ingest.budget.CommitBudget;
 import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.ingest.pin.Pins;
 import io.millrace.ingest.pin.ShardRule;
@@ -29,6 +30,7 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -46,7 +48,18 @@ final class LoopFixture {
 
     /** What a world is made of that several consumers share. */
     record World(FakeKafka kafka, FakeTicker ticker, MemoryZooKeeper zooKeeper, StoreSink.Store store,
-            AtomicLong tokens, IngestBudget memory) {
+            AtomicLong tokens, IngestBudget memory, Optional<CommitBudget> commits) {
+        World(FakeKafka kafka, FakeTicker ticker, MemoryZooKeeper zooKeeper, StoreSink.Store store, AtomicLong tokens,
+                IngestBudget memory) {
+            this(kafka, ticker, zooKeeper, store, tokens, memory, Optional.empty());
+        }
+
+        /** The same for tables without a flush interval. */
+        World flushingEarly(int commitsPerSecond) {
+            return new World(kafka, ticker, zooKeeper, store, tokens, memory,
+                    Optional.of(new CommitBudget(commitsPerSecond)));
+        }
+
         World() {
             this(new FakeTicker(), IngestBudget.unlimited());
         }
@@ -70,6 +83,7 @@ final class LoopFixture {
     final CommitPipeline pipeline;
     final SeekRequests seeks = new SeekRequests();
     final PauseSwitch pauses = new PauseSwitch();
+    final AwaitedOffsets awaited = new AwaitedOffsets();
     final RegistryDecoder decoder = new RegistryDecoder();
     final ConsumerLoop loop;
     /** Blocks handed over and not worked on yet, when commits are by hand. */
@@ -120,11 +134,10 @@ final class LoopFixture {
                         topicIds, pins),
                 new BlockRules("queue", TestNode.SCHEMA,
                         () -> new RecordDecoder(decoder, 0, List.of(), new ChangedTimes(), new UnknownFields()), mode,
-                        skipBroken, limits, limits, ThreadPool.NONE,
-                        sink),
+                        skipBroken, limits, limits, ThreadPool.NONE, sink, world.commits()),
                 new Timing(world.ticker(), InstantSource.fixed(Instant.EPOCH), random, Duration.ofMillis(500),
                         Duration.ofMillis(500), TUNING),
-                pauses, Threads.PLATFORM, Failpoints.NONE, world.memory());
+                pauses, awaited, Threads.PLATFORM, Failpoints.NONE, world.memory());
         this.log = new ConsumerLog("db", "queue", 0, "client", InstantSource.fixed(Instant.EPOCH),
                 ConsumerMeters.of(Meters.NONE));
         Executor executor = task -> {
@@ -134,7 +147,8 @@ final class LoopFixture {
                 task.run();
             }
         };
-        this.pipeline = new CommitPipeline(sink, topicIds, pins.rules(), executor, new FakeSignal(world.ticker()),
+        this.pipeline = new CommitPipeline(sink, topicIds, pins.rules(), executor, Runnable::run,
+                new FakeSignal(world.ticker()),
                 world.ticker(),
                 setup.timing().newBackoff(), log);
         TopicWatch topicWatch = new TopicWatch(topicIds, List.of(TOPIC), executor, world.ticker(),

@@ -8,6 +8,7 @@ import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.ErrorPolicy;
+import io.millrace.ingest.block.FlushDelay;
 import io.millrace.ingest.block.KeptMessage;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.Rejection;
@@ -97,6 +98,7 @@ final class StoreSink implements BlockSink {
 
     /** Null for a view that takes all rows. */
     volatile @Nullable PickyView view;
+    volatile FlushDelay flushDelay = FlushDelay.NONE;
 
     StoreSink(Store store, Committer committer) {
         this.store = store;
@@ -106,6 +108,11 @@ final class StoreSink implements BlockSink {
     @Override
     public Duration leastBlockAge() {
         return leastBlockAge;
+    }
+
+    @Override
+    public FlushDelay flushDelay() {
+        return flushDelay;
     }
 
     @Override

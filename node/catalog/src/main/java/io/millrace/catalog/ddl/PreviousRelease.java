@@ -90,7 +90,9 @@ final class PreviousRelease {
             case "kafka_format" -> value instanceof Literal.StringLiteral || value instanceof Expression.Identifier
                     ? format(Settings.text(value))
                     : Stream.empty();
-            case "skip_unavailable_parts", "iceberg_allow_repeated_rows" -> Stream.of("the setting " + name);
+            case "skip_unavailable_parts", "iceberg_allow_repeated_rows", "wait_for_kafka",
+                    "wait_for_kafka_timeout_ms" ->
+                Stream.of("the setting " + name);
             default -> unlisted("setting", name)
                     .filter(_ -> KafkaTableSettings.isKnown(name) || FormatSettings.isKnown(name));
         };

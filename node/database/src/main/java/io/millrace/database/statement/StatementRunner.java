@@ -134,6 +134,7 @@ public final class StatementRunner implements QueryService {
         StatementSettings.requireAllowed(statement, context);
         RescueRule.check(statement, rescue, context);
         showAnsweredInserts(statement, context);
+        context.usage().waitForKafkaWith(tables.kafkaWaits().of(context)::await);
         return Invoker.during(context.principal(), () -> tasks.run(statement, call));
     }
 

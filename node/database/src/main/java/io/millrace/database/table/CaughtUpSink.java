@@ -2,6 +2,7 @@ package io.millrace.database.table;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.ingest.block.BlockSink;
+import io.millrace.ingest.block.FlushDelay;
 import io.millrace.ingest.block.KeptMessage;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.SourceBlock;
@@ -20,6 +21,11 @@ record CaughtUpSink(BlockSink views, BooleanSupplier hasCaughtUp) implements Blo
     @Override
     public Duration leastBlockAge() {
         return views.leastBlockAge();
+    }
+
+    @Override
+    public FlushDelay flushDelay() {
+        return views.flushDelay();
     }
 
     @Override

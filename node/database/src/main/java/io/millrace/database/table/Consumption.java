@@ -303,6 +303,11 @@ public final class Consumption implements AutoCloseable {
                 .or(() -> Optional.ofNullable(replaced.get(table.uuid())));
     }
 
+    /** Empty if the table is not consumed here now. */
+    Optional<KafkaTableConsumer> running(UUID table) {
+        return Optional.ofNullable(running.get(table)).map(Running::consumer);
+    }
+
     public List<ConsumerStatus> status() {
         return running.values().stream().flatMap(r -> r.consumer().status().stream()).toList();
     }

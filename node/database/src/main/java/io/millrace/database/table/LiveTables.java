@@ -45,6 +45,7 @@ public final class LiveTables implements TableResolver {
     private final InsertPlans inserts;
     private final Consumption consumption;
     private final ShardReads reads;
+    private final KafkaWaits kafkaWaits;
     private final Additions additions;
     private volatile Catalog catalog = Catalog.EMPTY;
 
@@ -76,6 +77,7 @@ public final class LiveTables implements TableResolver {
         this.consumption = new Consumption(this.services, inserts::planOf, inserts.shards(), this::catalog,
                 new NewFields(this.services, this::catalog, entry -> newEngine(entry, this.services, this)),
                 this.additions.ddl());
+        this.kafkaWaits = new KafkaWaits(this.services, this::catalog, this::engine, consumption);
     }
 
     /** @throws UserException SUPPORT_IS_DISABLED (344) if this node lacks the feature for the table's engine */
@@ -185,6 +187,10 @@ public final class LiveTables implements TableResolver {
 
     public Optional<TableSource> find(UUID table) {
         return Optional.ofNullable(tables.get(table)).map(TableEngine::rows);
+    }
+
+    public KafkaWaits kafkaWaits() {
+        return kafkaWaits;
     }
 
     public Consumption consumption() {

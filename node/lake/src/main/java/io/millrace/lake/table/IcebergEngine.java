@@ -11,6 +11,7 @@ import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.engine.TableWrite;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.database.table.outbox.OutboxRules;
+import io.millrace.ingest.block.FlushDelay;
 import io.millrace.lake.api.LakeTable;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
@@ -89,6 +90,11 @@ public final class IcebergEngine implements OutboxEngine {
     @Override
     public Outbox outbox() {
         return Objects.requireNonNull(outbox, "not open");
+    }
+
+    @Override
+    public FlushDelay flushDelay() {
+        return new FlushDelay(destination().rules().flushPeriod(), "");
     }
 
     /** See {@link OutboxRules#leastBlockAge}. */

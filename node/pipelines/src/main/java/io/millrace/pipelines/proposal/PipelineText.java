@@ -112,7 +112,6 @@ record PipelineText(TargetDesign design, PipelineRequest request, FreeNames name
         }
         settings.put("kafka_auto_offset_reset", "'earliest'");
         settings.put("kafka_handle_error_mode", "'dead_letter_queue'");
-        settings.put("kafka_flush_interval_ms", "1000");
         settings.putAll(formatSettings);
         if (design.isReplacing() && !design.envelope().isChange()) {
             settings.put("kafka_read_tombstones", "1");

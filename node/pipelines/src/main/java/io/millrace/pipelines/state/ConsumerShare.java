@@ -25,6 +25,11 @@ record ConsumerShare(String node, ConsumerState state, boolean isRefused, String
                 isWell ? "" : cut(cause(status)));
     }
 
+    /** Whether it flushes less often than it would like to. */
+    boolean isHeldBack() {
+        return reason.startsWith(ConsumerStatus.HELD_BACK);
+    }
+
     /** Failures of other topic partitions may have come after that of a message which blocks its own. */
     private static String cause(ConsumerStatus status) {
         List<String> texts = status.exceptions().reversed().stream().map(ConsumerStatus.ExceptionEntry::text).toList();

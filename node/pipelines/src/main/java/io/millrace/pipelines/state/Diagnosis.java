@@ -31,7 +31,7 @@ final class Diagnosis {
             Diagnosis::unreadTopic,
             Diagnosis::lag,
             Diagnosis::start, Diagnosis::lateLake, Diagnosis::outbox, Diagnosis::anyFlaw, Diagnosis::letters,
-            Diagnosis::nodesAway);
+            Diagnosis::nodesAway, Diagnosis::heldBack);
 
     private Diagnosis() {}
 
@@ -201,7 +201,8 @@ final class Diagnosis {
     private static Optional<PipelineVerdict> unreadTopic(PipelineFacts facts) {
         Optional<ConsumerShare> knowing = facts.consumers()
                 .stream()
-                .filter(each -> each.state() != ConsumerState.MEMORY_BOUND && !each.reason().isEmpty())
+                .filter(each -> each.state() != ConsumerState.MEMORY_BOUND && !each.reason().isEmpty()
+                        && !each.isHeldBack())
                 .findFirst();
         if (knowing.isEmpty() || !facts.nodesAway().isEmpty()) {
             return Optional.empty();
@@ -294,6 +295,16 @@ final class Diagnosis {
                 : Optional.of(PipelineVerdict.of(State.RUNNING, Severity.NOTICE,
                         "There is no answer from " + nodes(facts.nodesAway()) + ", so the figures may lack a share.",
                         "Start what is stopped, or remove it with SYSTEM DROP REPLICA."));
+    }
+
+    private static Optional<PipelineVerdict> heldBack(PipelineFacts facts) {
+        List<ConsumerShare> slow = facts.consumers().stream().filter(ConsumerShare::isHeldBack).toList();
+        return slow.stream()
+                .findFirst()
+                .map(first -> PipelineVerdict.of(State.RUNNING, Severity.NOTICE,
+                        "Rows show after seconds instead of at once" + where(slow, facts) + ".",
+                        "Flushes become frequent again by themselves when the cause has passed.")
+                        .because(first.reason()));
     }
 
     private static String errorAt(PartitionShare partition, PipelineFacts facts) {

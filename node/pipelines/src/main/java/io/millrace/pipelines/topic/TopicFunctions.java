@@ -25,8 +25,10 @@ import io.millrace.sql.access.Need;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableSource;
 import io.millrace.sql.table.TopicCall;
@@ -36,6 +38,7 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Schema;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,11 +50,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Answers the table functions. Rights are asked when a query is analyzed, and the brokers as late as its columns allow. Any thread. */
 public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, TableServices services,
         RecentLevel level) implements TopicTables {
     private static final int SAMPLED_TOPICS = 10;
+    private static final String FLUSH = "kafka_flush_interval_ms";
 
     @Override
     public TableSource open(TopicCall call, QueryContext context) {
@@ -142,12 +147,22 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Table
             tables.requireDatabase(database);
         }
         Catalog now = catalog.get();
-        return new PipelineRequest(options.call().brokers(), options.settings(), leftOut(table, context), database,
+        return new PipelineRequest(options.call().brokers(), withFlush(options.settings(), table),
+                leftOut(table, context), database,
                 options.text("table"), options.text("group"), options.structure(),
                 name -> principal.maySee(database, name) && now.entry(QualifiedName.of(database, name)).isPresent(),
                 !services.storage().topologies().current().isOneShard(),
                 HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt()),
                 options.lake(name -> lakeCollection(name, principal)));
+    }
+
+    /** No table flushes early until all nodes are upgraded. */
+    private List<Setting> withFlush(List<Setting> given, TransientKafkaTable table) {
+        boolean isNamed = table.fixedKeys().contains(FLUSH)
+                || given.stream().anyMatch(each -> each.name().equals(FLUSH));
+        return isNamed || level.isCurrent() ? given
+                : Stream.concat(given.stream(),
+                        Stream.of(new Setting(FLUSH, new Literal.IntegerLiteral(BigInteger.valueOf(1000))))).toList();
     }
 
     /** A proposal must also work during an upgrade, when a definition with a new setting is refused. */

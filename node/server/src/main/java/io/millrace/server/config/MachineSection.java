@@ -3,6 +3,7 @@ package io.millrace.server.config;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.millrace.api.configfile.ConfigNode;
+import io.millrace.ingest.budget.CommitBudget;
 import io.millrace.storage.replica.ScrubLimits;
 import io.millrace.storage.rocks.StoreOptions;
 import java.lang.management.ManagementFactory;
@@ -13,8 +14,10 @@ import java.lang.management.ManagementFactory;
  * @param blockCacheBytes     {@code block_cache_size}
  * @param scrubBytesPerSecond {@code scrub_bytes_per_second}
  * @param ingestThreadCount   {@code ingest_pool_size}
+ * @param commitsPerSecond    {@code kafka_commits_per_second}
  */
-public record MachineSection(long blockCacheBytes, long scrubBytesPerSecond, int ingestThreadCount) {
+public record MachineSection(long blockCacheBytes, long scrubBytesPerSecond, int ingestThreadCount,
+        int commitsPerSecond) {
     private static final long MEMTABLE_BYTES = 4L << 20;
     private static final long HEAP_BYTES_FOR_EACH_THREAD = 30L << 20;
 
@@ -29,7 +32,9 @@ public record MachineSection(long blockCacheBytes, long scrubBytesPerSecond, int
                         1L << 40),
                 (int) NodeConfigParser.number(root, "ingest_pool_size",
                         ingestThreadsFor(Runtime.getRuntime().availableProcessors(), Runtime.getRuntime().maxMemory()),
-                        0, 1024));
+                        0, 1024),
+                (int) NodeConfigParser.number(root, "kafka_commits_per_second",
+                        CommitBudget.commitsPerSecondFor(Runtime.getRuntime().availableProcessors()), 1, 100_000));
     }
 
     /** Each consumer has two threads of its own, so two cores need no pool. */

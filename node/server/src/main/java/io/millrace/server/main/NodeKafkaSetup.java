@@ -4,6 +4,7 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.database.table.definition.KafkaSetup;
+import io.millrace.ingest.budget.CommitBudget;
 import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.server.config.CollectionsSection;
@@ -15,7 +16,7 @@ import java.util.function.Supplier;
 
 /** The setup of Kafka tables on a running node. */
 record NodeKafkaSetup(Supplier<NodeConfig> config, Supplier<Catalog> catalog,
-        IngestBudget memory) implements KafkaSetup {
+        IngestBudget memory, CommitBudget commits) implements KafkaSetup {
 
     @Override
     public KafkaSection section() {
@@ -47,6 +48,6 @@ record NodeKafkaSetup(Supplier<NodeConfig> config, Supplier<Catalog> catalog,
 
     @Override
     public KafkaSetup under(Catalog other) {
-        return new NodeKafkaSetup(config, () -> other, memory);
+        return new NodeKafkaSetup(config, () -> other, memory, commits);
     }
 }

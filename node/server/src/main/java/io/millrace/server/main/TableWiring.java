@@ -64,6 +64,7 @@ import io.millrace.database.table.distributed.SweptCatalog;
 import io.millrace.database.table.engine.TableEngines;
 import io.millrace.database.table.remote.FragmentService;
 import io.millrace.database.table.ttl.Retention;
+import io.millrace.ingest.budget.CommitBudget;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.server.config.ListedUsers;
 import io.millrace.server.config.NodeConfig;
@@ -180,6 +181,7 @@ final class TableWiring {
                                 position::appliedIndex)));
         services = live.services();
         live.inserts().serveOtherShards();
+        live.kafkaWaits().serve();
         NodeCuts heldCuts = new NodeCuts(storage.context(), storage.replicas());
         heldCuts.serve(storage.calls());
         Cuts cuts = new ClusterCuts(live, services, current, heldCuts);
@@ -228,7 +230,9 @@ final class TableWiring {
                         () -> start.inForce().get().allowedHosts(), () -> start.inForce().get().backups().s3()),
                 new StorageServices(storage.replicas(), new BlockInserter(storage.context(), VISIBLE_TIMEOUT), merging,
                         retention, macros, storage.calls(), topologies),
-                new KafkaServices(new NodeKafkaSetup(start.inForce(), catalog::catalog, storage.ingestMemory()),
+                new KafkaServices(
+                        new NodeKafkaSetup(start.inForce(), catalog::catalog, storage.ingestMemory(),
+                                new CommitBudget(config.machine().commitsPerSecond())),
                         kafkaDefaults(), config.profile().get(QuerySettings.MAX_PARTITIONS_PER_INSERT_BLOCK), ledgers,
                         start.meters()));
     }
@@ -317,7 +321,8 @@ final class TableWiring {
         SettingValues profile = config.profile();
         return new KafkaTableSettings.SessionDefaults(profile.get(QuerySettings.KAFKA_DISABLE_NUM_CONSUMERS_LIMIT),
                 profile.get(QuerySettings.STREAM_FLUSH_INTERVAL_MS), profile.get(QuerySettings.STREAM_POLL_TIMEOUT_MS),
-                profile.get(QuerySettings.MAX_INSERT_BLOCK_SIZE), profile.get(QuerySettings.MAX_BLOCK_SIZE).intValue());
+                profile.get(QuerySettings.MAX_INSERT_BLOCK_SIZE), profile.get(QuerySettings.MAX_BLOCK_SIZE).intValue(),
+                !profile.isSet(QuerySettings.STREAM_FLUSH_INTERVAL_MS));
     }
 
     /** The contexts for views, defaults and keys, which belong to no session. */

@@ -520,11 +520,15 @@ public final class QuerySettings {
             "stop_refreshable_materialized_views_on_startup", false,
             "In the default profile: refreshable views are stopped when the node starts.");
     public static final SettingKey<Duration> STREAM_FLUSH_INTERVAL_MS = millis("stream_flush_interval_ms", 7500,
-            "Time limit of a Kafka block; a Kafka table reads it from the default profile.");
+            "Time limit of a Kafka block; a Kafka table reads it from the default profile. If it is set there, no table flushes earlier.");
     public static final SettingKey<Boolean> STREAM_LIKE_ENGINE_ALLOW_DIRECT_SELECT = bool(
             "stream_like_engine_allow_direct_select", false, "Allow SELECT straight from a Kafka table.");
     public static final SettingKey<Duration> STREAM_POLL_TIMEOUT_MS = millis("stream_poll_timeout_ms", 500,
             "Timeout of one poll; a Kafka table reads it from the default profile.");
+    public static final SettingKey<Boolean> WAIT_FOR_KAFKA = bool("wait_for_kafka", false,
+            "The query sees every message that the topics of its tables held when it began.");
+    public static final SettingKey<Duration> WAIT_FOR_KAFKA_TIMEOUT_MS = millis("wait_for_kafka_timeout_ms", 30_000,
+            "How long a query waits for those messages before it fails.");
 
     // Changing tables
 

@@ -1,6 +1,7 @@
 package io.millrace.sql.table;
 
 import io.millrace.sql.syntax.QualifiedName;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,6 +31,7 @@ public final class QueryUsage {
     private volatile LongSupplier writtenRows = () -> 0;
     private volatile LongSupplier writtenBytes = () -> 0;
     private volatile Consumer<QualifiedName> beforeFirstUse = _ -> {};
+    private volatile BiConsumer<QualifiedName, Duration> kafkaWait = (_, _) -> {};
     private volatile Consumer<UUID> afterSnapshot = _ -> {};
     private volatile BiConsumer<Long, Long> afterRead = (_, _) -> {};
 
@@ -56,6 +58,16 @@ public final class QueryUsage {
     /** The action gets each table once, before the statement reads or writes it. */
     public void beforeFirstUse(Consumer<QualifiedName> action) {
         beforeFirstUse = action;
+    }
+
+    /** Sets what {@link #awaitKafka} does. The node's own work has none: a view must not wait for the block that it is given. */
+    public void waitForKafkaWith(BiConsumer<QualifiedName, Duration> action) {
+        kafkaWait = action;
+    }
+
+    /** Returns when the table has the messages that its topics hold now. The timeout is for the whole statement. */
+    public void awaitKafka(QualifiedName table, Duration timeout) {
+        kafkaWait.accept(table, timeout);
     }
 
     /** See {@link TableSource#snapshotCheck}. */

@@ -3,6 +3,7 @@ package io.millrace.database.table.definition;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.namedcollection.NamedCollection;
+import io.millrace.ingest.budget.CommitBudget;
 import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.ingest.settings.KafkaSection;
 import java.util.Map;
@@ -30,6 +31,11 @@ public interface KafkaSetup {
     /** What all consumers of the node share. Tables that are only checked need none. */
     default IngestBudget memory() {
         return IngestBudget.unlimited();
+    }
+
+    /** Likewise. */
+    default CommitBudget commits() {
+        return new CommitBudget(CommitBudget.commitsPerSecondFor(1));
     }
 
     default boolean hasViews(TableEntry table) {

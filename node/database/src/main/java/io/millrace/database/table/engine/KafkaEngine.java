@@ -4,6 +4,7 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.thread.Threads;
+import io.millrace.database.system.OutboxStatus;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.TableServices;
@@ -14,6 +15,7 @@ import io.millrace.database.table.outbox.Outbox;
 import io.millrace.database.table.outbox.OutboxDestination;
 import io.millrace.database.table.outbox.topic.TopicSender;
 import io.millrace.ingest.block.BlockSink;
+import io.millrace.ingest.block.FlushDelay;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.SourceBlock;
 import io.millrace.ingest.block.VirtualColumn;
@@ -154,7 +156,7 @@ public final class KafkaEngine implements OutboxEngine {
                         formats.withSchemas(formats.schemas().withoutWaiting()), Tuning.DEFAULT, Threads.PLATFORM,
                         node.ticker(), InstantSource.system(), RandomGenerator.getDefault(), node.failpoints(),
                         kafka.meters(), kafka.setup().memory(), shards, node.store().pool(),
-                        ConsumerMemory.blockBytesFor(Runtime.getRuntime().maxMemory())));
+                        ConsumerMemory.blockBytesFor(Runtime.getRuntime().maxMemory()), kafka.setup().commits()));
     }
 
     @Override
@@ -239,6 +241,12 @@ public final class KafkaEngine implements OutboxEngine {
     @Override
     public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
         return new TableWrite.Messages(access(), outbox());
+    }
+
+    @Override
+    public FlushDelay flushDelay() {
+        return FlushDelay.ofQueue(outbox().status().map(OutboxStatus::unsentBlocks).orElse(0),
+                TopicSender.RULES.maxOutboxParts() / 4, "the outbox of " + entry.name() + " is behind");
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.millrace.database.table.mergetree.MergeTreeRows;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.projection.CompiledProjection;
 import io.millrace.database.table.projection.ProjectionModes;
+import io.millrace.ingest.block.FlushDelay;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.TableDefinition;
@@ -213,6 +214,16 @@ final class MergeTreeEngine implements TableEngine {
         try (PartSnapshot snapshot = rows().replica().storage().snapshot()) {
             snapshot.parts().forEach(part -> cast.check(part.stored().newReader(), columnId));
         }
+    }
+
+    @Override
+    public FlushDelay flushDelay() {
+        FlushDelay ofReplicas = rows().replica()
+                .laggingPeer()
+                .map(peer -> new FlushDelay(FlushDelay.LONGEST,
+                        "replica " + peer + " of " + entry.name() + " is behind"))
+                .orElse(FlushDelay.NONE);
+        return Objects.requireNonNull(gate).flushDelay().or(ofReplicas);
     }
 
     @Override

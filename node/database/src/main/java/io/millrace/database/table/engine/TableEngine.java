@@ -5,6 +5,7 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.StoredCast;
+import io.millrace.ingest.block.FlushDelay;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
 import io.millrace.storage.quorum.TableQuorum;
@@ -76,6 +77,11 @@ public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullE
     /** How long a Kafka table that writes here should gather a block at least, so that this table keeps up. */
     default Duration leastBlockAge() {
         return Duration.ZERO;
+    }
+
+    /** How seldom a Kafka table that writes here should flush early. It must not block. */
+    default FlushDelay flushDelay() {
+        return FlushDelay.NONE;
     }
 
     /** The table with its columns and keys, for analysing a query. The engine need not be open. */

@@ -1,7 +1,9 @@
 package io.millrace.database.table.insert;
 
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.meter.Histogram;
+import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
@@ -11,6 +13,7 @@ import io.millrace.database.table.distributed.Splitter;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.mergetree.InsertLimits;
 import io.millrace.ingest.block.BlockSink;
+import io.millrace.ingest.block.FlushDelay;
 import io.millrace.ingest.block.KeptMessage;
 import io.millrace.ingest.block.PoisonException;
 import io.millrace.ingest.block.PoisonSearch;
@@ -31,11 +34,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Where the blocks of one Kafka table go: the views that are attached when a block is complete. Any thread. */
 public final class ViewSink implements BlockSink {
     /** A longer search for poison messages goes on in smaller blocks. */
     private static final Duration SEARCH_TIME = Duration.ofSeconds(5);
+    private static final Duration PERIOD_FOR_EACH_WRITER = Duration.ofMillis(50);
 
     private final String table;
     private final Supplier<InsertPlan> plans;
@@ -48,6 +53,7 @@ public final class ViewSink implements BlockSink {
     private final ThreadPool pool;
     /** As of the last block. */
     private volatile Duration leastBlockAge = Duration.ZERO;
+    private volatile FlushDelay flushDelay = FlushDelay.NONE;
 
     /**
      * @param plans the plan of the newest catalog; throws what is wrong with it
@@ -81,6 +87,11 @@ public final class ViewSink implements BlockSink {
     }
 
     @Override
+    public FlushDelay flushDelay() {
+        return flushDelay;
+    }
+
+    @Override
     public PreparedInsert prepare(SourceBlock source) {
         InsertPlan plan = plans.get();
         if (plan.views().isEmpty()) {
@@ -97,6 +108,10 @@ public final class ViewSink implements BlockSink {
                 .map(TableEngine::leastBlockAge)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
+        // Until then each part costs as much as it did in the last release, on all replicas.
+        flushDelay = !shards.storage().context().store().hasSecondLayout()
+                ? new FlushDelay(FlushDelay.LONGEST, "not all nodes are upgraded")
+                : plan.tables().map(TableEngine::flushDelay).reduce(delayForWriters(plan), FlushDelay::or);
         try {
             Instant now = profile.get().now();
             Splitter splitter = shards.router()
@@ -106,6 +121,16 @@ public final class ViewSink implements BlockSink {
             UserException e = ViewFailure.errorOf(thrown); // keys are computed after the views, and may fail as well
             throw ViewFailure.isOfValue(e) && !source.trace().isOn() ? new PoisonException(e) : e;
         }
+    }
+
+    /** Every replica applies the blocks of all writers, so a log gets no more of them in a large cluster than in a small one. */
+    private FlushDelay delayForWriters(InsertPlan plan) {
+        Topology topology = shards.storage().topologies().current();
+        boolean isSpread = plan.tables().anyMatch(table -> table.entry().kind() == TableKind.DISTRIBUTED);
+        int count = (isSpread ? topology.withEmptied() : Stream.of(topology.own()))
+                .mapToInt(shard -> shard.liveNodes().size())
+                .sum();
+        return new FlushDelay(PERIOD_FOR_EACH_WRITER.multipliedBy(count), count + " nodes write to its tables");
     }
 
     private PreparedInsert prepare(InsertPlan plan, Splitter splitter, SourceBlock source, Instant now) {

@@ -4,6 +4,7 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.coordination.log.SourceRange;
 import io.millrace.database.system.OutboxStatus;
 import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.SmallRows;
@@ -68,6 +69,9 @@ public final class KafkaAccess implements OutboxDestination, AutoCloseable {
     private final FormatSettings formats;
     private final ReplicaContext node;
     private final KafkaTableProducer producer;
+    /** Made for the first query that waits for the topics. Guarded by this. */
+    private @Nullable KafkaConnection brokers;
+    private boolean isClosed;
 
     public KafkaAccess(TableEntry entry, KafkaTableSettings settings, Schema columns, KafkaServices kafka,
             FormatSettings formats, ReplicaContext node) {
@@ -191,12 +195,28 @@ public final class KafkaAccess implements OutboxDestination, AutoCloseable {
                         .readGroup(settings.group(), TopicPattern.of(settings.topics()).asMatchPredicate()));
     }
 
+    /** See {@link KafkaConnection#ends}. */
+    public List<SourceRange> ends(Duration timeout) {
+        return brokers().ends(settings.topics(), timeout);
+    }
+
+    private synchronized KafkaConnection brokers() {
+        if (isClosed) {
+            throw new RetriableException("it is being changed");
+        }
+        if (brokers == null) {
+            String client = settings.clientId().isEmpty() ? "millrace-wait-" + table : settings.clientId();
+            brokers = new KafkaConnection(config, settings.group(), client, client, 1, 1, ANSWER_TIMEOUT);
+        }
+        return brokers;
+    }
+
     /** Moves the group's positions, whichever node consumes them. */
     public List<TableSeek.Moved> seek(SeekCommand order) {
         String client = "millrace-seek-" + table;
-        try (KafkaConnection brokers = new KafkaConnection(config, settings.group(), client, client, 1, 1,
-                ANSWER_TIMEOUT); LogProbe probe = brokers.newProbe().orElseThrow()) {
-            return new TableSeek(kafka.ledgers(), settings.group(), brokers, probe, InstantSource.system())
+        try (KafkaConnection own = new KafkaConnection(config, settings.group(), client, client, 1, 1,
+                ANSWER_TIMEOUT); LogProbe probe = own.newProbe().orElseThrow()) {
+            return new TableSeek(kafka.ledgers(), settings.group(), own, probe, InstantSource.system())
                     .run(settings.topics(), order);
         }
     }
@@ -238,7 +258,14 @@ public final class KafkaAccess implements OutboxDestination, AutoCloseable {
 
     @Override
     public void close() {
-        producer.close();
+        KafkaConnection opened;
+        synchronized (this) {
+            isClosed = true;
+            opened = brokers;
+        }
+        try (opened) {
+            producer.close();
+        }
     }
 
     public KafkaTableSettings settings() {

@@ -64,6 +64,12 @@ public final class KafkaFeeds {
         return List.copyOf(found.values());
     }
 
+    /** Whether it was made of this very catalog. */
+    @SuppressWarnings("ReferenceEquality") // to compare two catalogs costs as much as to read one
+    public boolean isOf(Catalog other) {
+        return catalog == other;
+    }
+
     public Catalog catalog() {
         return catalog;
     }

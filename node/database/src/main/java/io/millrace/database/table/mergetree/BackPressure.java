@@ -4,6 +4,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.table.definition.MergeServices;
+import io.millrace.ingest.block.FlushDelay;
 import io.millrace.storage.merge.MergeCandidate;
 import io.millrace.storage.merge.MergePolicy;
 import io.millrace.storage.merge.MergeSettings;
@@ -20,6 +21,9 @@ import java.util.List;
 public final class BackPressure {
     private static final long LEAST_DELAY_MS = 10;
     private static final long LONGEST_DELAY_MS = 1000;
+
+    /** With this many unmerged parts in a table partition, no block is flushed early. */
+    private static final int MOST_UNMERGED_PARTS = 200;
 
     private final String table;
     private final PartIndex parts;
@@ -67,6 +71,14 @@ public final class BackPressure {
             Deadline.after(ticker, delay).sleep(delay);
             Allowance.checkCurrent();
         }
+    }
+
+    /** Early flushes end well before inserts would be delayed. */
+    FlushDelay flushDelay() {
+        int most = Math.min(MOST_UNMERGED_PARTS, settings.insertLimit() / 2);
+        int count = parts.mostPartsInPartition() >= settings.insertLimit() / 2 ? most
+                : parts.mostUnmergedInPartition();
+        return FlushDelay.ofQueue(Math.max(1, count), most, "the merges of " + table + " are behind");
     }
 
     /** Parts that are too large to merge, fail their merges or are cold do not count: an insert could wait for them for ever. */

@@ -6,6 +6,7 @@ import io.millrace.catalog.definition.TableSetting;
 import io.millrace.coordination.commit.BlockWindow;
 import io.millrace.coordination.commit.WindowLimits;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.ingest.block.FlushDelay;
 import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.TableReplica;
@@ -75,6 +76,10 @@ public final class InsertGate {
         String text = setting.writtenIn(entry).orElse("");
         return text.matches("\\d+(\\.\\d*)?([eE][-+]?\\d+)?") ? OptionalDouble.of(Double.parseDouble(text))
                 : OptionalDouble.empty();
+    }
+
+    public FlushDelay flushDelay() {
+        return pressure.flushDelay();
     }
 
     public TableQuorum quorum() {

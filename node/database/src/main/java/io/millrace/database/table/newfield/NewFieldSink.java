@@ -6,6 +6,7 @@ import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.formats.unknown.UnknownField;
 import io.millrace.ingest.block.BlockSink;
+import io.millrace.ingest.block.FlushDelay;
 import io.millrace.ingest.block.KeptMessage;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.Rejection;
@@ -30,6 +31,11 @@ record NewFieldSink(BlockSink views, TableEntry table, NewFieldSettings settings
     @Override
     public Duration leastBlockAge() {
         return views.leastBlockAge();
+    }
+
+    @Override
+    public FlushDelay flushDelay() {
+        return views.flushDelay();
     }
 
     @Override

@@ -19,6 +19,11 @@ public record OutboxRules(long maxOutboxParts, long maxBytes, Duration gatherTim
         return Duration.ofMillis(Math.clamp(outboxPartCount - 2 * GATHERED_PARTS, 0, LONGEST_BLOCK_AGE_MS));
     }
 
+    /** How often a consumer may flush early. Twenty of them together stay below the number of parts that would end the gathering. */
+    public Duration flushPeriod() {
+        return gatherTime.multipliedBy(20).dividedBy(Math.clamp(maxOutboxParts / 2, 1, GATHERED_PARTS));
+    }
+
     boolean isFull(PartIndex.Totals waiting) {
         return waiting.partCount() >= maxOutboxParts || waiting.sizeBytes() >= maxBytes;
     }

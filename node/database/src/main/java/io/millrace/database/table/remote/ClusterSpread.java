@@ -90,7 +90,8 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
                     "To read " + table.fullName() + ", the query would be passed on from node to node more than "
                             + maxDepth + " times (see " + QuerySettings.MAX_DISTRIBUTED_DEPTH + ")");
         }
-        Work work = new Work(fragment, reach == Reach.ALL_NODES, reads.initialOf(context), QueryOwner.of(context),
+        Work work = new Work(fragment, reach == Reach.ALL_NODES && !settings.get(QuerySettings.WAIT_FOR_KAFKA),
+                reads.initialOf(context), QueryOwner.of(context),
                 context.currentUser(), context.principal(), settings,
                 context.parameters(), context.currentDatabase(), context.now(), context.serverZone(),
                 context.depth() + 1, context.mayBePartial());

@@ -77,8 +77,9 @@ final class ReplicaCalls implements Runnable {
         if (hasChoice && replicas.stream().anyMatch(node -> ask(node, FragmentService.NAME, first))) {
             return true;
         }
+        boolean mayBeStale = work.mayBePartial() && !work.settings().get(QuerySettings.WAIT_FOR_KAFKA);
         FragmentRequest last = new FragmentRequest(work, shard.number(),
-                work.mayBePartial() ? LAST_TIMEOUT : TIMEOUT_IF_STORED, work.mayBePartial()
+                mayBeStale ? LAST_TIMEOUT : TIMEOUT_IF_STORED, mayBeStale
                         && work.settings().get(QuerySettings.FALLBACK_TO_STALE_REPLICAS_FOR_DISTRIBUTED_QUERIES));
         // One that was not ready, or is being drained, is better than none.
         List<NodeInfo> leastStaleFirst = replicas.stream()

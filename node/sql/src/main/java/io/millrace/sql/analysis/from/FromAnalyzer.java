@@ -13,6 +13,7 @@ import io.millrace.sql.expression.Parts;
 import io.millrace.sql.plan.ArrayJoinNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
@@ -105,6 +106,10 @@ public final class FromAnalyzer {
         Optional<TableSource> temporary = analyzer.context().temporaryTable(name);
         TableSource source = temporary.or(() -> open(full, isGranted)).orElseThrow(() -> unknownTable(t, found));
         analyzer.context().usage().addTable(full);
+        SettingValues settings = analyzer.context().settings().with(analyzer.clauseSettings());
+        if (temporary.isEmpty() && settings.get(QuerySettings.WAIT_FOR_KAFKA)) {
+            analyzer.context().usage().awaitKafka(full, settings.get(QuerySettings.WAIT_FOR_KAFKA_TIMEOUT_MS));
+        }
         List<List<String>> qualifiers = qualifiers(t.alias(), found, name.name());
         FromClause rows = temporary.isPresent() ? read(t, source, qualifiers)
                 : guarded(t, full, source, qualifiers, isGranted);
