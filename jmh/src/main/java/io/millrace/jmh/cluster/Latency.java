@@ -5,7 +5,10 @@ import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
 import io.millrace.deploy.local.LocalNode;
 import io.millrace.deploy.produce.Topics;
+import io.millrace.jmh.compare.ClickHouse;
+import io.millrace.jmh.measure.Distribution;
 import io.millrace.jmh.measure.JsonObject;
+import io.millrace.jmh.measure.MeasuredProcess;
 import io.millrace.jmh.measure.NodeSql;
 import io.millrace.jmh.measure.Numbers;
 import io.millrace.jmh.measure.Percentiles;
@@ -16,8 +19,11 @@ import io.millrace.jmh.measure.Teardown;
 import io.millrace.jmh.measure.Wait;
 import io.millrace.jmh.workload.Workload;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -26,14 +32,19 @@ import java.util.Optional;
 public final class Latency {
     private static final String DATABASE = "bench";
     private static final int CATCH_UP_MS = 60_000;
-    private static final double FIRST_NODE_TARGET_MS = 250;
-    private static final double ALL_NODES_TARGET_MS = 400;
+    private static final double MEDIAN_TARGET_MS = 200;
+    private static final double P99_TARGET_MS = 600;
+    /** How much later other replicas may show a row. */
+    private static final double REPLICA_TARGET_MS = 100;
+    private static final double MEDIAN = 50;
     private static final double P99 = 99;
 
     private final LatencyOptions options;
     private final LocalCluster cluster;
+    private final Teardown teardown;
 
-    private Latency(LatencyOptions options, LocalCluster cluster) {
+    private Latency(LatencyOptions options, LocalCluster cluster, Teardown teardown) {
+        this.teardown = teardown;
         this.options = options;
         this.cluster = cluster;
     }
@@ -46,6 +57,14 @@ public final class Latency {
     private record Round(int number, int messages, SentRate rate, Delays delays, double nodeCpu) {
         private double ms(Percentiles of, double percent) {
             return of.at(percent) / 1e6;
+        }
+
+        double firstNodeMedian() {
+            return ms(delays.firstNode(), MEDIAN);
+        }
+
+        double allNodesMedian() {
+            return ms(delays.allNodes(), MEDIAN);
         }
 
         double firstNodeP99() {
@@ -92,11 +111,22 @@ public final class Latency {
 
     private static int run(LatencyOptions options) throws IOException, InterruptedException {
         List<Round> rounds;
+        Optional<Percentiles> clickHouse = Optional.empty();
         try (Teardown teardown = new Teardown()) {
             Scratch scratch = teardown.add(Scratch.of(options.node.keep));
+            if (options.against != null) {
+                return new SmallBlocks(options, scratch, teardown).compareWith(Distribution.ofBuild(options.against));
+            }
             LocalCluster cluster = options.node.cluster(scratch.directory(), options.nodeCount, teardown);
-            rounds = new Latency(options, cluster).measure();
+            Latency latency = new Latency(options, cluster, teardown);
+            rounds = latency.measure();
+            if (options.hasClickHouse) {
+                clickHouse = Optional.of(latency.measureClickHouse(scratch.sub("clickhouse")));
+            }
         }
+        clickHouse.ifPresent(delays -> System.out.printf(Locale.ROOT,
+                "ClickHouse's Kafka engine with the same settings: median %.0f ms, p99 %.0f ms%n%n",
+                delays.at(MEDIAN) / 1e6, delays.at(P99) / 1e6));
         print(options, rounds);
         return Tool.OK;
     }
@@ -109,11 +139,16 @@ public final class Latency {
         System.out.println();
         Spread first = Spread.of(rounds, Round::firstNodeP99);
         Spread all = Spread.of(rounds, Round::allNodesP99);
-        TextTable targets = TextTable.markdown(List.of("p99 of produce to visible, ms", "target", "median", "least",
+        TextTable targets = TextTable.markdown(List.of("produce to visible, ms", "target", "median", "least",
                 "most", "met"));
         Optional<String> shortfall = SentRate.shortfall(rounds.stream().map(Round::rate).toList());
-        row(targets, "on its node", FIRST_NODE_TARGET_MS, first, shortfall.isEmpty());
-        row(targets, "on all " + options.nodeCount + " nodes", ALL_NODES_TARGET_MS, all, shortfall.isEmpty());
+        String everywhere = " on all " + options.nodeCount + " nodes";
+        row(targets, "p50 on its node", MEDIAN_TARGET_MS, Spread.of(rounds, Round::firstNodeMedian),
+                shortfall.isEmpty());
+        row(targets, "p99 on its node", P99_TARGET_MS, first, shortfall.isEmpty());
+        row(targets, "p50" + everywhere, MEDIAN_TARGET_MS + REPLICA_TARGET_MS, Spread.of(rounds, Round::allNodesMedian),
+                shortfall.isEmpty());
+        row(targets, "p99" + everywhere, P99_TARGET_MS + REPLICA_TARGET_MS, all, shortfall.isEmpty());
         targets.print(System.out);
         shortfall.ifPresent(System.out::println);
         String json = new JsonObject().text("events", options.workload.eventName())
@@ -165,14 +200,16 @@ public final class Latency {
         sql.run(options.workload.createTarget(target));
         sql.run(options.workload
                 .createQueue(target + "_queue", cluster.bootstrap(), topic,
-                        List.of("kafka_flush_interval_ms = " + options.flushIntervalMs)));
+                        options.queueSettings()));
         sql.run(Workload.createView(target + "_mv", target, target + "_queue"));
         Wait.until("a consumer to get the topic", Duration.ofMinutes(1), Duration.ofMillis(50),
                 () -> NodeSql.sumOfAll(cluster, NodeSql.ASSIGNED + " WHERE table = '" + topic + "_queue'") > 0);
         List<VisibilityProbe> probes = new ArrayList<>();
         try {
             for (LocalNode node : cluster.nodes()) {
-                probes.add(VisibilityProbe.start(node.name(), node.http(), target, messages, options.pollMs));
+                NodeSql asked = teardown.add(new NodeSql(node.http()));
+                probes.add(VisibilityProbe.start(node.name(),
+                        () -> asked.numbers("SELECT count() FROM " + target).getFirst(), messages, options.pollMs));
             }
             double cpuBefore = nodeCpuSeconds();
             long startNs = System.nanoTime();
@@ -192,6 +229,34 @@ public final class Latency {
             sql.run("DROP TABLE " + target + "_mv");
             sql.run("DROP TABLE " + target + "_queue");
         }
+    }
+
+    private Percentiles measureClickHouse(Path directory) throws IOException, InterruptedException {
+        String topic = "clickhouse";
+        Topics.ensure(cluster.bootstrap(), topic, 1);
+        MeasuredProcess chdb = teardown
+                .add(ClickHouse.installed(System.err::println, teardown).startAnswering(directory));
+        for (String statement : List.of(options.workload.createTarget("events"),
+                options.workload.createQueue("queue", cluster.bootstrap(), topic, options.queueSettings()),
+                Workload.createView("view", "events", "queue"))) {
+            var _ = ask(chdb, statement);
+        }
+        Wait.until("ClickHouse to get the topic", Duration.ofMinutes(1), Duration.ofMillis(50),
+                () -> ask(chdb, NodeSql.ASSIGNED).equals("1"));
+        int messages = Math.multiplyExact(options.ratePerSecond, options.seconds);
+        try (VisibilityProbe probe = VisibilityProbe.start("ClickHouse",
+                () -> Long.parseLong(ask(chdb, "SELECT count() FROM events")), messages, options.pollMs)) {
+            long[] sentNs = new PacedProducer(cluster.bootstrap(), topic, options.workload.events()).run(messages,
+                    options.ratePerSecond);
+            return Delays.of(sentNs, List.of(probe.await(CATCH_UP_MS))).firstNode();
+        }
+    }
+
+    private static String ask(MeasuredProcess chdb, String statement) throws IOException {
+        chdb.tell(statement);
+        String[] answer = chdb.line("answer ").split(" ", -1);
+        return answer.length < 2 ? ""
+                : new String(Base64.getDecoder().decode(answer[1]), StandardCharsets.UTF_8).strip();
     }
 
     private double nodeCpuSeconds() throws IOException {

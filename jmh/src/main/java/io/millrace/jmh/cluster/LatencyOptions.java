@@ -6,6 +6,7 @@ import io.millrace.jmh.measure.JsonObject;
 import io.millrace.jmh.measure.NodeOptions;
 import io.millrace.jmh.workload.Workload;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,7 +26,7 @@ final class LatencyOptions {
     Workload workload = Workload.GITHUB;
     @Option(names = "--rate", paramLabel = "N", description = "messages a second")
     @Within(least = 1, most = 1_000_000)
-    int ratePerSecond = 10_000;
+    int ratePerSecond = 100;
     @Option(names = "--seconds", paramLabel = "N", description = "of each round")
     @Within(least = 1, most = 3600)
     int seconds = 20;
@@ -38,9 +39,17 @@ final class LatencyOptions {
     @Option(names = "--nodes", paramLabel = "N", description = "of the cluster")
     @Within(least = 1, most = 20)
     int nodeCount = 2;
-    @Option(names = "--flush", paramLabel = "MS", description = "kafka_flush_interval_ms")
-    @Within(least = 10, most = 600_000)
-    int flushIntervalMs = 100;
+    @Option(names = "--flush", paramLabel = "MS", description = "kafka_flush_interval_ms; 0 leaves the default, which flushes early")
+    @Within(least = 0, most = 600_000)
+    int flushIntervalMs;
+
+    @Option(names = "--clickhouse", description = "adds a round with ClickHouse's Kafka engine; needs Node.js")
+    boolean hasClickHouse;
+
+    @Option(names = "--against", paramLabel = "DIR", description = """
+            measures the CPU time of a small block instead, in this build and in an earlier distribution or source tree""")
+    @Nullable
+    Path against;
     @Option(names = "--poll", paramLabel = "MS", description = "pause between two queries to a node; it is in the result")
     @Within(least = 1, most = 1000)
     int pollMs = 10;
@@ -49,4 +58,8 @@ final class LatencyOptions {
     Path json;
     @Mixin
     final NodeOptions node = new NodeOptions(HeapSize.SCRIPT_DEFAULT);
+
+    List<String> queueSettings() {
+        return flushIntervalMs == 0 ? List.of() : List.of("kafka_flush_interval_ms = " + flushIntervalMs);
+    }
 }

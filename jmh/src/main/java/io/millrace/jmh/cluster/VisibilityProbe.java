@@ -1,40 +1,44 @@
 package io.millrace.jmh.cluster;
 
-import io.millrace.jmh.measure.NodeSql;
 import java.io.IOException;
-import java.net.URI;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Asks one node for its row count again and again, on a thread of its own, until it shows all rows or is stopped. */
+/** Asks one server for its row count again and again, on a thread of its own, until it shows all rows or is stopped. */
 final class VisibilityProbe implements AutoCloseable {
-    private final URI node;
-    private final String table;
+    /** Called by the probe's thread alone. */
+    @FunctionalInterface
+    interface RowCount {
+        long ask() throws IOException, InterruptedException;
+    }
+
+    private final String name;
+    private final RowCount count;
     private final long rows;
     private final int pollMs;
     private final Visibility visibility = new Visibility();
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
     private final Thread thread;
 
-    private VisibilityProbe(String name, URI node, String table, long rows, int pollMs) {
-        this.node = node;
-        this.table = table;
+    private VisibilityProbe(String name, RowCount count, long rows, int pollMs) {
+        this.name = name;
+        this.count = count;
         this.rows = rows;
         this.pollMs = pollMs;
         this.thread = new Thread(this::run, "probe-" + name);
     }
 
-    static VisibilityProbe start(String name, URI node, String table, long rows, int pollMs) {
-        VisibilityProbe probe = new VisibilityProbe(name, node, table, rows, pollMs);
+    static VisibilityProbe start(String name, RowCount count, long rows, int pollMs) {
+        VisibilityProbe probe = new VisibilityProbe(name, count, rows, pollMs);
         probe.thread.start();
         return probe;
     }
 
     private void run() {
-        try (NodeSql sql = new NodeSql(node)) {
+        try {
             long seen = 0;
             while (seen < rows) {
-                seen = sql.numbers("SELECT count() FROM " + table).getFirst();
+                seen = count.ask();
                 visibility.add(System.nanoTime(), seen);
                 Thread.sleep(pollMs);
             }
@@ -56,7 +60,7 @@ final class VisibilityProbe implements AutoCloseable {
         Exception failed = failure.get();
         if (thread.isAlive() || failed != null) {
             close();
-            throw new IOException(node + " did not show all " + rows + " rows of " + table
+            throw new IOException(name + " did not show all " + rows + " rows"
                     + (failed == null ? " in time" : ": " + failed), failed);
         }
         return visibility;

@@ -11,9 +11,10 @@ import picocli.CommandLine.Option;
 @Command(name = "./jmh/many-tables", description = """
         Starts a Kafka broker, a ZooKeeper and one node. Creates many pipelines, each with its
         own topic, group, Kafka table, view and MergeTree table. Feeds them, lets them idle, and
-        wakes some. Then a new node reads one wide topic of large messages. Prints the costs
-        beside their targets. The exit status is 1 if a target is missed, or a row is missing or
-        doubled. The default sizes take about five minutes and 6 GB of disk. Linux only.
+        wakes some. A second node has pipelines that each get a message a second. A third reads
+        one wide topic of large messages. Prints the costs beside their targets. The exit status
+        is 1 if a target is missed, or a row is missing or doubled. The default sizes take about
+        ten minutes and 6 GB of disk. Linux only.
         """)
 final class ManyOptions {
     @Option(names = "--tables", paramLabel = "N", description = "pipelines; 0 skips this part")
@@ -28,6 +29,14 @@ final class ManyOptions {
     @Option(names = "--idle", paramLabel = "SECONDS", description = "length of the idle measurement")
     @Within(least = 1, most = 3600)
     int idleSeconds = 60;
+    @Option(names = "--busy", paramLabel = "N", description = "pipelines that get a message a second each; 0 skips this part")
+    @Within(least = 0, most = 10_000)
+    int busy = 200;
+
+    @Option(names = "--busy-seconds", paramLabel = "N", description = "for how long; the second half is measured")
+    @Within(least = 20, most = 86_400)
+    int busySeconds = 140;
+
     @Option(names = "--partitions", paramLabel = "N", description = "of the wide topic; 0 skips this part")
     @Within(least = 0, most = 10_000)
     int partitions = 1000;

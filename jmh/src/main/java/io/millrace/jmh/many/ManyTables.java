@@ -37,6 +37,13 @@ public final class ManyTables {
                     new TablesRun(options, node, pipelines, verdicts).run();
                 }
             }
+            if (options.busy > 0) {
+                try (FreshNode node = FreshNode.start(options.node.fresh(), options.nodeYaml(), scratch.sub("busy"),
+                        teardown);
+                        Pipelines pipelines = new Pipelines(services.bootstrap(), node, SMALL_BYTES)) {
+                    new BusyRun(options, node, pipelines, verdicts).run();
+                }
+            }
             if (options.partitions > 0) {
                 try (FreshNode node = FreshNode.start(options.node.fresh(), options.nodeYaml(), scratch.sub(WIDE),
                         teardown);
@@ -58,7 +65,7 @@ public final class ManyTables {
         pipelines.flush();
         System.err.println("reading it");
         double cpuBefore = node.usage().cpuSeconds();
-        pipelines.createTables(WIDE, 1000);
+        pipelines.createTables(WIDE);
         pipelines.awaitRows(WIDE, Duration.ofMillis(500));
         verdicts.add("wide topic: CPU seconds", node.usage().cpuSeconds() - cpuBefore);
         verdicts.add("wide topic: rows, each once", pipelines.checkRows(WIDE));

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -64,10 +65,10 @@ final class Pipelines implements AutoCloseable {
         }
     }
 
-    void createTables(String name, int flushIntervalMs) throws IOException, InterruptedException {
+    void createTables(String name) throws IOException, InterruptedException {
         sql.run("CREATE TABLE " + name + " (" + String.join(", ", COLUMNS) + ") ENGINE = MergeTree ORDER BY id");
         sql.run(Workload.createQueue(name + "_queue", COLUMNS, bootstrap, name, name, "JSONEachRow",
-                List.of("kafka_flush_interval_ms = " + flushIntervalMs)));
+                List.of()));
         sql.run(Workload.createView(name + "_mv", name, name + "_queue"));
     }
 
@@ -98,6 +99,21 @@ final class Pipelines implements AutoCloseable {
                 throw new CommandException("rows of " + name + " are missing; the end of the log:\n" + node.explain());
             }
         }
+    }
+
+    /** One query for all. */
+    List<Long> rowCounts(List<String> names) throws IOException, InterruptedException {
+        return sql.numbers(names.stream()
+                .map(name -> "(SELECT count() FROM " + name + ")")
+                .collect(Collectors.joining(", ", "SELECT ", "")));
+    }
+
+    long partCount() throws IOException, InterruptedException {
+        return sql.numbers("SELECT count() FROM system.parts WHERE active").getFirst();
+    }
+
+    long insertedPartCount() throws IOException, InterruptedException {
+        return sql.numbers(NodeSql.INSERTED_PARTS).getFirst();
     }
 
     /** Returns the number of rows. @throws CommandException unless each message is there once and whole */

@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 
 /** Creates many pipelines, feeds them all, lets them idle, and wakes some. */
 record TablesRun(ManyOptions options, FreshNode node, Pipelines pipelines, Verdicts verdicts) {
-    private static final int FLUSH_MS = 100;
     private static final int WOKEN_TABLES = 100;
     private static final Duration POLL = Duration.ofMillis(10);
 
@@ -44,7 +43,7 @@ record TablesRun(ManyOptions options, FreshNode node, Pipelines pipelines, Verdi
         List<Double> cpuMs = new ArrayList<>(List.of(node.usage().cpuSeconds() * 1000));
         for (String name : names) {
             long startNs = System.nanoTime();
-            pipelines.createTables(name, FLUSH_MS);
+            pipelines.createTables(name);
             wallMs.add((System.nanoTime() - startNs) / 1e6);
             cpuMs.add(node.usage().cpuSeconds() * 1000);
         }

@@ -98,6 +98,18 @@ public record LocalBucket(String url) {
         }
     }
 
+    /** A node's configuration with the storage policy {@code tiers}, whose volume {@code cold} is here. */
+    public String storageYaml() {
+        return """
+                storage_configuration:
+                  disks:
+                    s3: {type: s3, endpoint: '%s/cold/', no_sign_request: 1}
+                    cached: {type: cache, disk: s3, max_size: 100Gi}
+                  policies:
+                    tiers: {move_factor: 0, volumes: {hot: {disk: default}, cold: {disk: cached}}}
+                """.formatted(url);
+    }
+
     /** Of all its objects, by a listing. */
     public long sizeBytes() {
         LongAdder bytes = new LongAdder();

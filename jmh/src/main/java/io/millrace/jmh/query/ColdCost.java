@@ -73,7 +73,7 @@ public final class ColdCost {
             System.err.println("starting SeaweedFS and " + REPLICAS + " nodes");
             LocalBucket bucket = LocalBucket.start(scratch.sub("s3"), teardown);
             List<FreshNode> nodes = FreshNode.startReplicas(REPLICAS, options.node.fresh(),
-                    storage(bucket), scratch.sub("nodes"), teardown);
+                    bucket.storageYaml(), scratch.sub("nodes"), teardown);
             List<NodeSql> replicas = new ArrayList<>();
             for (FreshNode node : nodes) {
                 node.awaitReady();
@@ -108,17 +108,6 @@ public final class ColdCost {
             }
             return verdicts.print();
         }
-    }
-
-    private static String storage(LocalBucket bucket) {
-        return """
-                storage_configuration:
-                  disks:
-                    s3: {type: s3, endpoint: '%s/cold/', no_sign_request: 1}
-                    cached: {type: cache, disk: s3, max_size: 100Gi}
-                  policies:
-                    tiers: {move_factor: 0, volumes: {hot: {disk: default}, cold: {disk: cached}}}
-                """.formatted(bucket.url());
     }
 
     /** One merged part, and a newer one that replaces each tenth row, so that FINAL has work. */

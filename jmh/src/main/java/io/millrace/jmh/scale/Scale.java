@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 /** Runs the trials that are asked for, and prints their figures beside the targets. See {@code jmh/README.md}. */
 public final class Scale {
     private enum Trial {
-        PARTS, HISTORY, SCRUB, THREADS, CONSUMERS, DISTANCE, MERGES
+        PARTS, HISTORY, COLD, SCRUB, THREADS, CONSUMERS, DISTANCE, MERGES
     }
 
     private Scale() {}
@@ -31,13 +31,14 @@ public final class Scale {
 
               parts      a small INSERT, and the start, beside 5,000 and 50,000 parts
               history    a query of one day in 300 and 3,000 days, against 20
+              cold       the same with the parts in S3 (needs cluster-tests/install-seaweedfs)
               scrub      what an idle node reads beside a part of 30 and 300 MB
               threads    the busiest thread's share for one topic partition on 16 cores
               consumers  parts for a million rows with 3 and 32 consumers, against one
               distance   the rate of ingestion from a broker 3 and 30 ms away
               merges     the replicas' shares of the merges of one table partition
 
-            All of them take about a quarter of an hour. The exit status is 1 if a target is missed.
+            All of them take about twenty minutes. The exit status is 1 if a target is missed.
             """)
     private static final class Options {
         @Parameters(paramLabel = "TRIAL", description = "which to run (all)")
@@ -65,7 +66,8 @@ public final class Scale {
                 System.err.println("trial " + trial.name().toLowerCase(Locale.ROOT));
                 switch (trial) {
                     case PARTS -> new ManyParts(bench).run();
-                    case HISTORY -> new LongHistory(bench).run();
+                    case HISTORY -> new LongHistory(bench, false).run();
+                    case COLD -> new LongHistory(bench, true).run();
                     case SCRUB -> new IdleReads(bench).run();
                     case THREADS -> ingestion.threads();
                     case CONSUMERS -> ingestion.consumers();
