@@ -29,6 +29,9 @@ public interface Medium extends NamedPartFiles, PartDatabase, AutoCloseable {
     /** The same without a sync. They outlive the process, but a power failure may lose them until the next {@link #write}. */
     void writeUnsynced(List<RecordChange> changes);
 
+    /** Rewrites the records, so that no file keeps the value of one that was deleted. Its cost grows with all records. */
+    void compactRecords();
+
     /** Where it is, for messages. */
     String place();
 

@@ -37,25 +37,16 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
     /** In a longer run only some parts are tried as the first source. */
     private static final int MAX_STARTS = 500;
 
-    /** See {@link #select(List, Function, int, long)}. */
-    public List<VisiblePart> select(List<List<VisiblePart>> runs, int partCount, long nowMs) {
-        return select(runs, MergeCandidate::of, partCount, nowMs);
-    }
-
     /**
      * The sources of the best background merge in one partition; empty when none is worth doing now.
      *
      * @param partCount all parts of the partition, also those that are in no run
+     * @param lastInsertMs when the last of them appeared
      */
-    public <P> List<P> select(List<List<P>> runs, Function<P, MergeCandidate> describe, int partCount, long nowMs) {
+    public <P> List<P> select(List<List<P>> runs, Function<P, MergeCandidate> describe, int partCount,
+            long lastInsertMs, long nowMs) {
         List<P> best = List.of();
         double leastCost = Double.MAX_VALUE;
-        long lastInsertMs = runs.reversed()
-                .stream()
-                .filter(run -> !run.isEmpty())
-                .mapToLong(run -> describe.apply(run.getLast()).sinceMs())
-                .findFirst()
-                .orElse(nowMs);
         for (List<P> run : runs) {
             List<MergeCandidate> parts = run.stream().map(describe).toList();
             for (int from = 0; from < parts.size() - 1; from += 1 + parts.size() / MAX_STARTS) {

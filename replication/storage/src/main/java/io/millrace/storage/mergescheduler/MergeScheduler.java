@@ -9,6 +9,7 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
+import io.millrace.storage.merge.MergeCandidate;
 import io.millrace.storage.merge.MergePolicy;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.MergeRule;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -351,14 +353,17 @@ final class MergeScheduler {
             }
         }
         int waitingCount = waitingCount(parts);
+        long nowMs = context.replicas().clock().millis();
+        long lastInsertMs = parts.isEmpty() ? nowMs : parts.getLast().changedAtMs();
+        LongFunction<List<VisiblePart>> within = memoryBytes -> new MergePolicy(current.settings(), maxResultBytes,
+                memoryBytes)
+                .select(runs, MergeCandidate::of, waitingCount, lastInsertMs, nowMs);
         List<VisiblePart> sources = List.of();
         for (int halvings = Math.min(failureCount, 4); halvings >= 0 && sources.isEmpty(); halvings--) {
-            sources = new MergePolicy(current.settings(), maxResultBytes, context.limits().memoryBytes() >> halvings)
-                    .select(runs, waitingCount, context.replicas().clock().millis());
+            sources = within.apply(context.limits().memoryBytes() >> halvings);
         }
         if (sources.isEmpty()) {
-            sources = new MergePolicy(current.settings(), maxResultBytes, context.limits().totalBytes()).select(runs,
-                    waitingCount, context.replicas().clock().millis());
+            sources = within.apply(context.limits().totalBytes());
         }
         return sources.stream().map(VisiblePart::fact).toList();
     }

@@ -83,7 +83,7 @@ final class MutationPurge {
                 .map(Mutation::id)
                 .toList();
         if (!news.isEmpty()) {
-            context.replicas().store().deletion().clearQuarantine();
+            context.replicas().store().deletion().purge();
             context.reach(MutationFailpoints.AFTER_PURGE);
             // Fails if the table is closed, which would otherwise look empty.
             new MergePublisher(context, replica, TIMEOUT, claims::requireOpen)

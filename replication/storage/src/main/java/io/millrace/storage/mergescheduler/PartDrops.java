@@ -73,12 +73,12 @@ public final class PartDrops {
     }
 
     /**
-     * Waits until all live replicas have applied what this one has.
+     * Waits until all live replicas have applied what this one has, but for the last blocks from Kafka.
      *
      * @param withParts they must also have fetched the parts, so that they show no stand-ins
      */
     public void awaitReplicas(boolean withParts, Duration timeout) {
-        long index = replica.view().appliedIndex();
+        long index = replica.reportedIndex();
         Deadline deadline = context.deadline(timeout);
         Retry retry = Retry.doubling(POLL, Duration.ofSeconds(1));
         while (true) {

@@ -65,7 +65,7 @@ final class OwnEntries {
         return false;
     }
 
-    boolean isWaiting() {
-        return waitingSinceNs.isPresent();
+    boolean isWaiting(long nowNs) {
+        return waitingSinceNs.isPresent() && nowNs - waitingSinceNs.getAsLong() < 2 * REPLY_WAIT.toNanos();
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.storage.replica;
 
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.fence.SupersededException;
+import io.millrace.coordination.log.IndexedEntry;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.replica.ReplicaRegistry;
@@ -24,8 +25,8 @@ final class ProgressPublisher {
     private final PollInterval pace;
     private Progress published = Progress.NOTHING.at(Long.MIN_VALUE);
     private long publishedAtNs;
-    /** Whether the last entry was a block from Kafka, so that the next may come at once. */
-    private boolean isStreaming;
+    /** The index before the blocks from Kafka at the end of the log, or the greatest long if the last entry is another. */
+    private volatile long streamStart = Long.MAX_VALUE;
     private long lookedAtIndex = TableLog.START;
     private long lookedAtNs;
     private volatile Optional<String> laggingPeer = Optional.empty();
@@ -48,14 +49,21 @@ final class ProgressPublisher {
         return laggingPeer;
     }
 
-    void applied(LogEntry last) {
-        isStreaming = last instanceof LogEntry.PartsAdded added
+    /** Of the entries up to this index, the last that all replicas publish at once. For any thread. */
+    long promptlyPublished(long index) {
+        return Math.min(index, streamStart);
+    }
+
+    void applied(IndexedEntry last) {
+        boolean isStreaming = last.entry() instanceof LogEntry.PartsAdded added
                 && added.parts().stream().anyMatch(part -> !part.sourceRanges().isEmpty());
+        streamStart = isStreaming ? Math.min(streamStart, last.index() - 1) : Long.MAX_VALUE;
     }
 
     void publish(Progress now, boolean isIdle) {
         long nowNs = context.ticker().nanoTime();
-        boolean isDue = isStreaming ? nowNs - publishedAtNs >= pace.streamingPublication().toNanos()
+        boolean isDue = published.appliedIndex() >= streamStart
+                ? nowNs - publishedAtNs >= pace.streamingPublication().toNanos()
                 : isIdle || nowNs - publishedAtNs > INTERVAL_NS;
         lookAtPeers(now.appliedIndex(), nowNs);
         if (now.equals(published) || !isDue) {
@@ -77,7 +85,7 @@ final class ProgressPublisher {
 
     private void lookAtPeers(long appliedIndex, long nowNs) {
         boolean isWorthALook = laggingPeer.isPresent()
-                || (isStreaming && appliedIndex - lookedAtIndex >= ENTRIES_BETWEEN_LOOKS);
+                || (streamStart < appliedIndex && appliedIndex - lookedAtIndex >= ENTRIES_BETWEEN_LOOKS);
         if (!isWorthALook || nowNs - lookedAtNs < INTERVALS_TO_CATCH_UP * pace.streamingPublication().toNanos()) {
             return;
         }

@@ -173,6 +173,11 @@ public final class TableReplica {
         return publisher.laggingPeer();
     }
 
+    /** The applied index without the last blocks from Kafka, which the replicas report only now and then. */
+    public long reportedIndex() {
+        return publisher.promptlyPublished(view().appliedIndex());
+    }
+
     LogComparison comparison() {
         return comparison;
     }
@@ -263,8 +268,11 @@ public final class TableReplica {
 
     /** Waits for a wake-up since {@link #doWork} last began, or until the next poll is due. */
     void await() throws InterruptedException {
-        wakes.awaitBeyond(wakesSeen,
-                phase == ReplicaPhase.FOLLOWING && own.isWaiting() ? OwnEntries.REPLY_WAIT : pace.nextWait());
+        wakes.awaitBeyond(wakesSeen, isReplyAwaited() ? OwnEntries.REPLY_WAIT : pace.nextWait());
+    }
+
+    private boolean isReplyAwaited() {
+        return phase == ReplicaPhase.FOLLOWING && own.isWaiting(context.ticker().nanoTime());
     }
 
     boolean isIdle() {
@@ -290,7 +298,7 @@ public final class TableReplica {
             if (phase == ReplicaPhase.FOLLOWING) {
                 firstFill.update(state.progress().appliedIndex());
                 undecided.judge(state.progress().appliedIndex(), () -> deadline(SETTLE_TIMEOUT));
-                publisher.publish(state.progress(), done == 0 && !own.isWaiting());
+                publisher.publish(state.progress(), done == 0 && !isReplyAwaited());
                 pace.setIdle(done == 0 && firstFill.isComplete());
             }
             return done;
@@ -455,7 +463,7 @@ public final class TableReplica {
         state.note(TailPiece.applied(spec.tableId(), spec.path(), context.clock().millis(),
                 state.progress().appliedIndex(), entries), application.change());
         state.commit(application.change().writeWith(writer), application.progress());
-        publisher.applied(entries.getLast().entry());
+        entries.forEach(publisher::applied);
         application.lost().forEach(losses::applied);
         context.failpoints().reach(ReplicaFailpoints.AFTER_APPLY);
         context.committer().seen(spec.path(), state.progress().appliedIndex());

@@ -67,7 +67,7 @@ final class Database implements AutoCloseable {
             DBOptions dbOptions = own(new DBOptions()).setCreateIfMissing(true)
                     .setCreateMissingColumnFamilies(true)
                     .setParanoidChecks(isStrict)
-                    // All writes are synced, so only the last one may be cut off; the default forgets all after a damage.
+                    // Only writes since the last sync may be cut off; the default forgets all after a damage.
                     .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
                     .setMaxOpenFiles(options.maxOpenFiles())
                     .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)

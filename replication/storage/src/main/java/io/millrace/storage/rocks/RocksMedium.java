@@ -33,6 +33,7 @@ import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
@@ -196,6 +197,17 @@ public final class RocksMedium implements Medium {
     @Override
     public void writeUnsynced(List<RecordChange> changes) {
         write(changes, database.unsynced());
+    }
+
+    @Override
+    public void compactRecords() {
+        // A compaction first flushes, which ends the log. Unforced, it would move a lone file down as it is.
+        try (CompactRangeOptions all = new CompactRangeOptions()
+                .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForce)) {
+            database.db().compactRange(database.meta(), null, null, all);
+        } catch (RocksDBException e) {
+            throw failures.of(e, "compacting the records");
+        }
     }
 
     private void write(List<RecordChange> changes, WriteOptions options) {

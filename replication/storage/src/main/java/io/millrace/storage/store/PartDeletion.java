@@ -111,6 +111,13 @@ public final class PartDeletion {
         });
     }
 
+    /** Removes all that the disk keeps of deleted parts: quarantined files, and the copies and statistics in old files of records. */
+    public void purge() {
+        clearQuarantine();
+        store.unsynced().deleteLeftovers();
+        store.runInside(store.medium()::compactRecords);
+    }
+
     /** Deletes the quarantined files of parts that have left their tables. */
     public void clearQuarantine() {
         Set<PartId> files = new TreeSet<>(store.inside(() -> store.medium().list(PartDirectory.QUARANTINE)));

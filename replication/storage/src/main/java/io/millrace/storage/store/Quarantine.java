@@ -33,6 +33,7 @@ public final class Quarantine {
     void putAside(PartId part) {
         store.runInside(() -> {
             store.reach(StoreFailpoints.ASIDE_BEFORE);
+            store.unsynced().repair(part); // then the salvage takes it back
             if (medium.exists(PartDirectory.PARTS, part) || medium.relink(part)) {
                 store.unsynced().sync(List.of(part));
                 medium.move(part, PartDirectory.PARTS, PartDirectory.QUARANTINE); // step 1

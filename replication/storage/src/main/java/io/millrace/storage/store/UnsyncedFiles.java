@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -34,6 +36,8 @@ final class UnsyncedFiles {
     private final PartStore store;
     private final MetaSpace copies;
     private final Map<PartId, Integer> sizes = new ConcurrentHashMap<>();
+    /** After a failed sync the system may drop a file's pages, and report the next sync as a success. */
+    private final Set<PartId> failedSyncs = ConcurrentHashMap.newKeySet();
     private final AtomicLong heldBytes = new AtomicLong();
 
     UnsyncedFiles(PartStore store) {
@@ -82,10 +86,37 @@ final class UnsyncedFiles {
      */
     void sync(List<PartId> parts) {
         List<PartId> unsynced = parts.stream().filter(sizes::containsKey).toList();
-        if (!unsynced.isEmpty()) {
-            unsynced.forEach(part -> store.medium().sync(PartDirectory.PARTS, part));
+        if (unsynced.isEmpty()) {
+            return;
+        }
+        try {
+            for (PartId part : unsynced) {
+                if (failedSyncs.contains(part)) {
+                    copyOf(part).ifPresent(bytes -> rewrite(part, bytes));
+                }
+                store.medium().sync(PartDirectory.PARTS, part);
+            }
             store.medium().syncNames();
-            forget(unsynced);
+        } catch (RetriableException e) {
+            failedSyncs.addAll(unsynced);
+            throw e;
+        }
+        forget(unsynced);
+    }
+
+    private Optional<byte[]> copyOf(PartId part) {
+        return sizes.containsKey(part) ? Optional.ofNullable(copies.get(part.toString())) : Optional.empty();
+    }
+
+    /** Writes the part's file again if it has a copy, and differs from it. */
+    void repair(PartId part) {
+        copyOf(part).ifPresent(bytes -> repair(part, bytes));
+    }
+
+    private void repair(PartId part, byte[] bytes) {
+        if (!store.medium().exists(PartDirectory.PARTS, part)
+                || !Arrays.equals(bytes, read(PartDirectory.PARTS, part))) {
+            rewrite(part, bytes);
         }
     }
 
@@ -93,6 +124,7 @@ final class UnsyncedFiles {
     void forget(List<PartId> parts) {
         StoreBatch batch = new StoreBatch();
         for (PartId part : parts) {
+            failedSyncs.remove(part);
             Integer sizeBytes = sizes.remove(part);
             if (sizeBytes != null) {
                 heldBytes.addAndGet(-sizeBytes);
@@ -126,12 +158,22 @@ final class UnsyncedFiles {
                 return;
             }
             add(part, bytes.length);
-            if (!store.medium().exists(PartDirectory.PARTS, part)
-                    || !Arrays.equals(bytes, read(PartDirectory.PARTS, part))) {
-                rewrite(part, bytes);
-            }
+            repair(part, bytes);
         });
         delete(unwanted);
+    }
+
+    /** Deletes the copies that {@link #forget} has failed to delete. */
+    void deleteLeftovers() {
+        StoreBatch unwanted = new StoreBatch();
+        copies.forEach("", (name, _) -> {
+            if (!sizes.containsKey(PartId.parse(name))) {
+                unwanted.delete(copies, name);
+            }
+        });
+        if (!unwanted.isEmpty()) {
+            store.commit(unwanted);
+        }
     }
 
     private void rewrite(PartId part, byte[] bytes) {
@@ -141,7 +183,7 @@ final class UnsyncedFiles {
         }
         medium.addName(part, PartDirectory.TMP, PartDirectory.PARTS);
         medium.delete(PartDirectory.TMP, part);
-        LOG.info("Part {}: its file was not synced before the last stop, and is written again", part);
+        LOG.info("Part {}: its file was never synced, and is written again from its copy", part);
     }
 
     /** Syncs as many files as a moment allows, so that the next start has less to compare. */

@@ -114,6 +114,11 @@ final class MemoryMedium implements Medium {
         }
     }
 
+    @Override
+    public void compactRecords() {
+        write(List.of());
+    }
+
     // ---- part files by name
 
     private NavigableMap<PartId, MemoryDisk.Name> names(PartDirectory directory) {

@@ -34,7 +34,7 @@ class MergePolicyTest {
 
     private List<Integer> select() {
         return policy.select(List.of(IntStream.range(0, parts.size()).boxed().toList()), parts::get, parts.size(),
-                nowMs);
+                parts.isEmpty() ? nowMs : parts.getLast().sinceMs(), nowMs);
     }
 
     private void mergeAll() {
@@ -171,6 +171,6 @@ class MergePolicyTest {
     @Test
     void partsOfDifferentRunsAreNotMerged() {
         insert(100, 1000);
-        assertThat(policy.select(parts.stream().map(List::of).toList(), part -> part, 100, DAY_MS)).isEmpty();
+        assertThat(policy.select(parts.stream().map(List::of).toList(), part -> part, 100, 0, DAY_MS)).isEmpty();
     }
 }

@@ -155,6 +155,21 @@ final class SmallCommitTest {
     }
 
     @Test
+    void otherEntriesArePublishedAtOnceAlsoBetweenBlocksFromKafka() {
+        ReplicaRig other = ReplicaRig.following(zooKeeper, "b");
+        rig.insert(rig.table, fromKafka(1));
+        rig.drop(List.of(rig.table.storage().partSet().getFirst().partId()));
+        rig.follow();
+        long drop = rig.table.view().appliedIndex();
+        rig.insert(rig.table, fromKafka(1));
+        other.follow();
+        rig.insert(rig.table, fromKafka(1));
+        other.follow();
+        assertThat(rig.table.reportedIndex()).isEqualTo(drop);
+        assertThat(rig.table.registry().list()).allMatch(each -> each.state().appliedIndex() >= drop);
+    }
+
+    @Test
     void aStreamOfBlocksPublishesItsProgressOnceASecondAndSeesAReplicaThatFallsBehind() {
         ReplicaRig other = ReplicaRig.following(zooKeeper, "b");
         other.ephemerals.round();

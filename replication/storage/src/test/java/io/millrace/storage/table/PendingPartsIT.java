@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.thread.ThreadPool;
@@ -32,6 +33,7 @@ import io.millrace.values.type.string.StringType;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,6 +65,8 @@ final class PendingPartsIT {
     private PartStore store;
     private TableStorage table;
     private long logIndex;
+    /** The step that fails. */
+    private String failing = "";
 
     @BeforeEach
     void openNew() {
@@ -75,6 +79,9 @@ final class PendingPartsIT {
         Medium counted = (Medium) Proxy.newProxyInstance(Medium.class.getClassLoader(), new Class<?>[] {Medium.class},
                 (_, method, arguments) -> {
                     steps.merge(method.getName(), 1, Integer::sum);
+                    if (method.getName().equals(failing)) {
+                        throw new RetriableException("the disk fails");
+                    }
                     try {
                         return method.invoke(disk, arguments);
                     } catch (InvocationTargetException e) {
@@ -107,6 +114,45 @@ final class PendingPartsIT {
 
     private Path file(PartId part) {
         return directory.resolve("parts").resolve(part + ".sst");
+    }
+
+    @Test
+    void afterAPurgeNoFileHasTheCopyOfADeletedPart() throws IOException {
+        PartId part = insert(1);
+        String secret = "only in the copy 7f3a91c4";
+        store.space("unsynced").put(part.toString(), secret.getBytes(StandardCharsets.UTF_8));
+        table.change().remove(part).commit();
+        assertThat(filesWith(secret)).isNotEmpty();
+        store.deletion().purge();
+        assertThat(filesWith(secret)).isEmpty();
+    }
+
+    private List<Path> filesWith(String text) throws IOException {
+        List<Path> found = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+                    found.add(file);
+                }
+            }
+        }
+        return found;
+    }
+
+    @Test
+    void afterAFailedSyncTheFileIsWrittenAgainFromItsCopy() throws IOException {
+        PartId part = insert(5);
+        byte[] whole = Files.readAllBytes(file(part));
+        failing = "sync";
+        assertThatThrownBy(() -> stored(part).syncedFile()).isInstanceOf(RetriableException.class);
+        failing = "";
+        Files.write(file(part), new byte[whole.length]); // the system has dropped the pages
+        var _ = stored(part).syncedFile();
+        assertThat(file(part)).hasBinaryContent(whole);
+    }
+
+    private StoredPart stored(PartId part) {
+        return table.index().describe(part).orElseThrow().stored();
     }
 
     private Map<String, Integer> stepsOfAnInsertAndItsRemoval() {
