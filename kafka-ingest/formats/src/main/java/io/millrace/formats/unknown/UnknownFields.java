@@ -71,6 +71,13 @@ public final class UnknownFields {
         return addsColumns;
     }
 
+    /** Whether one of the fields may become a column, with a type that fits its values so far. */
+    public boolean isInferringType() {
+        return addsColumns && byName.values()
+                .stream()
+                .anyMatch(tally -> JsonShapes.hasType(tally.evidence.shapes()) && UnknownField.isPlainName(tally.name));
+    }
+
     public int keptColumn() {
         return keptColumn;
     }

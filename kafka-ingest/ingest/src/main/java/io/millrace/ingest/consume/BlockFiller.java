@@ -306,6 +306,11 @@ final class BlockFiller {
         }
     }
 
+    /** Whether the open block decides the type of a new column, so that it should see as many values as it can. */
+    boolean isInferringType() {
+        return decoder.unknownFields().isInferringType();
+    }
+
     private boolean mayDecodeAhead(MessageRun run, OwnedPartition partition) {
         return ahead.divides(run) && decodesAhead && !polled.hasDecoded() && !open.isTraced()
                 && partition.suspectOffset() < partition.readOffset();

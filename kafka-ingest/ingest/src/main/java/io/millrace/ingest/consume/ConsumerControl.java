@@ -102,6 +102,11 @@ final class ConsumerControl implements AutoCloseable {
         return forbidsFetching() || isRefreshing && !seen.isHalted();
     }
 
+    /** A refresh of a stopped table reads one block, which has a whole flush interval. */
+    boolean isRefreshing() {
+        return isRefreshing;
+    }
+
     /** The open block was handed over, or its time passed without a message. */
     void blockEnded() {
         if (isRefreshing && seen.isHalted()) {

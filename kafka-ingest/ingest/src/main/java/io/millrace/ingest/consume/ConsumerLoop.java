@@ -208,7 +208,9 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
     }
 
     private boolean wantsEarlyFlush(long nowNs) {
-        return filler.polled().isEmpty() && filler.open().hasProgress() && early.isWanted(nowNs);
+        return filler.polled().isEmpty() && filler.open().hasProgress()
+                && (early.isAwaited(nowNs)
+                        || (early.isDue(nowNs) && !steering.isRefreshing() && !filler.isInferringType()));
     }
 
     private boolean hasGap() {

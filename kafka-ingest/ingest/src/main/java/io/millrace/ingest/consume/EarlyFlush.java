@@ -43,9 +43,13 @@ final class EarlyFlush {
         this.restEndNs = nowNs;
     }
 
-    /** Call it with an open block that has messages, when all that was polled is decoded. */
-    boolean isWanted(long nowNs) {
-        return awaited.areInOpenBlock(assignment, nowNs) || (dueInNs(nowNs) <= 0 && hasCaughtUp());
+    /** Whether a query waits for the open block. Call it and {@link #isDue} when that has messages, and all that was polled is decoded. */
+    boolean isAwaited(long nowNs) {
+        return awaited.areInOpenBlock(assignment, nowNs);
+    }
+
+    boolean isDue(long nowNs) {
+        return dueInNs(nowNs) <= 0 && hasCaughtUp();
     }
 
     /** Under a steady flow the topic partitions are never all at their ends at once, so each has to be there only once. */

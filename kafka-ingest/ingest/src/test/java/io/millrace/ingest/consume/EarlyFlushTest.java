@@ -114,6 +114,24 @@ final class EarlyFlushTest {
     }
 
     @Test
+    void aRefreshOfAStoppedTableHasAWholeInterval() {
+        LoopFixture f = adapting();
+        f.pauses.give(ConsumerCommand.STOP);
+        f.steps(2);
+        f.pauses.give(ConsumerCommand.REFRESH);
+        assertThat(delayMs(f)).isBetween(7000L, 7500L);
+    }
+
+    @Test
+    void aBlockThatDecidesTheTypeOfANewColumnIsNotFlushedEarly() {
+        LoopFixture f = adapting();
+        assertThat(delayMs(f)).isZero();
+        f.unknown.note(null, new byte[] {'x'}, new byte[] {'1'}, 0, 1);
+        assertThat(delayMs(f)).isEqualTo(7500);
+        assertThat(delayMs(f)).isEqualTo(200);
+    }
+
+    @Test
     void smallBlocksSkipNoMoreBrokenMessagesThanOneWholeBlock() {
         LoopFixture f = reading(new World().flushingEarly(50), 2);
         long startNs = f.world.ticker().nanoTime();
@@ -146,7 +164,7 @@ final class EarlyFlushTest {
         void step(long nowMs, boolean hasMessage) {
             oldestMs = oldestMs < 0 && hasMessage ? nowMs : oldestMs;
             boolean isDue = nowMs - openedMs >= LIMITS.maxAge().toMillis();
-            if (oldestMs >= 0 && (isDue || early.isWanted(nowMs * 1_000_000))) {
+            if (oldestMs >= 0 && (isDue || early.isDue(nowMs * 1_000_000))) {
                 early.cut(nowMs * 1_000_000);
                 waitsMs.add(nowMs - oldestMs);
                 oldestMs = -1;

@@ -85,6 +85,7 @@ final class LoopFixture {
     final PauseSwitch pauses = new PauseSwitch();
     final AwaitedOffsets awaited = new AwaitedOffsets();
     final RegistryDecoder decoder = new RegistryDecoder();
+    final UnknownFields unknown = new UnknownFields(true, UnknownFields.NO_COLUMN);
     final ConsumerLoop loop;
     /** Blocks handed over and not worked on yet, when commits are by hand. */
     final Deque<Runnable> commits = new ArrayDeque<>();
@@ -133,7 +134,7 @@ final class LoopFixture {
                 new Subscription("group", List.of(TOPIC), PositionPolicy.of(policy, PositionSettings.NONE), ledgers,
                         topicIds, pins),
                 new BlockRules("queue", TestNode.SCHEMA,
-                        () -> new RecordDecoder(decoder, 0, List.of(), new ChangedTimes(), new UnknownFields()), mode,
+                        () -> new RecordDecoder(decoder, 0, List.of(), new ChangedTimes(), unknown), mode,
                         skipBroken, limits, limits, ThreadPool.NONE, sink, world.commits()),
                 new Timing(world.ticker(), InstantSource.fixed(Instant.EPOCH), random, Duration.ofMillis(500),
                         Duration.ofMillis(500), TUNING),

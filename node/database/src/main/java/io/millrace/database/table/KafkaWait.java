@@ -84,6 +84,23 @@ public final class KafkaWait {
                 || !done.add(storing.uuid())) {
             return;
         }
+        try {
+            await(storing, feeds);
+        } catch (UserException e) {
+            statement.checkRunning();
+            if (feeds.feeding(storing.name()).stream().allMatch(this::isVisible)) {
+                throw e;
+            }
+            throw new UserException(e.code(), "The wait for a Kafka table has failed, and user "
+                    + statement.principal().user() + " may not see that table. Its state is in system.kafka_pipelines");
+        }
+    }
+
+    private boolean isVisible(KafkaFeed feed) {
+        return statement.principal().maySee(feed.table().database(), feed.name().name());
+    }
+
+    private void await(TableEntry storing, KafkaFeeds feeds) {
         if (storing.kind() == TableKind.ICEBERG) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "wait_for_kafka does not wait for the Iceberg table "
                     + storing.name() + ", which commits at its own pace");
@@ -94,6 +111,10 @@ public final class KafkaWait {
             if (done.add(feed.table().uuid())) {
                 KafkaAccess topics = node.access(feed)
                         .orElseThrow(() -> stopped(feed, "is detached, or cannot be opened"));
+                if (node.differsByNode(feed)) {
+                    throw new UserException(ErrorCode.NOT_IMPLEMENTED, "wait_for_kafka does not wait for Kafka table "
+                            + feed.name() + ", whose topics or brokers have the macro {shard} or {replica}");
+                }
                 ends.put(feed, repeat(feed, () -> Optional.of(topics.ends(remaining(BROKER_TIMEOUT))))); // step 1
             }
         }

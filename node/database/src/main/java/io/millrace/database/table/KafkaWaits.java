@@ -3,19 +3,24 @@ package io.millrace.database.table;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.member.NodeInfo;
+import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.kafka.KafkaAccess;
+import io.millrace.database.table.kafka.KafkaDefinition;
 import io.millrace.database.table.kafka.KafkaFeed;
 import io.millrace.database.table.kafka.KafkaFeeds;
 import io.millrace.ingest.consume.Hindrance;
+import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.call.Service;
 import io.millrace.storage.part.BinaryCodec;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
@@ -71,6 +76,22 @@ public final class KafkaWaits {
             latest = known;
         }
         return known.feeds();
+    }
+
+    /** Whether other nodes may read other topics, which this one cannot know. */
+    boolean differsByNode(KafkaFeed feed) {
+        Map<String, String> others = new HashMap<>(services.storage().macros().ofNode());
+        others.computeIfPresent("replica", (_, name) -> name + "0");
+        if (services.storage().topologies().current().names().size() > 1) {
+            others.computeIfPresent("shard", (_, name) -> name + "0");
+        }
+        return !sourceOf(feed, new Macros(others)).equals(sourceOf(feed, services.storage().macros()));
+    }
+
+    private Map.Entry<String, List<String>> sourceOf(KafkaFeed feed, Macros macros) {
+        KafkaTableSettings settings = KafkaDefinition.of(feed.table(), macros, services.kafka().setup(),
+                services.kafka().defaults());
+        return Map.entry(settings.brokerList(), settings.topics());
     }
 
     /** Empty if the table is not open here. */

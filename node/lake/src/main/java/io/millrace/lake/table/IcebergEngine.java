@@ -94,7 +94,8 @@ public final class IcebergEngine implements OutboxEngine {
 
     @Override
     public FlushDelay flushDelay() {
-        return new FlushDelay(destination().rules().flushPeriod(), "");
+        return new FlushDelay(destination().rules().flushPeriod(), "")
+                .or(new FlushDelay(leastBlockAge(), "the outbox of " + entry().name() + " is behind"));
     }
 
     /** See {@link OutboxRules#leastBlockAge}. */

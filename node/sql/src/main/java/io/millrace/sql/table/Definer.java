@@ -21,7 +21,7 @@ public record Definer(Principal principal, SettingValues settings, ZoneId zone, 
             QuerySettings.READ_OVERFLOW_MODE_LEAF, QuerySettings.TIMEOUT_OVERFLOW_MODE,
             QuerySettings.TIMEOUT_OVERFLOW_MODE_LEAF);
 
-    /** Its own, with the reader's limits: those can only make the query fail. */
+    /** Its own, with the reader's limits: those can only make the query wait or fail. */
     SettingValues settingsFor(SettingValues reader) {
         for (SettingKey<String> mode : CUTTING_SCANS) {
             // A scan that ends early would let rows through NOT IN or an ANTI JOIN.
@@ -38,6 +38,7 @@ public record Definer(Principal principal, SettingValues settings, ZoneId zone, 
                 || setting.equals(QuerySettings.TIMEOUT_BEFORE_CHECKING_EXECUTION_SPEED.name())
                 || setting.equals(QuerySettings.FORCE_PRIMARY_KEY.name())
                 || setting.equals(QuerySettings.FORCE_INDEX_BY_DATE.name())
-                || setting.equals(QuerySettings.READONLY.name());
+                || setting.equals(QuerySettings.READONLY.name())
+                || setting.startsWith(QuerySettings.WAIT_FOR_KAFKA.name());
     }
 }

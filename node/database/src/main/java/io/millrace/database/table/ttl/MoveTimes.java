@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /**
  * Tells when the TTL moves and deletes a whole part. It reads rows only for an expression that does not simply rise with one column.
- * Otherwise it goes by the granule statistics. These can be some hours early where months are added, which does a move no harm.
+ * Otherwise it goes by the statistics of the part. These can be some hours early where months are added, which does a move no harm.
  * Any thread.
  */
 record MoveTimes(List<Expiry> moves, Optional<Expiry> deletion, AddedColumns added,

@@ -7,6 +7,7 @@ import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -97,6 +98,45 @@ final class FreshRowsIT {
         }
         send("chain", 55);
         assertThat(first.ask("SELECT count() FROM chain.all_rows")).as("without the setting").isEqualTo("54");
+    }
+
+    @Test
+    void itAlsoWaitsBehindDefinersLookupsAndTheViewsOfShards() throws Exception {
+        createPipeline("far", SELDOM, "CREATE VIEW far.part AS SELECT n FROM far.rows",
+                "CREATE TABLE far.all_parts AS far.rows ENGINE = Distributed(default, far, part)",
+                "CREATE VIEW far.lent SQL SECURITY DEFINER AS SELECT count() FROM far.all_rows",
+                "CREATE TABLE far.seen (n UInt32) ENGINE = Set",
+                "CREATE TABLE far.twice (n UInt32, m UInt64) ENGINE = Join(ANY, LEFT, n)",
+                "CREATE MATERIALIZED VIEW far.see TO far.seen AS SELECT n FROM far.rows",
+                "CREATE MATERIALIZED VIEW far.double TO far.twice AS SELECT n, n * 2 AS m FROM far.rows");
+        send("far", 1);
+        assertThat(first.ask("SELECT count() FROM far.all_parts" + WAIT)).isEqualTo("1");
+        send("far", 2);
+        assertThat(first.ask("SELECT * FROM far.lent" + WAIT)).isEqualTo("2");
+        send("far", 3);
+        assertThat(askAll("SELECT toUInt32(3) IN far.seen" + WAIT)).contains("1");
+        send("far", 4);
+        assertThat(askAll("SELECT joinGet('far.twice', 'm', toUInt32(4))" + WAIT)).contains("8");
+    }
+
+    private static List<String> askAll(String query) throws Exception {
+        List<String> answers = new ArrayList<>();
+        for (TestNode node : cluster.nodes()) {
+            answers.add(node.ask(query));
+        }
+        return answers;
+    }
+
+    @Test
+    void topicsThatDifferByShardAreRefusedAndOnlyWhoMaySeeTheKafkaTableLearnsItsName() throws Exception {
+        createPipeline("own", SELDOM, "CREATE TABLE own.other (n UInt32) ENGINE = Kafka('" + broker.bootstrap()
+                + "', 'own-{shard}', 'own-other', 'JSONEachRow')",
+                "CREATE MATERIALIZED VIEW own.second TO own.rows AS SELECT n FROM own.other", "CREATE USER reader",
+                "GRANT SELECT ON own.rows TO reader");
+        String count = "SELECT count() FROM own.rows" + WAIT;
+        assertThat(first.ask(count)).contains("Code: 48", "own.other", "{shard}");
+        assertThat(first.ask("user=reader", count)).contains("Code: 48", "may not see").doesNotContain("own.other");
+        first.run("DROP TABLE own.second");
     }
 
     @Test

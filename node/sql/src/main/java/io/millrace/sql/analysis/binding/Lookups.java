@@ -82,6 +82,7 @@ public final class Lookups {
         Principal reader = analyzer.context().principal();
         String database = Objects.requireNonNull(name.database());
         reader.requireUnfiltered(database, name.name());
+        analyzer.awaitKafka(name);
         KeyedRows rows = analyzer.lookup(table);
         String column = text(call, binder.bind(call.arguments().get(1)));
         reader.requireColumns(Privilege.SELECT, database, name.name(),
@@ -115,6 +116,7 @@ public final class Lookups {
                         && table.purpose() instanceof LookupTable.Purpose.Membership)) {
             return null;
         }
+        analyzer.awaitKafka(name);
         KeyedRows rows = analyzer.lookup(table);
         if (!values.stream()
                 .map(value -> TypeTraits.withoutLowCardinality(value.type()))

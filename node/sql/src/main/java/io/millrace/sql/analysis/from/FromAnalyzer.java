@@ -13,7 +13,6 @@ import io.millrace.sql.expression.Parts;
 import io.millrace.sql.plan.ArrayJoinNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
@@ -106,9 +105,8 @@ public final class FromAnalyzer {
         Optional<TableSource> temporary = analyzer.context().temporaryTable(name);
         TableSource source = temporary.or(() -> open(full, isGranted)).orElseThrow(() -> unknownTable(t, found));
         analyzer.context().usage().addTable(full);
-        SettingValues settings = analyzer.context().settings().with(analyzer.clauseSettings());
-        if (temporary.isEmpty() && settings.get(QuerySettings.WAIT_FOR_KAFKA)) {
-            analyzer.context().usage().awaitKafka(full, settings.get(QuerySettings.WAIT_FOR_KAFKA_TIMEOUT_MS));
+        if (temporary.isEmpty()) {
+            analyzer.awaitKafka(full);
         }
         List<List<String>> qualifiers = qualifiers(t.alias(), found, name.name());
         FromClause rows = temporary.isPresent() ? read(t, source, qualifiers)
@@ -179,8 +177,8 @@ public final class FromAnalyzer {
         List<QualifiedName> destinations = stored.destinations();
         if (stored.spread().isPresent()) {
             requireShardsCanFilter(destinations);
-            if (analyzer.context().isOfPolicy() && !destinations.isEmpty()) {
-                // The shards would leave out what the definer may not see. Here that is an error.
+            if (!destinations.isEmpty() && (analyzer.context().isOfPolicy() || waitsBehind(destinations.getLast()))) {
+                // The shards would leave out what the definer may not see. Here that is an error. Nor do they wait for Kafka.
                 FromAnalyzer here = new FromAnalyzer(ExpressionBinder.apart(analyzer));
                 here.openTables.addAll(openTables);
                 here.once(stored.definition().fullName(),
@@ -219,6 +217,14 @@ public final class FromAnalyzer {
                 ? subquery(analyzer.planView(view.get(),
                         source.target().isEmpty() ? source.definer() : Optional.empty(), null), t.alias(), qualifiers)
                 : scan(source, "table", t.alias(), qualifiers, false, null);
+    }
+
+    /** Whether the query waits for Kafka, and this table only reads others. */
+    private boolean waitsBehind(QualifiedName name) {
+        return analyzer.setting(QuerySettings.WAIT_FOR_KAFKA) && analyzer.tables()
+                .find(name)
+                .filter(table -> table.viewQuery().isPresent() || table.mergedTables().isPresent())
+                .isPresent();
     }
 
     /** The shards read the last of the tables behind a Distributed table, and know nothing of those on the way. */

@@ -12,8 +12,10 @@ import io.millrace.sql.plan.SettingsNode;
 import io.millrace.sql.rule.ExpressionFactory;
 import io.millrace.sql.rule.Rewrite;
 import io.millrace.sql.rule.Rules;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingKey;
 import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.Definer;
 import io.millrace.sql.table.DictionaryTable;
@@ -112,6 +114,13 @@ public final class Analyzer {
     /** The value of a setting for the SELECT that is being planned. */
     public <T> T setting(SettingKey<T> key) {
         return (clauses.isSet(key) ? clauses : context.settings()).get(key);
+    }
+
+    /** With {@code wait_for_kafka}, returns when the table has the messages that its topics hold. */
+    public void awaitKafka(QualifiedName table) {
+        if (setting(QuerySettings.WAIT_FOR_KAFKA)) {
+            context.usage().awaitKafka(table, setting(QuerySettings.WAIT_FOR_KAFKA_TIMEOUT_MS));
+        }
     }
 
     /** All SETTINGS clauses around what is being planned, as one. */
