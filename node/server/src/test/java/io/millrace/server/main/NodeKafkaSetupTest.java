@@ -9,6 +9,7 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.definition.KafkaSetup;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.kafka.KafkaDefinition;
+import io.millrace.ingest.budget.CommitBudget;
 import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaTableSettings;
@@ -39,7 +40,8 @@ final class NodeKafkaSetupTest {
         Catalog catalog = Catalogs.after("CREATE NAMED COLLECTION made AS kafka.consumer.client.rack = 'of-sql'",
                 "CREATE TABLE q (n UInt8) ENGINE = Kafka(" + arguments
                         + ", kafka_broker_list = 'localhost:1', kafka_topic_list = 't', kafka_group_name = g, kafka_format = CSV)");
-        KafkaSetup setup = new NodeKafkaSetup(() -> config, () -> catalog, IngestBudget.unlimited());
+        KafkaSetup setup = new NodeKafkaSetup(() -> config, () -> catalog, IngestBudget.unlimited(),
+                new CommitBudget(50));
         TableEntry table = Catalogs.table(catalog, "q");
         KafkaTableSettings settings = KafkaDefinition.of(table, new Macros(Map.of()), setup,
                 KafkaTableSettings.SessionDefaults.CLICKHOUSE);
@@ -66,7 +68,7 @@ final class NodeKafkaSetupTest {
                 + "') SETTINGS input_format_try_infer_dates = 'yes', output_format_orc_compression_block_size = '1M'");
         return KafkaDefinition
                 .of(Catalogs.table(catalog, "q"), new Macros(Map.of()),
-                        new NodeKafkaSetup(() -> config, () -> catalog, IngestBudget.unlimited()),
+                        new NodeKafkaSetup(() -> config, () -> catalog, IngestBudget.unlimited(), new CommitBudget(50)),
                         KafkaTableSettings.SessionDefaults.CLICKHOUSE)
                 .formatSettings();
     }

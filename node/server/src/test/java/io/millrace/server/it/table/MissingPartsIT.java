@@ -17,10 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class MissingPartsIT {
     private static final String SUM = "SELECT count(), sum(x) FROM t";
     private static final String WHOLE = "30000\t449985000";
+    /** The noise makes the block too large to be kept as a copy, from which a node would repair it. */
     private static final String[] TABLE = {
-        "CREATE TABLE t (p UInt8, x UInt64, PROJECTION sums (SELECT p, sum(x) GROUP BY p))"
+        "CREATE TABLE t (p UInt8, x UInt64, noise UInt64, PROJECTION sums (SELECT p, sum(x) GROUP BY p))"
                 + " ENGINE = MergeTree PARTITION BY p ORDER BY x",
-        "INSERT INTO t SELECT number % 3, number FROM numbers(30000)"};
+        "INSERT INTO t SELECT number % 3, number, cityHash64(number) FROM numbers(30000)"};
 
     @TempDir
     private Path dir;
@@ -75,6 +76,15 @@ final class MissingPartsIT {
             assertThat(node.ask("SELECT count() FROM t")).isEqualTo("20000");
             assertThat(node.ask("SELECT message FROM system.warnings")).doesNotContain(part);
             assertThat(node.page("/ready")).isEqualTo("200 Ok.");
+        }
+    }
+
+    @Test
+    void aSmallPartThatWasNeverSyncedIsRepairedFromItsCopy() throws Exception {
+        try (TestNode node = TestNode.alone(dir.resolve("n1"), "")) {
+            node.run(TABLE[0], "INSERT INTO t VALUES (1, 5, 0)");
+            var _ = damage(node, 1);
+            node.await("SELECT x FROM t", "5");
         }
     }
 
