@@ -61,10 +61,13 @@ final class LossCells {
         }
     }
 
-    /** With a random column, so that its parts cannot be rebuilt from Kafka. */
+    /** With a random column, so that its parts cannot be rebuilt from Kafka. It is so wide that no block is kept as a copy. */
     private static String newTables(Rig rig, String prefix, RandomGenerator random) throws Exception {
         String table = KafkaCells.newTables(rig, prefix, random, 1, "");
-        rig.nodes().getFirst().sql().run("ALTER TABLE " + table + " ADD COLUMN noise UInt32 DEFAULT rand()");
+        rig.nodes()
+                .getFirst()
+                .sql()
+                .run("ALTER TABLE " + table + " ADD COLUMN noise String DEFAULT randomString(140000)");
         return table;
     }
 
@@ -183,8 +186,9 @@ final class LossCells {
     /** Many places, so that whoever reads a row or the whole file meets it. */
     private static void damage(Path file, RandomGenerator random) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
-        for (int i = 0; i < 8; i++) {
-            bytes[(int) ((i + random.nextDouble()) * bytes.length / 8)] ^= (byte) (1 << random.nextInt(8));
+        int placeCount = Math.max(8, bytes.length / 64);
+        for (int i = 0; i < placeCount; i++) {
+            bytes[(int) ((i + random.nextDouble()) * bytes.length / placeCount)] ^= (byte) (1 << random.nextInt(8));
         }
         try (var out = new RandomAccessFile(file.toFile(), "rw")) {
             out.write(bytes); // in place: the database has the same file

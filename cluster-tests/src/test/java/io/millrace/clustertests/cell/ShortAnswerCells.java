@@ -89,12 +89,13 @@ final class ShortAnswerCells {
 
     private static void create(Node node, String table, String engine) throws Exception {
         node.sql()
-                .run("CREATE TABLE " + table + " (n UInt64, noise UInt32) ENGINE = " + engine
+                .run("CREATE TABLE " + table + " (n UInt64, noise UInt64) ENGINE = " + engine
                         + " PARTITION BY n % 3 ORDER BY n");
     }
 
+    /** The noise makes the block too large to be kept as a copy, from which a node would repair it. */
     private static void fill(Node node, String table) throws Exception {
-        node.sql().run("INSERT INTO " + table + " SELECT number, rand() FROM numbers(" + ROWS + ")");
+        node.sql().run("INSERT INTO " + table + " SELECT number, rand64() FROM numbers(" + ROWS + ")");
     }
 
     private static Path fileOfPart(Node node, String table) throws Exception {
