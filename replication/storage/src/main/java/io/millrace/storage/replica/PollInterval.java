@@ -40,7 +40,7 @@ final class PollInterval {
         lookedAtNs = nowNs;
     }
 
-    /** How often the applied index is published while blocks come from Kafka. All tables together write about 20 times a second at most. */
+    /** How often the applied index is published while blocks come from Kafka. All tables together write about 20 times a second for those. */
     Duration streamingPublication() {
         return RETRY.multipliedBy(1 + tableCount.getAsInt() / PUBLICATIONS_PER_SECOND);
     }

@@ -49,15 +49,15 @@ final class ProgressPublisher {
         return laggingPeer;
     }
 
-    /** Of the entries up to this index, the last that all replicas publish at once. For any thread. */
+    /** This index, or the one before the latest blocks from Kafka: replicas are slow to publish those. For any thread. */
     long promptlyPublished(long index) {
         return Math.min(index, streamStart);
     }
 
-    void applied(IndexedEntry last) {
-        boolean isStreaming = last.entry() instanceof LogEntry.PartsAdded added
+    void applied(IndexedEntry next) {
+        boolean isStreaming = next.entry() instanceof LogEntry.PartsAdded added
                 && added.parts().stream().anyMatch(part -> !part.sourceRanges().isEmpty());
-        streamStart = isStreaming ? Math.min(streamStart, last.index() - 1) : Long.MAX_VALUE;
+        streamStart = isStreaming ? Math.min(streamStart, next.index() - 1) : Long.MAX_VALUE;
     }
 
     void publish(Progress now, boolean isIdle) {

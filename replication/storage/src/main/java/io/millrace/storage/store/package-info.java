@@ -11,6 +11,7 @@
  * layout, of format level 8, has pending parts and statistics. A store changes to it once all nodes are upgraded.
  *
  * <p>The file of a small inserted part is <i>unsynced</i> while the write-ahead log has a copy of it instead. Only pending parts are.
+ * The copy repairs the file when it is damaged, or when its sync has failed.
  *
  * <p>The bytes of a <i>cold</i> part are an object on an S3 disk. The node keeps only the file tail, with the manifest and the index of
  * blocks; for its state, the tail counts as its bytes.
