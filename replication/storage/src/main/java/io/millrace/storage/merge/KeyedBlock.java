@@ -7,6 +7,7 @@ import io.millrace.values.type.Columns;
 import io.millrace.values.type.RowComparator;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Rows, and the values of their sorting key beside them. Immutable. */
 public record KeyedBlock(Block block, SortKey key) {
@@ -16,13 +17,22 @@ public record KeyedBlock(Block block, SortKey key) {
         if (blocks.size() == 1) {
             return first;
         }
+        Block joined = Columns.concat(blocks.stream().map(KeyedBlock::block).toList());
         List<Column> keys = new ArrayList<>();
         for (int i = 0; i < first.key.size(); i++) {
             int position = i;
-            keys.add(Columns.concat(first.key.types().get(i),
-                    blocks.stream().map(b -> b.key.columns().get(position)).toList()));
+            int place = first.placeOf(i);
+            keys.add(place >= 0 && blocks.stream().allMatch(b -> b.placeOf(position) == place) ? joined.column(place)
+                    : Columns.concat(first.key.types().get(i),
+                            blocks.stream().map(b -> b.key.columns().get(position)).toList()));
         }
-        return new KeyedBlock(Columns.concat(blocks.stream().map(KeyedBlock::block).toList()), first.keyOf(keys));
+        return new KeyedBlock(joined, first.keyOf(keys));
+    }
+
+    /** Of the block's column that has the very arrays of a column of the key, so that one copy serves both; or -1. */
+    private int placeOf(int keyPosition) {
+        int place = block.columns().indexOf(key.columns().get(keyPosition));
+        return place >= 0 && block.schema().field(place).type().equals(key.types().get(keyPosition)) ? place : -1;
     }
 
     public int rowCount() {
@@ -40,7 +50,10 @@ public record KeyedBlock(Block block, SortKey key) {
 
     /** A copy of the given rows in that order. */
     public KeyedBlock gather(int[] rows, int count) {
-        return new KeyedBlock(block.gather(rows, count), key.gather(rows, count));
+        Block gathered = block.gather(rows, count);
+        return new KeyedBlock(gathered, keyOf(IntStream.range(0, key.size())
+                .mapToObj(i -> placeOf(i) >= 0 ? gathered.column(placeOf(i)) : key.columns().get(i).gather(rows, count))
+                .toList()));
     }
 
     /** Compares the key of a row of this block with the key of a row of {@code other}, in the table's order. */

@@ -22,6 +22,12 @@ import java.util.function.Function;
  */
 public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxMemoryBytes) {
     private static final double FRESH_GROWTH = 8;
+    /** While large parts arrive in quick succession, a short wait saves a whole rewrite. */
+    private static final double BACKLOG_GROWTH = 64;
+    private static final long BACKLOG_PART_BYTES = 4 << 20;
+    /** The longest pause between their inserts, and the longest wait of a part for that growth. */
+    private static final long BACKLOG_PAUSE_MS = 5_000;
+    private static final long BACKLOG_WAIT_MS = 120_000;
     private static final double LEAST_GROWTH = 1.5;
     /** Added to the size of settled parts, so that tiny ones count as equal in the end. */
     private static final long PART_OVERHEAD_BYTES = 64 << 10;
@@ -64,6 +70,8 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
 
     private Choice bestPrefix(List<MergeCandidate> parts, int partCount, long lastInsertMs, long nowMs) {
         int most = fittingCount(parts, settings.maxSourceCount());
+        boolean hasBacklog = nowMs - lastInsertMs < BACKLOG_PAUSE_MS
+                && parts.getLast().fileBytes() >= BACKLOG_PART_BYTES;
         Choice best = new Choice(0, Double.MAX_VALUE);
         MergeWindow window = new MergeWindow();
         for (int i = 0; i < most; i++) {
@@ -75,7 +83,8 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
                 boolean isFull = window.count() == most && most < parts.size();
                 double cost = (double) (window.fileBytes() + MERGE_OVERHEAD_BYTES) / i;
                 double settling = settling(window, nowMs - Math.max(lastInsertMs, window.newestMs()));
-                if (cost < best.cost() && growth(window, settling) >= bar(window, isFull, partCount, settling, nowMs)) {
+                if (cost < best.cost()
+                        && growth(window, settling) >= bar(window, isFull, partCount, settling, hasBacklog, nowMs)) {
                     best = new Choice(window.count(), cost);
                 }
             }
@@ -110,7 +119,8 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
     }
 
     /** A full merge can take no more sources, so waiting would not make it better. While inserts wait, any merge will do. */
-    private double bar(MergeWindow window, boolean isFull, int partCount, double settling, long nowMs) {
+    private double bar(MergeWindow window, boolean isFull, int partCount, double settling, boolean hasBacklog,
+            long nowMs) {
         int crowded = Math.min(CROWDED_PARTS, settings.insertLimit());
         double pressure = Math.clamp((partCount - crowded * 0.25) / (crowded * 0.75), 0, 1);
         long ageMs = nowMs - window.newestMs();
@@ -118,7 +128,8 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
                 || partCount >= settings.insertLimit()) {
             return 1;
         }
-        double highest = isFull ? Math.clamp(window.count() * 0.6, LEAST_GROWTH, FRESH_GROWTH) : FRESH_GROWTH;
+        double highest = isFull ? Math.clamp(window.count() * 0.6, LEAST_GROWTH, FRESH_GROWTH)
+                : hasBacklog && nowMs - window.oldestMs() < BACKLOG_WAIT_MS ? BACKLOG_GROWTH : FRESH_GROWTH;
         return highest - (highest - LEAST_GROWTH) * Math.max(pressure, settling);
     }
 

@@ -12,6 +12,7 @@ final class MergeWindow {
     private long valueBytes;
     private long largestValueBytes;
     private long newestMs = Long.MIN_VALUE;
+    private long oldestMs = Long.MAX_VALUE;
     private long sourceGranuleBytes;
     private long widestGranuleBytes;
 
@@ -25,6 +26,7 @@ final class MergeWindow {
         valueBytes += part.memoryBytes();
         largestValueBytes = Math.max(largestValueBytes, part.memoryBytes());
         newestMs = Math.max(newestMs, part.sinceMs());
+        oldestMs = Math.min(oldestMs, part.sinceMs());
         sourceGranuleBytes += Math.max(granuleBytes, part.widestGranuleBytes());
         widestGranuleBytes = Math.max(Math.max(widestGranuleBytes, part.widestGranuleBytes()),
                 Math.ceilDiv(part.memoryBytes(), Math.max(1, part.rowCount())) * PartLayout.GRANULE_ROWS);
@@ -48,6 +50,10 @@ final class MergeWindow {
 
     long newestMs() {
         return newestMs;
+    }
+
+    long oldestMs() {
+        return oldestMs;
     }
 
     /** A granule of each source; the rows being sorted; a granule of the result, in pieces and in one piece. */

@@ -1,25 +1,33 @@
 package io.millrace.storage.merge;
 
+import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.RowOrder;
 import io.millrace.values.type.RowComparator;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Several sorted streams as one. Stable: of rows with equal keys, those of an earlier source come first. Owned by one thread. */
+/**
+ * Several sorted streams as one. Stable: of rows with equal keys, those of an earlier source come first. Where sources overlap, the
+ * blocks end with the granules of the result, so that a writer need not copy the rows again. Owned by one thread.
+ */
 public final class MergedRows implements SortedRows {
-    /** Rows of several sources are copied twice to be sorted, so only about this many are taken at a time. */
-    private static final int STRETCH_ROWS = 4096;
-    /** With very many sources, smaller pieces would cost more than their rows. */
-    private static final int MIN_PIECE_ROWS = 128;
+    /** With very many sources, smaller steps would cost more than their rows. */
+    private static final int MIN_STEP_ROWS = 8;
+    /** Rows that wait for their copy keep their whole block in memory, also after its source has moved on. */
+    private static final int MAX_PASSED_BLOCKS = 2;
 
     /** A source, with the block that is being taken from it. */
     private static final class Head {
         private final SortedRows source;
         private KeyedBlock block;
         private int fromRow;
+        /** What is taken for the next result: the ends of earlier blocks, and {@code [takenFromRow, fromRow)}. */
+        private final List<KeyedBlock> takenBefore = new ArrayList<>();
+        private int takenFromRow;
 
         Head(SortedRows source, KeyedBlock block) {
             this.source = source;
@@ -37,10 +45,30 @@ public final class MergedRows implements SortedRows {
                 if (next == null) {
                     return false;
                 }
+                if (takenFromRow < fromRow) {
+                    takenBefore.add(block.slice(takenFromRow, fromRow));
+                }
                 block = next;
                 fromRow = 0;
+                takenFromRow = 0;
             }
             return true;
+        }
+
+        /** Returns how many rows it has added. */
+        int handOver(List<KeyedBlock> pieces) {
+            if (takenFromRow < fromRow) {
+                takenBefore.add(block.slice(takenFromRow, fromRow));
+            }
+            int rowCount = takenBefore.stream().mapToInt(KeyedBlock::rowCount).sum();
+            pieces.addAll(takenBefore);
+            takenBefore.clear();
+            takenFromRow = fromRow;
+            return rowCount;
+        }
+
+        void giveBackRow() {
+            takenFromRow = --fromRow;
         }
 
         /** The end of the rows whose key is less than that of the bounding row, or equal to it if {@code takesEqual}. */
@@ -63,6 +91,7 @@ public final class MergedRows implements SortedRows {
 
     private final Queue<SortedRows> unopened;
     private final List<Head> heads = new ArrayList<>();
+    private long givenCount;
 
     private MergedRows(List<SortedRows> sources) {
         this.unopened = new ArrayDeque<>(sources);
@@ -85,40 +114,73 @@ public final class MergedRows implements SortedRows {
         if (heads.isEmpty()) {
             return null;
         }
-        List<KeyedBlock> pieces = takeStretch();
-        if (pieces.size() == 1) {
-            return pieces.getFirst();
-        }
-        KeyedBlock stretch = KeyedBlock.concat(pieces);
-        int[] order = RowOrder.sort(stretch.key(), stretch.rowCount());
-        return order == null ? stretch : stretch.gather(order, order.length);
+        int wantedCount = PartLayout.GRANULE_ROWS - (int) (givenCount % PartLayout.GRANULE_ROWS);
+        List<Head> sources = List.copyOf(heads);
+        take(wantedCount);
+        KeyedBlock result = sorted(sources, wantedCount);
+        givenCount += result.rowCount();
+        return result;
     }
 
-    /** Takes rows that no other row can come before. */
-    private List<KeyedBlock> takeStretch() {
+    /** Takes rows that no other row can come before: a few more than are wanted, if it can. */
+    private void take(int wantedCount) {
         int[] ends = ends(Integer.MAX_VALUE);
-        int sourceCount = 0;
-        long rowCount = 0;
-        for (int i = 0; i < ends.length; i++) {
-            int rows = ends[i] - heads.get(i).fromRow;
-            sourceCount += rows > 0 ? 1 : 0;
-            rowCount += rows;
+        int sourceCount = (int) IntStream.range(0, ends.length).filter(i -> ends[i] > heads.get(i).fromRow).count();
+        if (sourceCount == 1) {
+            advanceTo(ends);
+            return;
         }
-        if (sourceCount > 1 && rowCount > STRETCH_ROWS) {
-            ends = ends(Math.max(MIN_PIECE_ROWS, STRETCH_ROWS / sourceCount));
-        }
-        List<KeyedBlock> pieces = new ArrayList<>();
-        for (int i = 0; i < ends.length; i++) {
-            Head head = heads.get(i);
-            if (ends[i] > head.fromRow) {
-                pieces.add(head.block.slice(head.fromRow, ends[i]));
-                head.fromRow = ends[i];
+        int takenCount = countUpTo(ends) <= wantedCount ? advanceTo(ends) : 0;
+        int passedCount = 0;
+        while (takenCount < wantedCount) {
+            passedCount += (int) heads.stream().filter(head -> head.fromRow == head.block.rowCount()).count();
+            if (passedCount > MAX_PASSED_BLOCKS) {
+                return;
             }
+            heads.removeIf(head -> !head.refill());
+            if (heads.isEmpty()) {
+                return;
+            }
+            // Only the source that ends the step gives all these rows.
+            takenCount += advanceTo(ends(MIN_STEP_ROWS + (wantedCount - takenCount) * 5 / 4 / sourceCount));
         }
-        return pieces;
     }
 
-    /** Where the next stretch ends in each source, if none gives more than {@code maxRows}: at the least of their last keys. */
+    private long countUpTo(int[] ends) {
+        return IntStream.range(0, ends.length).mapToLong(i -> ends[i] - heads.get(i).fromRow).sum();
+    }
+
+    /** Returns how many rows that takes. */
+    private int advanceTo(int[] ends) {
+        int rowCount = (int) countUpTo(ends);
+        for (int i = 0; i < ends.length; i++) {
+            heads.get(i).fromRow = ends[i];
+        }
+        return rowCount;
+    }
+
+    /** The rows that are taken, in order. Those beyond the wanted ones go back to their sources, unless all are one piece. */
+    private static KeyedBlock sorted(List<Head> sources, int wantedCount) {
+        List<KeyedBlock> pieces = new ArrayList<>();
+        int[] starts = new int[sources.size() + 1];
+        for (int i = 0; i < sources.size(); i++) {
+            starts[i + 1] = starts[i] + sources.get(i).handOver(pieces);
+        }
+        KeyedBlock all = KeyedBlock.concat(pieces);
+        int[] order = pieces.size() == 1 ? null : RowOrder.sort(all.key(), all.rowCount());
+        int count = pieces.size() == 1 ? all.rowCount() : Math.min(wantedCount, all.rowCount());
+        for (int place = count; place < all.rowCount(); place++) {
+            int row = order == null ? place : order[place];
+            int source = 0;
+            while (starts[source + 1] <= row) {
+                source++;
+            }
+            sources.get(source).giveBackRow();
+        }
+        return order == null ? all.slice(0, count) : all.gather(order, count);
+    }
+
+    /** Where the next step ends in each source, if none gives more than {@code maxRows}: at the least of their last keys. */
     private int[] ends(int maxRows) {
         int least = 0;
         for (int i = 1; i < heads.size(); i++) {

@@ -11,6 +11,7 @@ import io.millrace.values.column.FloatColumn;
 import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.NullableColumn;
+import io.millrace.values.column.ShortBytes;
 import io.millrace.values.column.ShortColumn;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.TupleColumn;
@@ -300,7 +301,7 @@ final class GranuleRows {
         }
     }
 
-    /** Copies strings one after another. */
+    /** Copies strings one after another. It may overwrite what follows them. */
     static void copy(byte[] source, int[] offsets, int offset, int[] rows, int from, int count, byte[] to, int toFrom) {
         int out = toFrom;
         for (int i = 0; i < count; i++) {
@@ -308,7 +309,7 @@ final class GranuleRows {
             int start = offsets[at];
             int length = offsets[at + 1] - start;
             if (length > 0) {
-                System.arraycopy(source, start, to, out, length);
+                ShortBytes.copy(source, start, to, out, length);
                 out += length;
             }
         }

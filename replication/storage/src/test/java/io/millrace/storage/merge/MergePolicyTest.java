@@ -75,6 +75,22 @@ class MergePolicyTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"150, 1.05", "3000, 2.1"})
+    void theBlocksOfABacklogAreMergedWidelyAndTheRestSoonAfterIt(int blockCount, double mostRewrites) {
+        for (int i = 0; i < blockCount; i++) {
+            nowMs += 1000;
+            insert(1, 12 * MIB);
+            mergeAll();
+            assertThat(parts.size()).isLessThan(50);
+        }
+        nowMs += 10_000;
+        mergeAll();
+
+        assertThat((double) mergedBytes / insertedBytes).isLessThan(mostRewrites);
+        assertThat(parts.stream().filter(part -> part.fileBytes() == 12 * MIB)).hasSizeLessThan(9);
+    }
+
+    @ParameterizedTest
     @CsvSource({"400", "34500"})
     void rowsOfTinyPartsAreRewrittenSeldom(int insertCount) {
         fixedBytes = 1500;

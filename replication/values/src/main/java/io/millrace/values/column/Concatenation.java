@@ -116,21 +116,33 @@ public final class Concatenation {
             return new DictionaryColumn(first.dictionary(), first.isNullable(), codes, 0, rowCount);
         }
         DictionaryColumnBuilder out = (DictionaryColumnBuilder) shape.newBuilder(rowCount);
+        int[] known = new int[parts.stream()
+                .mapToInt(p -> ((DictionaryColumn) p).dictionary().rowCount())
+                .max()
+                .orElseThrow()];
         for (Column part : parts) {
-            DictionaryColumn c = (DictionaryColumn) part;
-            int[] known = new int[c.dictionary().rowCount()];
-            Arrays.fill(known, -1);
-            for (int i = 0; i < c.rowCount(); i++) {
-                int code = c.codeAt(i);
-                if (known[code] >= 0) {
-                    out.appendCode(known[code]);
-                } else {
-                    out.appendFrom(c, i);
-                    known[code] = out.lastCode();
-                }
-            }
+            recode((DictionaryColumn) part, known, out);
         }
         return out.build();
+    }
+
+    /** @param known zeros, before and after; meanwhile one more than the new code of each entry that was met */
+    private static void recode(DictionaryColumn part, int[] known, DictionaryColumnBuilder out) {
+        for (int row = 0; row < part.rowCount(); row++) {
+            int code = part.codeAt(row);
+            if (known[code] == 0) {
+                known[code] = 1 + out.appendNow(part, row);
+            } else {
+                out.appendCode(known[code] - 1);
+            }
+        }
+        if (part.rowCount() >= part.dictionary().rowCount() / 16) {
+            Arrays.fill(known, 0, part.dictionary().rowCount(), 0);
+            return;
+        }
+        for (int row = 0; row < part.rowCount(); row++) {
+            known[part.codeAt(row)] = 0;
+        }
     }
 
     private static Column nullables(Shape shape, List<Column> parts, int rowCount) {

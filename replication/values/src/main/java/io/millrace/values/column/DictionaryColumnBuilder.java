@@ -150,9 +150,15 @@ public final class DictionaryColumnBuilder implements ColumnBuilder {
         codes[rowCount++] = code;
     }
 
-    /** The code of the last row. */
-    int lastCode() {
-        settle();
+    /** As {@link #appendFrom}, and returns the row's code. */
+    int appendNow(DictionaryColumn source, int row) {
+        if (source.dictionary() instanceof StringColumn entries && !source.isNull(row)) {
+            int entry = source.codeAt(row);
+            appendCode(code(entries.bytes(), entries.startAt(entry), entries.lengthAt(entry)));
+        } else {
+            appendFrom(source, row);
+            settle();
+        }
         return codes[rowCount - 1];
     }
 

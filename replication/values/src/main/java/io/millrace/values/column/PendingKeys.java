@@ -26,7 +26,7 @@ final class PendingKeys {
         if (count == MAX_COUNT || byteCount > bytes.length - length) {
             return false;
         }
-        System.arraycopy(source, from, bytes, length, byteCount);
+        ShortBytes.copy(source, from, bytes, length, byteCount);
         length += byteCount;
         rows[count] = row;
         ends[count++] = length;

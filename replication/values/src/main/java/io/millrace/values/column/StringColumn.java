@@ -52,12 +52,18 @@ public record StringColumn(byte[] bytes, int[] offsets, int offset, int rowCount
             out[i + 1] = (int) total;
         }
         byte[] copy = new byte[Allowance.arrayLength(total, 1)];
+        // Strings that follow each other are copied at once.
+        int from = 0;
+        int copied = 0;
         for (int i = 0; i < count; i++) {
-            int length = out[i + 1] - out[i];
-            if (length > 0) {
-                System.arraycopy(bytes, startAt(rows[i]), copy, out[i], length);
+            int start = startAt(rows[i]);
+            if (start - from != out[i] - copied && out[i + 1] > out[i]) {
+                System.arraycopy(bytes, from, copy, copied, out[i] - copied);
+                from = start;
+                copied = out[i];
             }
         }
+        System.arraycopy(bytes, from, copy, copied, copy.length - copied);
         return new StringColumn(copy, out, 0, count);
     }
 

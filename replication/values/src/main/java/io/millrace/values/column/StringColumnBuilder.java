@@ -18,7 +18,7 @@ public final class StringColumnBuilder implements ColumnBuilder {
 
     public void append(byte[] source, int from, int length) {
         ensure(length);
-        System.arraycopy(source, from, bytes, this.length, length);
+        ShortBytes.copy(source, from, bytes, this.length, length);
         this.length += length;
         endRow();
     }

@@ -57,7 +57,8 @@ public interface RowComparator {
     private static RowComparator values(Shape shape, Column left, Column right) {
         if (left instanceof DictionaryColumn l && right instanceof DictionaryColumn r) {
             RowComparator entries = values(shape, l.dictionary(), r.dictionary());
-            return (i, j) -> entries.compare(l.codeAt(i), r.codeAt(j));
+            boolean isOne = l.dictionary().equals(r.dictionary());
+            return (i, j) -> isOne && l.codeAt(i) == r.codeAt(j) ? 0 : entries.compare(l.codeAt(i), r.codeAt(j));
         }
         if (left instanceof DictionaryColumn d) {
             RowComparator entries = values(shape, d.dictionary(), right);
