@@ -1,8 +1,10 @@
 package io.millrace.sql.function;
 
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.text.ByteSink;
@@ -100,6 +102,17 @@ public final class Kernels {
             out.append(text.array(), 0, text.length());
         }
         return out.build();
+    }
+
+    /** As {@link #strings}, with one copy less: the sink still has the rows before, and they must be left alone. */
+    public static Column joinedStrings(int rowCount, RowToString row) {
+        ByteSink text = new ByteSink(Allowance.arrayLength(16L * rowCount, 1));
+        int[] offsets = new int[Allowance.arrayLength(rowCount + 1L, Integer.BYTES)];
+        for (int i = 0; i < rowCount; i++) {
+            row.apply(i, text);
+            offsets[i + 1] = text.length();
+        }
+        return new StringColumn(text.array(), offsets, 0, rowCount);
     }
 
     public static Column longs(DataType type, int rowCount, RowToLong row) {

@@ -61,16 +61,26 @@ public final class Truths {
     public static int[] rows(byte[] truths, int count) {
         int[] rows = new int[count];
         int found = 0;
-        int at = 0;
-        for (; count < truths.length / 8 && at <= truths.length - Long.BYTES; at += Long.BYTES) {
-            for (long word = (long) WORDS.get(truths, at) & ONES; word != 0; word &= word - 1) {
-                rows[found++] = at + Long.numberOfTrailingZeros(word) / Byte.SIZE;
+        int whole = truths.length & -Long.SIZE;
+        for (int at = 0; at < whole; at += Long.SIZE) {
+            for (long bits = bitsOf(truths, at); bits != 0; bits &= bits - 1) {
+                rows[found++] = at + Long.numberOfTrailingZeros(bits);
             }
         }
-        for (; found < count; at++) {
+        for (int at = whole; found < count; at++) {
             rows[found] = at;
             found += truths[at] & 1;
         }
+
         return rows;
+    }
+
+    /** A bit for each of 64 values. The product has those of eight in its highest byte. */
+    private static long bitsOf(byte[] truths, int from) {
+        long bits = 0;
+        for (int i = 0; i < Long.SIZE; i += Long.BYTES) {
+            bits |= ((long) WORDS.get(truths, from + i) & ONES) * 0x0102040810204080L >>> 56 << i;
+        }
+        return bits;
     }
 }

@@ -90,6 +90,19 @@ final class RegularExpression {
         return new CharSearch(seesBytes ? SearchFunctions.latin1(bytes, from, end) : ByteText.decode(bytes, from, end));
     }
 
+    /** Null if the pattern is not one for that, or the rows are too few. */
+    @Nullable
+    GreedyMatches greedilyIn(StringInput texts, int rowCount) {
+        return program != null && rowCount > 1 && GreedyMatches.takes(program)
+                ? new GreedyMatches(program, texts, rowCount)
+                : null;
+    }
+
+    /** Whether a text can have only one match. */
+    boolean isAnchored() {
+        return program != null && program.isAnchored();
+    }
+
     /** For each row, 1 if it has a match. */
     byte[] matches(StringInput texts, int rowCount) {
         byte[] truths = new byte[rowCount];

@@ -11,6 +11,7 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.values.column.ByteText;
+import io.millrace.values.column.Column;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -44,6 +45,26 @@ public final class ReplaceFunctions implements FunctionFamily {
             return most == 0 ? List.of() : pieces(replacement, pattern.groupCount());
         }
 
+        Column apply(List<Piece> replacement, StringInput texts, int rowCount) {
+            GreedyMatches greedy = most == 1 || pattern.isAnchored() ? pattern.greedilyIn(texts, rowCount) : null;
+            Piece[] pieces = replacement.toArray(Piece[]::new);
+            byte[] text = texts.bytes();
+            return Kernels.joinedStrings(rowCount, (row, out) -> {
+                if (greedy == null || !greedy.hasMatch(row)) {
+                    apply(replacement, text, texts.start(row), texts.end(row), out);
+                    return;
+                }
+                put(text, texts.start(row), greedy.start(0, row), out);
+                for (Piece piece : pieces) {
+                    put(piece.text, out);
+                    if (piece.group != NO_GROUP) {
+                        put(text, greedy.start(piece.group, row), greedy.end(piece.group, row), out);
+                    }
+                }
+                put(text, greedy.end(0, row), texts.end(row), out);
+            });
+        }
+
         void apply(List<Piece> replacement, byte[] text, int from, int end, ByteSink out) {
             RegularExpression.Search search = pattern.in(text, from, end);
             for (long done = 0; done < most && search.find(); done++) {
@@ -58,10 +79,14 @@ public final class ReplaceFunctions implements FunctionFamily {
             put(search.rest(), out);
         }
 
-        /** Most texts are empty, and even an empty copy costs a call. */
         private static void put(byte[] bytes, ByteSink out) {
-            if (bytes.length > 0) {
-                out.put(bytes);
+            put(bytes, 0, bytes.length, out);
+        }
+
+        /** Most texts are empty, and even an empty copy costs a call. */
+        private static void put(byte[] bytes, int from, int end, ByteSink out) {
+            if (end > from) {
+                out.put(bytes, from, end - from);
             }
         }
     }
@@ -107,8 +132,8 @@ public final class ReplaceFunctions implements FunctionFamily {
         if (a.get(1).isConstant() && a.get(2).isConstant()) {
             Substitution substitution = new Substitution(Signatures.constantString(name, a, 1), all);
             List<Piece> replacement = substitution.piecesOf(Signatures.constantString(name, a, 2));
-            return Kernels.mapString(name, a.subList(0, 1),
-                    (b, from, end, out) -> substitution.apply(replacement, b, from, end, out));
+            return new Resolved(StringType.STRING,
+                    (columns, n) -> substitution.apply(replacement, StringInput.of(columns[0]), n));
         }
         return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput text = StringInput.of(columns[0]);

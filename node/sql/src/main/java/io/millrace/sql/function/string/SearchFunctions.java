@@ -287,11 +287,21 @@ public final class SearchFunctions implements FunctionFamily {
                     "The group in function " + name + " must not be negative, but is " + group);
         }
         boolean hasGroup = group <= pattern.groupCount();
-        return Kernels.mapString(name, a.subList(0, 1), (b, from, end, out) -> {
-            RegularExpression.Search search = pattern.in(b, from, end);
-            if (hasGroup && search.find()) {
-                out.put(search.group((int) group));
-            }
+        takes(TEXT).check(name, a.subList(0, 1));
+        return new Resolved(StringType.STRING, (columns, n) -> {
+            StringInput text = StringInput.of(columns[0]);
+            GreedyMatches greedy = hasGroup ? pattern.greedilyIn(text, n) : null;
+            return Kernels.joinedStrings(n, (row, out) -> {
+                if (greedy != null && greedy.hasMatch(row)) {
+                    int from = greedy.start((int) group, row);
+                    out.put(text.bytes(), from, greedy.end((int) group, row) - from);
+                    return;
+                }
+                RegularExpression.Search search = pattern.in(text, row);
+                if (hasGroup && search.find()) {
+                    out.put(search.group((int) group));
+                }
+            });
         });
     }
 

@@ -81,6 +81,23 @@ public final class TextSearch {
         return (differences - ONES) & ~differences & HIGH_BITS;
     }
 
+    /** Where the byte first comes, or {@code end}. */
+    static int until(byte[] text, int from, int end, byte stop) {
+        long stops = (stop & 0xFF) * ONES;
+        int at = from;
+        for (; at < end && at <= text.length - Long.BYTES; at += Long.BYTES) {
+            long differences = (long) WORDS.get(text, at) ^ stops;
+            long marks = (differences - ONES) & ~differences & HIGH_BITS;
+            if (marks != 0) {
+                return Math.min(end, at + (Long.numberOfTrailingZeros(marks) >>> 3));
+            }
+        }
+        while (at < end && text[at] != stop) {
+            at++;
+        }
+        return Math.min(at, end);
+    }
+
     /** Calls {@code action} for each row that contains the part. It searches the bytes of all rows at once. */
     static void forRowsWith(StringInput texts, int rowCount, byte[] part, IntConsumer action) {
         boolean isByRow = texts.isConstant() || part.length == 0 || part.length > SHORT_PART;

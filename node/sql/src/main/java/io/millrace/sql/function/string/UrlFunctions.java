@@ -18,7 +18,6 @@ import java.util.regex.Pattern;
 
 /** Parts of URLs, found without checking the whole for validity. */
 public final class UrlFunctions implements FunctionFamily {
-    private static final byte[] AFTER_SCHEME = {':', '/', '/'};
     private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*");
     private static final Pattern ADDRESS = Pattern.compile("[0-9.]+");
     private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
@@ -27,7 +26,10 @@ public final class UrlFunctions implements FunctionFamily {
     @Override
     public void register(FunctionRegistry.Registration r) {
         part(r, "protocol", UrlFunctions::protocol);
-        TextEditFunctions.map(r, "domain", UrlFunctions::domain);
+        r.add("domain", takes(TEXT), (a, c) -> new Resolved(StringType.STRING, (columns, n) -> {
+            StringInput url = StringInput.of(columns[0]);
+            return Kernels.joinedStrings(n, (row, out) -> domain(url.bytes(), url.start(row), url.end(row), out));
+        }));
         part(r, "domainWithoutWWW", url -> SiteFunctions.withoutWww(domain(url)));
         part(r, "topLevelDomain", url -> {
             String domain = domain(url);
@@ -129,8 +131,11 @@ public final class UrlFunctions implements FunctionFamily {
 
     /** The host: what stands before port and path and behind a user's name. */
     private static void domain(byte[] b, int from, int end, ByteSink out) {
-        int scheme = TextSearch.indexOf(b, from, end, AFTER_SCHEME, 0, AFTER_SCHEME.length);
-        int start = scheme >= 0 ? scheme + AFTER_SCHEME.length
+        int scheme = TextSearch.until(b, from, end, (byte) ':');
+        while (scheme < end && !(end - scheme > 2 && b[scheme + 1] == '/' && b[scheme + 2] == '/')) {
+            scheme = TextSearch.until(b, scheme + 1, end, (byte) ':');
+        }
+        int start = scheme < end ? scheme + "://".length()
                 : end - from >= 2 && b[from] == '/' && b[from + 1] == '/' ? from + 2 : from;
         int colon = -1;
         boolean hasUser = false;

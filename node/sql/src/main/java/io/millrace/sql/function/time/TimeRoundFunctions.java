@@ -149,14 +149,22 @@ public final class TimeRoundFunctions implements FunctionFamily {
         long ticks = TimeFunctions.ticksPerSecond(from);
         LongInput in = LongInput.of(column, from);
         long[] out = new long[n];
-        long start = 0;
+        double inverse = 1.0 / unit;
         for (int row = 0; row < n; row++) {
             long second = ticks == 1 ? in.at(row) : Math.floorDiv(in.at(row), ticks);
             long local = clock.toWall(second);
-            start = multipleBelow(local, unit, start);
-            out[row] = unit >= DAY ? clock.firstFrom(start) : second - (local - start);
+            long rest = remainder(local, unit, inverse);
+            out[row] = unit >= DAY ? clock.firstFrom(local - rest) : second - rest;
         }
         return new LongColumn(out, 0, n);
+    }
+
+    /** {@link Math#floorMod} of up to 2^50, without the division, which takes most of a row's time on many processors. */
+    static long remainder(long value, long unit, double inverse) {
+        long quotient = (long) (value * inverse);
+        long rest = value - quotient * unit;
+        rest += unit & rest >> 63;
+        return rest - (unit & (unit - 1 - rest) >> 63);
     }
 
     /** Times are often in order, and the multiple of the row before saves a division. */

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import io.millrace.values.column.ByteText;
+import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
+import io.millrace.values.type.ColumnShapes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,6 +105,45 @@ class ByteSearchTest {
                     .isEqualTo(truths);
         }
         assertThat(matchCount).isGreaterThan(ROUNDS);
+    }
+
+    @Test
+    void greedyMatchesOfAColumnAreThoseOfASearchInEachRow() {
+        int matchCount = 0;
+        for (int round = 0; round < 4 * ROUNDS; round++) {
+            String regexp = any(List.of("^", "^", "a", "é")) + Stream.generate(
+                    () -> any(List.of("%s%s", "%s%s", "(%s%s)", "(%s)%s", "(%s%s){0}"))
+                            .formatted(any(ATOMS), any(List.of("", "", "*", "+", "?", "{2}"))))
+                    .limit(random.nextInt(4))
+                    .collect(Collectors.joining()) + any(List.of("", "", "$", "aaaaaaaab"));
+            RegularExpression pattern = new RegularExpression(regexp);
+            StringColumnBuilder column = new StringColumnBuilder(8);
+            IntStream.range(0, 8).forEach(_ -> column.append(text(BYTES) + any(List.of("", "aaaaaaaab"))));
+            StringColumn built = column.build();
+            StringInput texts = StringInput.of(built.gather(ColumnShapes.sequence(8), 8)); // no bytes follow the last
+
+            GreedyMatches greedy = pattern.greedilyIn(texts, 8);
+
+            for (int row = 0; greedy != null && row < 8; row++) {
+                if (greedy.hasMatch(row)) {
+                    matchCount++;
+                    assertSameMatch(greedy, pattern, texts, row,
+                            "seed " + SEED + ": " + regexp + " in " + texts.string(row));
+                }
+            }
+        }
+        assertThat(matchCount).isGreaterThan(2 * ROUNDS);
+    }
+
+    private static void assertSameMatch(GreedyMatches greedy, RegularExpression pattern, StringInput texts, int row,
+            String what) {
+        RegularExpression.Search search = pattern.in(texts, row);
+        assertThat(search.find()).as(what).isTrue();
+        assertThat(greedy.start(0, row) - texts.start(row)).as(what).isEqualTo(search.takeBefore().length);
+        for (int group = 0; group <= pattern.groupCount(); group++) {
+            assertThat(Arrays.copyOfRange(texts.bytes(), greedy.start(group, row), greedy.end(group, row))).as(what)
+                    .isEqualTo(search.group(group));
+        }
     }
 
     /** Java keeps some groups of a repetition that has failed. */
