@@ -18,6 +18,8 @@ import java.util.function.IntFunction;
  * states or results leaves the accumulator usable. Owned by one thread.
  */
 public abstract class Accumulator {
+    private static final int LONG_RUN_ROWS = 64;
+
     private int capacity;
 
     /** Makes the arrays by group {@code capacity} long, which is more than before. New groups have the state of no rows. */
@@ -33,6 +35,11 @@ public abstract class Accumulator {
             Arrays.fill(groups, group);
         }
         addRows(arguments, groups, rowCount, group + 1);
+    }
+
+    /** Whether {@link #addRowsToGroup} is quicker than {@link #addRows}, and gives exactly the same state. */
+    protected boolean takesRuns() {
+        return false;
     }
 
     /** An argument in a form that {@link #addRows} takes: unless this is overridden, neither a constant nor with dictionaries. */
@@ -100,9 +107,43 @@ public abstract class Accumulator {
         reserve(groupCount);
         if (groupCount == 1) {
             addRowsToGroup(allPrepared(arguments), 0, rowCount);
-        } else {
-            addRows(allPrepared(arguments), groups, rowCount, groupCount);
+            return;
         }
+        Column[] columns = allPrepared(arguments);
+        int done = takesRuns() ? addLongRuns(columns, groups, rowCount) : 0;
+        if (done == 0) {
+            addRows(columns, groups, rowCount, groupCount);
+        } else if (done < rowCount) {
+            addRows(sliced(columns, done, rowCount), Arrays.copyOfRange(groups, done, rowCount), rowCount - done,
+                    groupCount);
+        }
+    }
+
+    /**
+     * Row by row, each step would wait for the one before to reach memory. Ends where the runs are no longer long on average.
+     *
+     * @return how many of the first rows it has added
+     */
+    private int addLongRuns(Column[] columns, int[] groups, int rowCount) {
+        if (rowCount < LONG_RUN_ROWS || !Arrays.equals(groups, 0, LONG_RUN_ROWS - 1, groups, 1, LONG_RUN_ROWS)) {
+            return 0;
+        }
+        int from = 0;
+        for (int runCount = 0; from < rowCount && from >= runCount * LONG_RUN_ROWS; runCount++) {
+            int sameCount = Arrays.mismatch(groups, from, rowCount - 1, groups, from + 1, rowCount);
+            int end = sameCount < 0 ? rowCount : from + sameCount + 1;
+            addRowsToGroup(sliced(columns, from, end), groups[from], end - from);
+            from = end;
+        }
+        return from;
+    }
+
+    private static Column[] sliced(Column[] columns, int fromRow, int endRowExclusive) {
+        Column[] slices = new Column[columns.length];
+        for (int i = 0; i < slices.length; i++) {
+            slices[i] = columns[i].slice(fromRow, endRowExclusive);
+        }
+        return slices;
     }
 
     /** As {@link #add} for rows that are all of one group. Floats may be added in another order. */

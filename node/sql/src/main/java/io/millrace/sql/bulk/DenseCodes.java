@@ -10,12 +10,13 @@ import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.ShortColumn;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A small code for each row of one batch, where its keys can have only few values: dictionaries, constants, and integers in a narrow
- * range, as flags, dates and sorted columns are. Rows of one code have one key, so only the first of them is looked up, and the others
- * find its number in an array. Used once, by one thread.
+ * range, as flags, dates and sorted columns are. Where other keys come in runs, each run has a code. Rows of one code have one key, so
+ * only the first of them is looked up, and the others find its number in an array. Used once, by one thread.
  */
 public final class DenseCodes {
     private static final int MIN_ROWS = 64;
@@ -54,7 +55,7 @@ public final class DenseCodes {
         int limit = (int) Math.min(MAX_CODES, (long) rowCount * (areLookupsDear ? CODES_PER_DEAR_ROW : 1));
         IntegerBounds[] ranges = ranges(columns, SAMPLE_ROWS, limit) == null ? null : ranges(columns, rowCount, limit);
         if (ranges == null) {
-            return null;
+            return ofRuns(columns, rowCount);
         }
         int[] codes = new int[Allowance.arrayLength(rowCount, Integer.BYTES)];
         int codeCount = 1;
@@ -70,6 +71,21 @@ public final class DenseCodes {
             }
         }
         return new DenseCodes(codes, codeCount);
+    }
+
+    /** The first row of each run of equal keys; null unless such runs are common. */
+    public static int @Nullable [] withoutRuns(Column[] columns, int rowCount) {
+        DenseCodes codes = rowCount < MIN_ROWS ? null : ofRuns(columns, rowCount);
+        return codes == null ? null : codes.firstRows();
+    }
+
+    private static @Nullable DenseCodes ofRuns(Column[] columns, int rowCount) {
+        int[] codes = KeyRuns.numbers(columns, MIN_ROWS);
+        if (codes == null || codes[MIN_ROWS - 1] >= MIN_ROWS / 2) {
+            return null;
+        }
+        codes = Objects.requireNonNull(KeyRuns.numbers(columns, rowCount));
+        return new DenseCodes(codes, codes[rowCount - 1] + 1);
     }
 
     private static IntegerBounds @Nullable [] ranges(Column[] columns, int rowCount, int limit) {

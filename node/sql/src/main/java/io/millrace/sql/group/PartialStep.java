@@ -39,10 +39,14 @@ final class PartialStep {
     }
 
     /** Rows of few groups are aggregated while they are in the cache. For others all rows of the piece decide. */
-    void add(GroupPiece.Rows rows) {
-        if (rows.rowCount() == 0) {
+    void add(GroupPiece.Rows all) {
+        if (all.rowCount() == 0) {
             return;
         }
+        // Without states, a row that repeats the one before adds nothing.
+        int[] firsts = groupBy.stateCount() == 0 && table == null ? DenseCodes.withoutRuns(all.keys(), all.rowCount())
+                : null;
+        GroupPiece.Rows rows = firsts == null ? all : all.gather(firsts, firsts.length);
         if (rowCount == 0 && mergesStates && startsWithFewGroups(rows, groupBy)) {
             table = new GroupTable(groupBy);
         }

@@ -9,7 +9,8 @@
  * <h2>Steps</h2>
  * An input of one range goes straight into one table. Otherwise:
  * <ol>
- * <li>A task makes a piece of each range, or of a few together. It aggregates the rows if their codes or hashes show that they fall
+ * <li>A task makes a piece of each range, or of a few together. Without calls, it drops rows that repeat the one before.
+ * It aggregates the rows if their codes or hashes show that they fall
  * into few groups, and else keeps them as they are. It sorts a large piece by partition.
  * <li>The query's thread takes the pieces in the order of the ranges. It merges small ones into the <i>front table</i>, which is all that
  * a query of few groups needs. Large ones <i>wait</i>, and so does the front table, as a piece, when it is large or a large piece follows.

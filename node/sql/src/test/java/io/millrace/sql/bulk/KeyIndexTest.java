@@ -57,7 +57,11 @@ class KeyIndexTest {
         SampleColumns columns = new SampleColumns(random, spread);
         for (int batch = 0; batch < batchCount; batch++) {
             int rowCount = rowCounts.getAsInt();
-            Column[] keys = types.stream().map(type -> columns.inAnyForm(type, rowCount)).toArray(Column[]::new);
+            boolean hasRuns = random.nextInt(3) == 0;
+            Column[] keys = types.stream()
+                    .map(type -> columns.inAnyForm(type, rowCount))
+                    .map(column -> hasRuns ? inRuns(column, 5 + random.nextInt(20)) : column)
+                    .toArray(Column[]::new);
             long[] hashes = KeyHashes.of(types, keys, rowCount);
             boolean adds = batch % 3 != 2;
             int[] expected = new int[rowCount];
@@ -85,6 +89,11 @@ class KeyIndexTest {
         for (int c = 0; c < keys.length; c++) {
             assertThat(keys[c]).as(what).hasSameClassAs(types.get(c).newBuilder(0).build());
         }
+    }
+
+    private static Column inRuns(Column column, int runRows) {
+        return column.gather(IntStream.range(0, column.rowCount()).map(row -> row / runRows).toArray(),
+                column.rowCount());
     }
 
     private static List<Object> rowOf(Column[] columns, int row) {

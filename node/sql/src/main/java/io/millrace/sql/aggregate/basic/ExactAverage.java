@@ -46,6 +46,11 @@ final class ExactAverage extends Accumulator {
     }
 
     @Override
+    protected boolean takesRuns() {
+        return true;
+    }
+
+    @Override
     protected void addRowsToGroup(Column[] arguments, int group, int rowCount) {
         sums.addToGroup(arguments[0], group, rowCount);
         counts.addRowsToGroup(arguments, group, rowCount);

@@ -12,16 +12,21 @@ final class FloatSum {
     private FloatSum() {}
 
     static double of(DoubleInput in, int rowCount) {
-        double[] lanes = new double[LANES];
         int whole = rowCount / LANES * LANES;
-        for (int i = 0; i < whole; i += LANES) {
-            for (int lane = 0; lane < LANES; lane++) {
-                lanes[lane] += in.at(i + lane);
-            }
-        }
         double sum = 0;
-        for (double lane : lanes) {
-            sum += lane;
+        // Four at a time, which stay in registers.
+        for (int lane = 0; lane < LANES; lane += 4) {
+            double first = 0;
+            double second = 0;
+            double third = 0;
+            double fourth = 0;
+            for (int i = lane; i < whole; i += LANES) {
+                first += in.at(i);
+                second += in.at(i + 1);
+                third += in.at(i + 2);
+                fourth += in.at(i + 3);
+            }
+            sum = sum + first + second + third + fourth;
         }
         double rest = 0;
         for (int i = whole; i < rowCount; i++) {

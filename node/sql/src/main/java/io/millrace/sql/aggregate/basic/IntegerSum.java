@@ -36,6 +36,11 @@ final class IntegerSum extends Accumulator {
     }
 
     @Override
+    protected boolean takesRuns() {
+        return true;
+    }
+
+    @Override
     protected void addRowsToGroup(Column[] arguments, int group, int rowCount) {
         sums[group] += total(arguments[0], isSigned, rowCount);
     }

@@ -30,6 +30,11 @@ final class RowCounter extends Accumulator {
     }
 
     @Override
+    protected boolean takesRuns() {
+        return true;
+    }
+
+    @Override
     protected void addRowsToGroup(Column[] arguments, int group, int rowCount) {
         counts[group] += rowCount;
     }

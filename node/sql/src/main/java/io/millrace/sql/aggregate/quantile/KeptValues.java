@@ -51,6 +51,15 @@ sealed class KeptValues permits Reservoir {
         set(count++, source, index);
     }
 
+    /** As {@link #addAll} for a whole array, which nobody writes any more. */
+    void addShared(long[] source, int sourceCount) {
+        if (numbers.wordCount() == 1 && sourceCount >= LEAST_PAGE_WORDS) {
+            addPage(new Page(source, sourceCount));
+        } else {
+            addAll(source, 0, sourceCount);
+        }
+    }
+
     /** Takes the numbers {@code [from, endExclusive)} of {@code source}. */
     void addAll(long[] source, int from, int endExclusive) {
         int size = numbers.wordCount();

@@ -66,6 +66,20 @@ final class Quantile extends Accumulator implements SlidingState.Source {
         }
     }
 
+    @Override
+    protected void addRowsToGroup(Column[] arguments, int group, int rowCount) {
+        long[] words = numbers.wordsOf(arguments[0], rowCount);
+        for (int from = 0, end; from < rowCount; from = end + 1) {
+            end = from;
+            while (end < rowCount && numbers.counts(words, end)) {
+                end++;
+            }
+            if (end > from) {
+                keep(group, words, from, end);
+            }
+        }
+    }
+
     /** A counting sort, which keeps the order within a group. Each group then takes its values in one copy. */
     private void addSortedByGroup(long[] words, int[] groups, int groupCount) {
         int[] places = new int[groupCount + 1];
@@ -93,6 +107,8 @@ final class Quantile extends Accumulator implements SlidingState.Source {
         long before = kept.heldWords();
         if (endExclusive == from + 1) {
             kept.add(words, from);
+        } else if (from == 0 && endExclusive == words.length) {
+            kept.addShared(words, endExclusive);
         } else {
             kept.addAll(words, from, endExclusive);
         }

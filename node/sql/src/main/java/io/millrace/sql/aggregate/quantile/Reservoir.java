@@ -50,6 +50,11 @@ final class Reservoir extends KeptValues {
     }
 
     @Override
+    void addShared(long[] source, int sourceCount) {
+        addAll(source, 0, sourceCount);
+    }
+
+    @Override
     void merge(KeptValues other) {
         Reservoir that = (Reservoir) other;
         if (that.total <= SIZE) {

@@ -4,17 +4,20 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Append;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.Shape;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.LongInput;
+import java.lang.foreign.MemorySegment;
 import java.util.function.IntToLongFunction;
 
 /** Integers and floats of up to 8 bytes as keys: longs whose signed order is the order of the values. Immutable. */
 public final class OrderedLongs {
     /** The key of every NaN. It is greater than the key of any other float. */
     private static final long NAN = Double.doubleToLongBits(Double.NaN);
+    private static final long INFINITY_BITS = Double.doubleToLongBits(Double.POSITIVE_INFINITY);
 
     private final DataType type;
     private final int widthBytes;
@@ -47,7 +50,11 @@ public final class OrderedLongs {
     /** The same for the first rows at once. */
     public long[] keysOf(Column column, int rowCount) {
         long[] keys = new long[Allowance.arrayLength(rowCount, Long.BYTES)];
-        if (isFloating) {
+        if (column instanceof DoubleColumn doubles) {
+            MemorySegment.copy(MemorySegment.ofArray(doubles.values()), (long) Double.BYTES * doubles.offset(),
+                    MemorySegment.ofArray(keys), 0, (long) Double.BYTES * rowCount);
+            orderBits(keys);
+        } else if (isFloating) {
             DoubleInput in = DoubleInput.of(column, type);
             for (int row = 0; row < rowCount; row++) {
                 keys[row] = ordered(Double.doubleToLongBits(in.at(row)));
@@ -59,6 +66,14 @@ public final class OrderedLongs {
             }
         }
         return keys;
+    }
+
+    /** Turns the bits of doubles into keys. It has no branch for NaN, so that the JIT vectorizes it. */
+    private static void orderBits(long[] bits) {
+        for (int i = 0; i < bits.length; i++) {
+            long ifNaN = (INFINITY_BITS - (bits[i] & Long.MAX_VALUE)) >> 63;
+            bits[i] = (ordered(bits[i]) & ~ifNaN) | (NAN & ifNaN);
+        }
     }
 
     /** The key of an integer that is extended by its sign. */
