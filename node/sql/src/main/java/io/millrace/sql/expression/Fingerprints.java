@@ -53,6 +53,11 @@ public final class Fingerprints {
         return name;
     }
 
+    /** Of an expression together with texts on which its value depends. */
+    public String of(Bound expression, List<String> circumstances) {
+        return hashed("", circumstances, List.of(expression));
+    }
+
     /** Of the states of an aggregate call. */
     public String ofStates(String name, AggregateFunction function, List<Bound> arguments) {
         return hashed(name, List.of(function.layout(), function.declaredType().text()), arguments);

@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.IntFunction;
-import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,10 +33,9 @@ import org.jspecify.annotations.Nullable;
  * it, so a granule in which no row passes costs only the columns of the filter. For any thread.
  *
  * @param steps from the scan upwards
- * @param searches a granule that fails one has no row that passes the first filter
  * @param lengths see {@link MeasuredStrings}
  */
-record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, List<IntPredicate> searches,
+record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, GranuleSkips skips,
         Map<Integer, IntFunction<Column>> lengths) {
     /** What a granule gave. Without rows it has no columns. */
     record Piece(List<Column> columns, int rowCount, long readBytes) {}
@@ -62,13 +60,11 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Lis
     private static GranuleSteps over(Granules granules, Layout scanned, List<PlanNode> steps, QueryContext context) {
         try {
             context.usage().expectRows(IntStream.range(0, granules.count()).mapToLong(granules::rowCount).sum());
-            List<SoughtInteger> sought = !steps.isEmpty() && steps.getFirst() instanceof FilterNode first
-                    ? SoughtInteger.in(first.condition(), scanned)
-                    : List.of();
+            GranuleSkips skips = !steps.isEmpty() && steps.getFirst() instanceof FilterNode first
+                    ? GranuleSkips.of(first.condition(), scanned, granules, context)
+                    : GranuleSkips.none(granules);
             MeasuredStrings measured = MeasuredStrings.in(steps, scanned, granules);
-            return new GranuleSteps(granules, scanned, measured.steps(),
-                    sought.stream().map(each -> granules.search(each.column(), each.value())).toList(),
-                    measured.readers());
+            return new GranuleSteps(granules, scanned, measured.steps(), skips, measured.readers());
         } catch (RuntimeException | Error e) {
             granules.close();
             throw e;
@@ -113,10 +109,8 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Lis
 
     /** @param keepsCodes see {@link Evaluator#evaluateCoded} */
     Piece apply(int granule, List<Bound.Slot> outputs, int @Nullable [] picked, boolean keepsCodes) {
-        for (IntPredicate search : searches) {
-            if (!search.test(granule)) {
-                return new Piece(List.of(), 0, 0);
-            }
+        if (skips.skips(granule)) {
+            return new Piece(List.of(), 0, 0);
         }
         long[] readBytes = {0};
         Evaluator stored = new Evaluator(new SlotValues(granules.rowCount(granule), slot -> {
@@ -127,7 +121,10 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Lis
             return column;
         }));
         int split = afterLastFilter();
-        Evaluator passed = through(stored, 0, split);
+        int afterFirst = Math.min(1, split);
+        Evaluator first = through(stored, 0, afterFirst);
+        skips.whole().note(granule, first.rowCount() > 0);
+        Evaluator passed = through(first, afterFirst, split);
         if (passed.rowCount() > 0) {
             granules.expect(granule, () -> columnsOf(outputs));
         }

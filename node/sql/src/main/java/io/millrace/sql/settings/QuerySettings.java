@@ -288,6 +288,8 @@ public final class QuerySettings {
             "Keys of GROUP BY that follow from other keys are computed after grouping.");
     public static final SettingKey<Boolean> OPTIMIZE_MOVE_TO_PREWHERE = bool("optimize_move_to_prewhere", true,
             "The conditions of a filter are tried in the order of their cost.");
+    public static final SettingKey<Boolean> USE_QUERY_CONDITION_CACHE = bool("use_query_condition_cache", true,
+            "Parts remember in which granules a filter found no row, and later queries skip those.");
     public static final SettingKey<Boolean> OPTIMIZE_READ_IN_ORDER = bool("optimize_read_in_order", true,
             "ORDER BY the first columns of the sorting key merges the parts instead of sorting them.");
     public static final SettingKey<Boolean> OPTIMIZE_TRIVIAL_COUNT_QUERY = bool("optimize_trivial_count_query", true,

@@ -1,9 +1,9 @@
 package io.millrace.sql.table;
 
 import io.millrace.values.column.Column;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
-import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -40,8 +40,19 @@ public interface Granules extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** A test of granules, for a column of integers. It is far quicker than {@link #read}, and false only if no row has the value. */
-    IntPredicate search(int column, long value);
+    /** For a column of integers. It is far quicker than {@link #read}, and false only if no row has the value. */
+    default boolean mayContain(int granule, int column, long value) {
+        return true;
+    }
+
+    /**
+     * What earlier scans have noted of a condition over these columns.
+     *
+     * @param condition says all else on which the outcome for a row depends
+     */
+    default KnownOutcomes outcomesOf(String condition, List<Integer> columns) {
+        return KnownOutcomes.NONE;
+    }
 
     /** A row for each granule, with its greatest or its least value; empty unless all are known. NULLs do not count. */
     Optional<Column> bounds(int column, boolean isGreatest);

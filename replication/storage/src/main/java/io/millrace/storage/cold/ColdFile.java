@@ -6,7 +6,6 @@ import io.millrace.storage.medium.PartBytes;
 import io.millrace.storage.medium.PartChunks;
 import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.medium.PartInput;
-import io.millrace.storage.part.ChunkStarts;
 import io.millrace.storage.sst.SstIndex;
 import io.millrace.storage.sst.SstPairs;
 import io.millrace.values.error.ErrorCode;
@@ -144,12 +143,6 @@ public final class ColdFile implements PartBytes {
     private UserException failure(String reason, Exception cause) {
         return new UserException(ErrorCode.S3_ERROR,
                 "Cannot read " + subject.get() + " from disk '" + disk.name() + "', key " + key + ": " + reason, cause);
-    }
-
-    /** Chunks are fetched whole. */
-    @Override
-    public ChunkStarts chunkStarts(int columnId) {
-        return ChunkStarts.NONE;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.millrace.storage.medium;
 
-import io.millrace.storage.part.ChunkStarts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -15,12 +14,15 @@ public interface PartBytes extends PartChunks {
         return this;
     }
 
+    /** As {@link #forOneReader}, for chunks that are read once. They displace nothing that queries have cached. */
+    default PartChunks forOnePass() {
+        return forOneReader();
+    }
+
     /** Whether the column's first chunk is followed by streams. It is for estimates, and may miss small ones. */
     default boolean hasStreams(int columnId) {
         return chunk(columnId, 0, 1) != null;
     }
-
-    ChunkStarts chunkStarts(int columnId);
 
     /** About how many bytes of the file each of these columns takes. A block that columns share counts for the last of them. */
     long[] blockBytes(List<Integer> columnIds);

@@ -1,7 +1,6 @@
 package io.millrace.storage.medium;
 
 import io.millrace.coordination.log.PartId;
-import io.millrace.storage.part.ChunkStarts;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -27,14 +26,14 @@ public interface PartDatabase {
     /** One value of a part in the database, its checksum compared; null when there is no such pair. */
     byte @Nullable [] chunk(PartId part, int columnId, int granule, int stream);
 
+    /** The same for a reader that will not come back, so that the chunk is not worth a place in a cache. */
+    default byte @Nullable [] chunkOnce(PartId part, int columnId, int granule, int stream) {
+        return chunk(part, columnId, granule, stream);
+    }
+
     /** The chunk itself, which is stream 0. */
     default byte @Nullable [] chunk(PartId part, int columnId, int granule) {
         return chunk(part, columnId, granule, 0);
-    }
-
-    /** Of a part in the database. Opening it reads the index of the file; it needs no closing, and may outlive the medium. */
-    default ChunkStarts chunkStarts(PartId part, int columnId) {
-        return ChunkStarts.NONE;
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.millrace.storage.part;
 
 import com.github.luben.zstd.Zstd;
-import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.util.Native;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
@@ -55,48 +54,6 @@ public final class BlockCompression {
         byte[] plain = new byte[plainLength];
         int count = (int) Zstd.decompressByteArray(plain, 0, plainLength, source, from, length);
         return count == plainLength ? plain : Arrays.copyOf(plain, count);
-    }
-
-    /** Whether {@link #startOfZstd} can be used. */
-    public static boolean hasZstd() {
-        return ZstdLibrary.IS_LOADED;
-    }
-
-    /**
-     * Decompresses only as much as fills {@code start}, which the library rounds up to 128 KiB.
-     *
-     * @param frame direct; its checksum is verified, and it holds at least that much
-     */
-    public static void startOfZstd(ByteBuffer frame, byte[] start) {
-        try (Arena arena = Arena.ofConfined(); ZstdDecompressCtx context = new ZstdDecompressCtx()) {
-            ByteBuffer out = arena.allocate(start.length).asByteBuffer();
-            context.decompressDirectByteBufferStream(out, frame);
-            out.flip().get(start);
-        }
-    }
-
-    /** The same for LZ4, whose library cannot stop early. A block is literals and copies of earlier bytes by turns. */
-    public static void startOfLz4(ByteBuffer block, byte[] start) {
-        for (int at = 0; at < start.length;) {
-            int token = block.get() & 0xFF;
-            int literals = Math.min(lz4Length(token >>> 4, block), start.length - at);
-            block.get(start, at, literals);
-            at += literals;
-            if (at < start.length) {
-                int distance = (block.get() & 0xFF) | (block.get() & 0xFF) << 8;
-                for (int end = Math.min(at + 4 + lz4Length(token & 15, block), start.length); at < end; at++) {
-                    start[at] = start[at - distance];
-                }
-            }
-        }
-    }
-
-    private static int lz4Length(int inToken, ByteBuffer block) {
-        int length = inToken;
-        for (int more = inToken == 15 ? 255 : 0; more == 255; length += more) {
-            more = block.get() & 0xFF;
-        }
-        return length;
     }
 
     /** Returns the number of bytes written at {@code at}. */

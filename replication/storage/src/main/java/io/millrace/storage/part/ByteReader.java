@@ -50,6 +50,20 @@ public final class ByteReader {
         return bytes[skip(1)] & 0xFF;
     }
 
+    /** What {@link #u8} would give. */
+    int peekU8() {
+        int value = u8();
+        at--;
+        return value;
+    }
+
+    /** What {@link #i32} would give. */
+    int peekI32() {
+        int value = i32();
+        at -= Integer.BYTES;
+        return value;
+    }
+
     public int u16() {
         return (short) SHORT.get(bytes, skip(2)) & 0xFFFF;
     }

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** The reverse of {@link ChunkEncoder}. Owned by one thread. */
 public final class ChunkDecoder {
@@ -46,16 +45,38 @@ public final class ChunkDecoder {
                 : decode(type, chunk, rowCount);
     }
 
-    /** How much of a chunk of strings {@link #decodeLengths} needs: the tags, and the lengths in their longest encoding. */
-    static int lengthsBytes(int rowCount) {
-        return 32 + Integer.BYTES * rowCount;
+    /** The lengths of the strings of a whole chunk, as 4-byte integers. It may be a {@link TextChunk}. */
+    Column decodeLengths(byte[] chunk, int rowCount) {
+        if (TextChunk.isOne(chunk)) {
+            return new IntColumn(textLengths(chunk, rowCount), 0, rowCount);
+        }
+        Column strings = whole(chunk, in -> strings(in, rowCount));
+        return strings instanceof DictionaryColumn coded
+                ? lengthsOf((StringColumn) coded.dictionary()).gather(coded.codes(), rowCount)
+                : lengthsOf((StringColumn) strings);
     }
 
-    /** The lengths of strings from the start of their chunk; null if they were written with a dictionary, as the codes come last. */
-    @Nullable
-    Column decodeLengths(byte[] start, int rowCount) {
-        ByteReader in = new ByteReader(start);
-        return in.u8() == ChunkEncoder.PLAIN ? ints(in, Integer.BYTES, rowCount) : null;
+    private static IntColumn lengthsOf(StringColumn strings) {
+        int[] lengths = new int[strings.rowCount()];
+        for (int row = 0; row < lengths.length; row++) {
+            lengths[row] = strings.lengthAt(row);
+        }
+        return new IntColumn(lengths, 0, lengths.length);
+    }
+
+    /** Reads a {@link TextChunk}. The column shares the bytes of its stream. */
+    Column decodeText(byte[] chunk, byte[] stream, int rowCount) {
+        int[] offsets = textLengths(chunk, rowCount);
+        addUp(0, offsets);
+        require(offsets[rowCount] == stream.length, "the lengths do not fit the bytes");
+        return new StringColumn(stream, offsets, 0, rowCount);
+    }
+
+    private int[] textLengths(byte[] chunk, int rowCount) {
+        ByteReader in = new ByteReader(chunk, 1, chunk.length - 1);
+        int[] lengths = lengths(in, rowCount);
+        in.expectEnd();
+        return lengths;
     }
 
     private static Column whole(byte[] chunk, Function<ByteReader, Column> read) {
@@ -76,8 +97,8 @@ public final class ChunkDecoder {
     private Column decode(Shape shape, ByteReader in, int count) {
         return switch (shape) {
             case Shape.OfInteger s -> ints(in, s.widthBytes(), count);
-            case Shape.OfFloat s -> s.widthBytes() == 4 ? floats(numbers.ints(in, count))
-                    : doubles(numbers.longs(in, count));
+            case Shape.OfFloat s -> s.widthBytes() == 4 ? new FloatColumn(numbers.floats(in, count), 0, count)
+                    : new DoubleColumn(numbers.doubles(in, count), 0, count);
             case Shape.OfWideInteger _,Shape.OfFixedBytes _,Shape.OfLongPair _ ->
                 fixedBytes(in, shape.widthBytes(), count);
             case Shape.OfBytes s -> {
@@ -112,22 +133,6 @@ public final class ChunkDecoder {
             case 4 -> new IntColumn(numbers.ints(in, count), 0, count);
             default -> new LongColumn(numbers.longs(in, count), 0, count);
         };
-    }
-
-    private static Column floats(int[] bits) {
-        float[] out = new float[bits.length];
-        for (int i = 0; i < out.length; i++) {
-            out[i] = Float.intBitsToFloat(bits[i]);
-        }
-        return new FloatColumn(out, 0, out.length);
-    }
-
-    private static Column doubles(long[] bits) {
-        double[] out = new double[bits.length];
-        for (int i = 0; i < out.length; i++) {
-            out[i] = Double.longBitsToDouble(bits[i]);
-        }
-        return new DoubleColumn(out, 0, out.length);
     }
 
     private static Column fixedBytes(ByteReader in, int width, int count) {

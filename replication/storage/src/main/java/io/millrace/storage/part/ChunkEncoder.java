@@ -81,7 +81,11 @@ public final class ChunkEncoder {
                 ints.encode(to, count, 8, out);
             }
             case FixedBytesColumn c -> fixedBytes(c, out);
-            case StringColumn c -> strings(c, out);
+            case StringColumn c -> {
+                if (!tryDictionary(c, out)) {
+                    plainStrings(c, out);
+                }
+            }
             case DictionaryColumn c -> dictionary(c, out);
             case NullableColumn c -> {
                 encode(new ByteColumn(c.nulls(), c.offset(), count), out);
@@ -158,7 +162,7 @@ public final class ChunkEncoder {
         ints.encode(to, count, 4, out);
     }
 
-    private void lengths(int[] offsets, int offset, int count, ByteWriter out) {
+    void lengths(int[] offsets, int offset, int count, ByteWriter out) {
         long[] to = longs(count);
         for (int i = 0; i < count; i++) {
             to[i] = (long) offsets[offset + i + 1] - offsets[offset + i];
@@ -182,21 +186,22 @@ public final class ChunkEncoder {
         }
     }
 
-    private void strings(StringColumn column, ByteWriter out) {
+    /** Writes the strings with a dictionary, or nothing if that would not pay. Returns whether it wrote. */
+    boolean tryDictionary(StringColumn column, ByteWriter out) {
         int count = column.rowCount();
         int distinct = strings.build(column);
-        if (distinct > 0) {
-            out.u8(DICTIONARY);
-            out.i32(distinct);
-            int[] rows = strings.firstRows();
-            long[] to = longs(Math.max(count, distinct));
-            int size = lengths(column, rows, distinct, to);
-            ints.encode(to, distinct, 4, out);
-            strings(column, rows, distinct, size, out);
-            ints(strings.codes(), 0, count, out);
-        } else {
-            plainStrings(column, out);
+        if (distinct == 0) {
+            return false;
         }
+        out.u8(DICTIONARY);
+        out.i32(distinct);
+        int[] rows = strings.firstRows();
+        long[] to = longs(Math.max(count, distinct));
+        int size = lengths(column, rows, distinct, to);
+        ints.encode(to, distinct, 4, out);
+        strings(column, rows, distinct, size, out);
+        ints(strings.codes(), 0, count, out);
+        return true;
     }
 
     private void plainStrings(StringColumn column, ByteWriter out) {

@@ -5,7 +5,9 @@ import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DictionaryColumn;
+import io.millrace.values.column.StringColumn;
 import io.millrace.values.type.dynamic.JsonType;
+import io.millrace.values.type.string.StringType;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the granules of one column of a part, and gathers its metadata for the manifest. Owned by one thread. */
@@ -42,6 +44,10 @@ final class ColumnChunks {
         };
         if (scratch.splitsJson() && column.type() instanceof JsonType json
                 && Allowance.leaving(_ -> 0, () -> SplitChunk.write(json, values, scratch, counted))) {
+            return;
+        }
+        if (scratch.splitsText() && column.type() == StringType.STRING && values instanceof StringColumn strings) {
+            TextChunk.write(strings, scratch, counted);
             return;
         }
         ByteWriter out = scratch.chunk();

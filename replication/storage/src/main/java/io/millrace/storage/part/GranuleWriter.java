@@ -46,6 +46,11 @@ public final class GranuleWriter {
                 .toList();
     }
 
+    /** See {@link PartScratch#splitText}. */
+    public void splitText(boolean isAllowed) {
+        scratch.splitText(isAllowed);
+    }
+
     public long rowCount() {
         return rowCount;
     }

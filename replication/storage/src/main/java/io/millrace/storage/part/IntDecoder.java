@@ -3,25 +3,33 @@ package io.millrace.storage.part;
 import static io.millrace.storage.part.IntCodec.require;
 
 import io.millrace.coordination.failure.CorruptionException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
 /**
- * Reads what {@link IntCodec} wrote. Values of up to 4 bytes never become longs. Each loop is a small method over plain arrays, which is
- * quick also before the JIT has done its best. Owned by one thread.
+ * Reads what {@link IntCodec} wrote. Plain and packed values go straight into the result. Each loop is a small method over plain arrays,
+ * which is quick also before the JIT has done its best. Owned by one thread.
  */
 final class IntDecoder {
-    private long[] words = new long[0];
+    /** Runs of this average length are filled one by one. */
+    private static final int LONG_RUN_ROWS = 16;
+
+    /** Sets {@code [from, end)} of the result. */
+    @FunctionalInterface
+    private interface Fill {
+        void set(int from, int end, long value);
+    }
+
+    private final BitUnpacker unpacker = new BitUnpacker();
     private int[] ints = new int[0];
+    private long[] longs = new long[0];
 
     byte[] bytes(ByteReader in, int count) {
         byte[] out = new byte[count];
         int encoding = in.u8();
-        switch (encoding) {
-            case IntCodec.PLAIN -> plain(in, count, 1).get(out);
-            case IntCodec.CONST -> Arrays.fill(out, (byte) in.bits(1));
-            default -> narrow(scratch(encoding, in, count, 1), out);
+        if (!copied(encoding, in, count, 1, MemorySegment.ofArray(out))
+                && !filled(encoding, in, count, 1, (from, end, value) -> Arrays.fill(out, from, end, (byte) value))) {
+            narrow(summed(encoding, in, count, 1, spareInts(count)), out);
         }
         return out;
     }
@@ -29,10 +37,9 @@ final class IntDecoder {
     short[] shorts(ByteReader in, int count) {
         short[] out = new short[count];
         int encoding = in.u8();
-        switch (encoding) {
-            case IntCodec.PLAIN -> plain(in, count, 2).asShortBuffer().get(out);
-            case IntCodec.CONST -> Arrays.fill(out, (short) in.bits(2));
-            default -> narrow(scratch(encoding, in, count, 2), out);
+        if (!copied(encoding, in, count, 2, MemorySegment.ofArray(out))
+                && !filled(encoding, in, count, 2, (from, end, value) -> Arrays.fill(out, from, end, (short) value))) {
+            narrow(summed(encoding, in, count, 2, spareInts(count)), out);
         }
         return out;
     }
@@ -46,129 +53,160 @@ final class IntDecoder {
     /** Into {@code out[0, count)}. */
     void ints(ByteReader in, int count, int[] out) {
         int encoding = in.u8();
-        if (encoding == IntCodec.PLAIN) {
-            plain(in, count, 4).asIntBuffer().get(out, 0, count);
-        } else {
-            encoded(encoding, in, count, 4, out);
+        if (!copied(encoding, in, count, 4, MemorySegment.ofArray(out))
+                && !filled(encoding, in, count, 4, (from, end, value) -> Arrays.fill(out, from, end, (int) value))) {
+            summed(encoding, in, count, 4, out);
         }
     }
 
     long[] longs(ByteReader in, int count) {
         long[] out = new long[count];
         int encoding = in.u8();
-        switch (encoding) {
-            case IntCodec.PLAIN -> plain(in, count, 8).asLongBuffer().get(out);
-            case IntCodec.CONST -> Arrays.fill(out, in.i64());
-            case IntCodec.PACKED -> {
-                long base = in.i64();
-                int bits = load(in, count);
-                BitPacking.unpack(words, count, bits, base, out);
-            }
-            case IntCodec.DELTA -> {
-                require(count > 0, "deltas of no values");
-                long first = in.i64();
-                long base = in.i64();
-                int bits = load(in, count - 1);
-                BitPacking.unpack(words, count - 1, bits, base, out);
-                addUp(first, out);
-            }
-            case IntCodec.RUNS -> {
-                long[] values = longs(in, runCount(in, count));
-                spread(values, runLengths(in, values.length, count), out);
-            }
-            case IntCodec.PLANES -> BytePlanes.decode(in, count, 8, out);
-            default -> throw unknown(encoding);
+        if (!copied(encoding, in, count, 8, MemorySegment.ofArray(out))
+                && !filled(encoding, in, count, 8, (from, end, value) -> Arrays.fill(out, from, end, value))) {
+            summed(encoding, in, count, 8, out);
         }
         return out;
     }
 
-    private static ByteBuffer plain(ByteReader in, int count, int width) {
-        return ByteBuffer.wrap(in.bytes(), in.skip((long) count * width), count * width).order(ByteOrder.LITTLE_ENDIAN);
+    float[] floats(ByteReader in, int count) {
+        float[] out = new float[count];
+        floats(in, count, 4, MemorySegment.ofArray(out));
+        return out;
     }
 
-    private int[] scratch(int encoding, ByteReader in, int count, int width) {
-        if (ints.length < count) {
-            ints = new int[count];
+    double[] doubles(ByteReader in, int count) {
+        double[] out = new double[count];
+        floats(in, count, 8, MemorySegment.ofArray(out));
+        return out;
+    }
+
+    private void floats(ByteReader in, int count, int width, MemorySegment out) {
+        int encoding = in.peekU8();
+        if (encoding == IntCodec.PLAIN || encoding == IntCodec.PACKED) {
+            copied(in.u8(), in, count, width, out);
+        } else {
+            out.copyFrom(width == 4 ? MemorySegment.ofArray(ints(in, count)) : MemorySegment.ofArray(longs(in, count)));
         }
-        encoded(encoding, in, count, width, ints);
-        return ints;
     }
 
-    /** Only the lowest {@code width} bytes of each value are meant. */
-    private void encoded(int encoding, ByteReader in, int count, int width, int[] out) {
+    /** Reads plain and packed values. Returns false, and reads nothing, for any other encoding. */
+    private boolean copied(int encoding, ByteReader in, int count, int width, MemorySegment out) {
+        if (encoding == IntCodec.PLAIN) {
+            long sizeBytes = (long) count * width;
+            MemorySegment.copy(MemorySegment.ofArray(in.bytes()), in.skip(sizeBytes), out, 0, sizeBytes);
+        } else if (encoding == IntCodec.PACKED) {
+            unpack(in, count, width, out);
+        }
+        return encoding == IntCodec.PLAIN || encoding == IntCodec.PACKED;
+    }
+
+    private void unpack(ByteReader in, int count, int width, MemorySegment out) {
+        long base = in.i64();
+        int bits = IntCodec.bits(in);
+        require(bits <= Byte.SIZE * width, "more bits than a value has");
+        unpacker.unpack(in.bytes(), in.skip(((long) count * bits + 7) >>> 3), count, bits, base, width, out);
+    }
+
+    /** The same for a constant, and for long runs. */
+    private boolean filled(int encoding, ByteReader in, int count, int width, Fill fill) {
+        if (encoding == IntCodec.CONST) {
+            fill.set(0, count, in.bits(width));
+            return true;
+        }
+        if (encoding != IntCodec.RUNS || in.peekI32() > count / LONG_RUN_ROWS) {
+            return false;
+        }
+        long[] values = runValues(in, count);
+        int[] lengths = runLengths(in, values.length, count);
+        for (int run = 0, at = 0; run < values.length; at += lengths[run++]) {
+            fill.set(at, at + lengths[run], values[run]);
+        }
+        return true;
+    }
+
+    /** The encodings in which a value depends on those before it. Only the lowest {@code width} bytes of each value are meant. */
+    private int[] summed(int encoding, ByteReader in, int count, int width, int[] out) {
         switch (encoding) {
-            case IntCodec.PLAIN -> {
-                load(in, count, 8 * width);
-                BitPacking.unpack(words, count, 8 * width, 0, out);
-            }
-            case IntCodec.CONST -> Arrays.fill(out, 0, count, (int) in.bits(width));
-            case IntCodec.PACKED -> {
-                int base = (int) in.i64();
-                int bits = load(in, count);
-                BitPacking.unpack(words, count, bits, base, out);
-            }
             case IntCodec.DELTA -> {
                 require(count > 0, "deltas of no values");
                 int first = (int) in.i64();
-                int base = (int) in.i64();
-                int bits = load(in, count - 1);
-                BitPacking.unpack(words, count - 1, bits, base, out);
+                unpack(in, count - 1, 4, MemorySegment.ofArray(out));
                 addUp(first, out, count);
             }
             case IntCodec.RUNS -> {
-                int[] values = new int[runCount(in, count)];
-                encoded(in.u8(), in, values.length, width, values);
+                long[] values = runValues(in, count);
                 spread(values, runLengths(in, values.length, count), out, count);
             }
-            case IntCodec.PLANES -> {
-                long[] wide = new long[count];
-                BytePlanes.decode(in, count, width, wide);
-                narrow(wide, out);
+            default -> {
+                if (longs.length < count) {
+                    longs = new long[count];
+                }
+                summed(encoding, in, count, width, longs);
+                narrow(longs, out, count);
             }
-            default -> throw unknown(encoding);
+        }
+        return out;
+    }
+
+    /** @param out all zeros, if the values are runs */
+    private void summed(int encoding, ByteReader in, int count, int width, long[] out) {
+        switch (encoding) {
+            case IntCodec.DELTA -> {
+                require(count > 0, "deltas of no values");
+                long first = in.i64();
+                unpack(in, count - 1, 8, MemorySegment.ofArray(out));
+                addUp(first, out);
+            }
+            case IntCodec.RUNS -> {
+                long[] values = runValues(in, count);
+                spread(values, runLengths(in, values.length, count), out);
+            }
+            case IntCodec.PLANES -> BytePlanes.decode(in, count, width, out);
+            default -> throw new CorruptionException("unknown encoding of numbers " + encoding
+                    + "; the data is damaged or was written by a newer version");
         }
     }
 
-    /** Copies packed values into {@link #words}, and returns the bits of each. */
-    private int load(ByteReader in, int count) {
-        int bits = IntCodec.bits(in);
-        load(in, count, bits);
-        return bits;
+    private int[] spareInts(int count) {
+        if (ints.length < count) {
+            ints = new int[count];
+        }
+        return ints;
     }
 
-    private void load(ByteReader in, int count, int bits) {
-        int from = in.skip(((long) count * bits + 7) >>> 3);
-        words = BitPacking.words(in.bytes(), from, BitPacking.sizeBytes(count, bits), words);
-    }
-
-    private static int runCount(ByteReader in, int count) {
+    private long[] runValues(ByteReader in, int count) {
         int runCount = in.count();
         require(runCount > 0 && runCount <= count, "no runs, or more than values");
-        return runCount;
+        require(in.u8() == IntCodec.PACKED, "the values of runs are not packed");
+        long[] values = new long[runCount];
+        unpack(in, runCount, 8, MemorySegment.ofArray(values));
+        return values;
     }
 
     private int[] runLengths(ByteReader in, int runCount, int count) {
         int[] lengths = ints(in, runCount);
         long total = 0;
+        int least = 1;
         for (int length : lengths) {
-            require(length > 0, "an empty run");
+            least = Math.min(least, length);
             total += length;
         }
+        require(least > 0, "an empty run");
         require(total == count, "runs do not fit");
         return lengths;
     }
 
-    /** As differences, because filling each run would cost a branch misprediction at its end, and many runs are short. */
-    private static void spread(int[] values, int[] lengths, int[] out, int count) {
+    /** As differences, because filling each short run would cost a branch misprediction at its end. */
+    private static void spread(long[] values, int[] lengths, int[] out, int count) {
         Arrays.fill(out, 0, count, 0);
         for (int run = 1, at = -1; run < values.length; run++) {
             at += lengths[run - 1];
-            out[at] = values[run] - values[run - 1];
+            out[at] = (int) (values[run] - values[run - 1]);
         }
-        addUp(values[0], out, count);
+        addUp((int) values[0], out, count);
     }
 
-    /** @param out all zeros */
     private static void spread(long[] values, int[] lengths, long[] out) {
         for (int run = 1, at = -1; run < values.length; run++) {
             at += lengths[run - 1];
@@ -208,14 +246,9 @@ final class IntDecoder {
         }
     }
 
-    private static void narrow(long[] from, int[] out) {
-        for (int i = 0; i < from.length; i++) {
+    private static void narrow(long[] from, int[] out, int count) {
+        for (int i = 0; i < count; i++) {
             out[i] = (int) from[i];
         }
-    }
-
-    private static CorruptionException unknown(int encoding) {
-        return new CorruptionException(
-                "unknown encoding of numbers " + encoding + "; the data is damaged or was written by a newer version");
     }
 }

@@ -4,12 +4,13 @@ import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.log.ContentChecksum;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.Shape;
+import io.millrace.values.type.DataType;
 import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.dynamic.PathSource;
+import io.millrace.values.type.string.StringType;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /** Reads columns of one part, granule by granule. Owned by one thread. */
 public final class PartReader {
@@ -41,25 +42,37 @@ public final class PartReader {
      * @throws CorruptionException when the chunk is missing or damaged
      */
     public Column read(int columnId, int granule) {
-        ManifestColumn column = require(columnId);
-        return column.type() instanceof JsonType ? readPaths(columnId, granule).objectsWith(new byte[0])
-                : fromChunk(column, granule,
-                        chunk -> decoder.decode(column.type(), chunk, manifest.granuleRows(granule)));
+        return read(columnId, granule, false);
     }
 
     /** As {@link #read}, but plain strings that were written with a dictionary keep it. */
     public Column readCoded(int columnId, int granule) {
-        ManifestColumn column = require(columnId);
-        return column.type() instanceof JsonType ? read(columnId, granule)
-                : fromChunk(column, granule,
-                        chunk -> decoder.decodeCoded(column.type(), chunk, manifest.granuleRows(granule)));
+        return read(columnId, granule, true);
     }
 
-    /** The lengths of plain strings as 4-byte integers; null if the start of the chunk does not have them. */
-    public @Nullable Column readLengths(int granule, ChunkStarts starts) {
+    private Column read(int columnId, int granule, boolean keepsCodes) {
+        ManifestColumn column = require(columnId);
+        DataType type = column.type();
+        if (type instanceof JsonType) {
+            return readPaths(columnId, granule).objectsWith(new byte[0]);
+        }
         int rowCount = manifest.granuleRows(granule);
-        byte[] start = starts.read(granule, ChunkDecoder.lengthsBytes(rowCount));
-        return start == null ? null : decoder.decodeLengths(start, rowCount);
+        try {
+            byte[] chunk = source.chunk(manifest.partId(), columnId, granule);
+            if (type == StringType.STRING && TextChunk.isOne(chunk)) {
+                return decoder.decodeText(chunk,
+                        source.chunk(manifest.partId(), columnId, granule, TextChunk.BYTES_STREAM), rowCount);
+            }
+            return keepsCodes ? decoder.decodeCoded(type, chunk, rowCount) : decoder.decode(type, chunk, rowCount);
+        } catch (CorruptionException e) {
+            throw damaged(column, granule, e);
+        }
+    }
+
+    /** The lengths of a column of the type String, as 4-byte integers. It reads the strings only if they are in the same chunk. */
+    public Column readLengths(int columnId, int granule) {
+        return fromChunk(require(columnId), granule,
+                chunk -> decoder.decodeLengths(chunk, manifest.granuleRows(granule)));
     }
 
     /**
@@ -109,11 +122,13 @@ public final class PartReader {
         try {
             return use.apply(source.chunk(manifest.partId(), column.id(), granule, stream));
         } catch (CorruptionException e) {
-            throw damage.apply(new CorruptionException(
-                    "part=" + manifest.partId() + " column=" + column.name() + " granule=" + granule + ": "
-                            + e.getMessage(),
-                    e));
+            throw damaged(column, granule, e);
         }
+    }
+
+    private CorruptionException damaged(ManifestColumn column, int granule, CorruptionException cause) {
+        return damage.apply(new CorruptionException("part=" + manifest.partId() + " column=" + column.name()
+                + " granule=" + granule + ": " + cause.getMessage(), cause));
     }
 
     private ManifestColumn require(int columnId) {

@@ -8,6 +8,7 @@ public final class PartScratch {
     private final GranuleRows rows = new GranuleRows();
     private final ByteWriter chunk = new ByteWriter(1 << 16);
     private boolean splitsJson;
+    private boolean splitsText;
     private Allowance pieceMemory = Allowance.unlimited();
 
     /** Whether the next parts may store the paths of JSON columns apart. At first they may not, as in a projection. */
@@ -17,6 +18,15 @@ public final class PartScratch {
 
     boolean splitsJson() {
         return splitsJson;
+    }
+
+    /** Whether the next parts may have {@link TextChunk}s, which need format level 8. At first they may not. */
+    public void splitText(boolean isAllowed) {
+        splitsText = isAllowed;
+    }
+
+    boolean splitsText() {
+        return splitsText;
     }
 
     /** The next parts' projections get smaller pieces when this allowance runs out. Closing it frees what a failed write held. */

@@ -54,6 +54,7 @@
  *                       0 zigzag(v), 1 zigzag(v - a), 2 zigzag(v - 2a + b), 3 v xor a
  *   strings  0 plain    numbers of width 4: the lengths; bytes
  *            1 dictionary  count(4) as plain without its tag; numbers of width 4: the codes
+ *            3 apart    numbers of width 4: the lengths. The bytes are stream 1. Only in a column of the type String. Format level 8
  *   fixed    0 plain    bytes
  *            1 constant bytes of one value
  *   LowCardinality

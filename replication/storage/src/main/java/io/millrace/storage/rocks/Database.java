@@ -18,6 +18,7 @@ import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.Range;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
@@ -39,6 +40,8 @@ final class Database implements AutoCloseable {
     private final ColumnFamilyHandle parts;
     private final ColumnFamilyHandle meta;
     private final Options fileOptions;
+    private final ReadOptions caching;
+    private final ReadOptions uncached;
     private final WriteOptions synced;
     private final WriteOptions unsynced;
     private final WriteOptions probing;
@@ -96,6 +99,8 @@ final class Database implements AutoCloseable {
             this.fileOptions = own(new Options()).setTableFormatConfig(fileTable)
                     .setCompressionType(
                             CompressionType.LZ4_COMPRESSION);
+            this.caching = own(new ReadOptions());
+            this.uncached = own(new ReadOptions()).setFillCache(false);
             this.synced = own(new WriteOptions()).setSync(true);
             this.unsynced = own(new WriteOptions());
             this.probing = own(new WriteOptions()).setDisableWAL(true).setNoSlowdown(true);
@@ -155,6 +160,15 @@ final class Database implements AutoCloseable {
     /** For reading files that are not in the database yet. */
     Options fileOptions() {
         return fileOptions;
+    }
+
+    ReadOptions caching() {
+        return caching;
+    }
+
+    /** Uses the block cache, but adds nothing to it. */
+    ReadOptions uncached() {
+        return uncached;
     }
 
     WriteOptions synced() {

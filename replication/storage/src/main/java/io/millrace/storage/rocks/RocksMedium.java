@@ -13,7 +13,6 @@ import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.medium.PartInput;
 import io.millrace.storage.medium.PartOutput;
 import io.millrace.storage.medium.RecordChange;
-import io.millrace.storage.part.ChunkStarts;
 import io.millrace.storage.part.PartLayout;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -34,6 +33,7 @@ import java.util.function.DoubleSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
@@ -363,8 +363,17 @@ public final class RocksMedium implements Medium {
 
     @Override
     public byte @Nullable [] chunk(PartId part, int columnId, int granule, int stream) {
+        return chunk(database.caching(), part, PartLayout.key(part, columnId, granule, stream));
+    }
+
+    @Override
+    public byte @Nullable [] chunkOnce(PartId part, int columnId, int granule, int stream) {
+        return chunk(database.uncached(), part, PartLayout.key(part, columnId, granule, stream));
+    }
+
+    private byte @Nullable [] chunk(ReadOptions options, PartId part, byte[] key) {
         try {
-            return database.db().get(database.parts(), PartLayout.key(part, columnId, granule, stream));
+            return database.db().get(database.parts(), options, key);
         } catch (RocksDBException e) {
             Path file = ingested.paths().get(part);
             if (file != null && !Files.exists(file)) {
@@ -372,11 +381,6 @@ public final class RocksMedium implements Medium {
             }
             throw failures.of(e, "reading part " + part);
         }
-    }
-
-    @Override
-    public ChunkStarts chunkStarts(PartId part, int columnId) {
-        return new SstColumn(files.path(PartDirectory.PARTS, part), failures, part, columnId);
     }
 
     @Override

@@ -3,10 +3,10 @@ package io.millrace.storage.store;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.DirectReader;
 import io.millrace.storage.medium.PartBytes;
+import io.millrace.storage.medium.PartChunks;
 import io.millrace.storage.medium.PartDirectory;
 import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.medium.PartInput;
-import io.millrace.storage.part.ChunkStarts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -16,19 +16,24 @@ import org.jspecify.annotations.Nullable;
 record LocalBytes(PartStore store, PartId part) implements PartBytes {
     @Override
     public byte @Nullable [] chunk(int columnId, int granule, int stream) {
+        return chunk(columnId, granule, stream, false);
+    }
+
+    @Override
+    public PartChunks forOnePass() {
+        return (columnId, granule, stream) -> chunk(columnId, granule, stream, true);
+    }
+
+    private byte @Nullable [] chunk(int columnId, int granule, int stream, boolean isOnce) {
         store.enter();
         try {
             DirectReader direct = store.pending().reader(part);
             return direct != null ? direct.chunk(columnId, granule, stream)
-                    : store.medium().chunk(part, columnId, granule, stream);
+                    : isOnce ? store.medium().chunkOnce(part, columnId, granule, stream)
+                            : store.medium().chunk(part, columnId, granule, stream);
         } finally {
             store.exit();
         }
-    }
-
-    @Override
-    public ChunkStarts chunkStarts(int columnId) {
-        return store.inside(() -> store.medium().chunkStarts(part, columnId));
     }
 
     @Override

@@ -28,6 +28,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -174,7 +175,9 @@ public final class PartStore implements AutoCloseable {
     }
 
     PartScratch takeScratch() {
-        return Objects.requireNonNullElseGet(scratches.poll(), PartScratch::new);
+        PartScratch scratch = Objects.requireNonNullElseGet(scratches.poll(), PartScratch::new);
+        scratch.splitText(hasSecondLayout);
+        return scratch;
     }
 
     public ColdParts coldParts() {
@@ -290,6 +293,15 @@ public final class PartStore implements AutoCloseable {
     /** Whether the part is here, or was and still has readers: it cannot be taken in then. */
     public boolean isHeld(PartId part) {
         return stored.containsKey(part);
+    }
+
+    /** Whether the parts that are here have at least so many rows. */
+    public boolean holdsRows(long leastCount) {
+        long count = 0;
+        for (Iterator<StoredPart> parts = stored.values().iterator(); parts.hasNext() && count < leastCount;) {
+            count += parts.next().fact().rowCount();
+        }
+        return count >= leastCount;
     }
 
     Collection<StoredPart> held() {
@@ -460,7 +472,7 @@ public final class PartStore implements AutoCloseable {
     }
 
     /**
-     * From now on new parts are pending and have statistics. The last release does not open the store afterwards.
+     * From now on new parts are pending, have statistics and store long text apart. The last release does not open the store afterwards.
      *
      * @throws RetriableException when the disk is full or fails
      */

@@ -11,7 +11,6 @@ import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.medium.PartInput;
 import io.millrace.storage.part.BoundsTree;
 import io.millrace.storage.part.ChunkDecoder;
-import io.millrace.storage.part.ChunkStarts;
 import io.millrace.storage.part.IndexDirectory;
 import io.millrace.storage.part.ManifestCodec;
 import io.millrace.storage.part.PartLayout;
@@ -26,12 +25,11 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntConsumer;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,8 +56,8 @@ public final class StoredPart {
     private final AtomicInteger backups = new AtomicInteger();
     private final AtomicBoolean isDamaged = new AtomicBoolean();
     private volatile boolean isDoomed;
-    /** Of two queries that race, one may be forgotten. */
-    private volatile RecentSearches searches = RecentSearches.NONE;
+    /** Made when it is first needed. Of two queries that race, one may be forgotten. */
+    private volatile @Nullable ConditionCache conditions;
 
     StoredPart(PartStore store, UUID tableId, PartFact fact, PartStatistics statistics, PartBytes bytes) {
         this.store = store;
@@ -232,28 +230,24 @@ public final class StoredPart {
 
     /** The same with a decoder that has its buffers already. */
     public PartReader newReader(ChunkDecoder decoder) {
-        PartChunks chunks = bytes.forOneReader();
+        return newReader(bytes.forOneReader(), decoder);
+    }
+
+    /** The same for work that reads each chunk once, as a merge does. */
+    public PartReader newOnePassReader() {
+        return newReader(bytes.forOnePass(), new ChunkDecoder());
+    }
+
+    private PartReader newReader(PartChunks chunks, ChunkDecoder decoder) {
         return new PartReader(manifest(), (_, columnId, granule, stream) -> chunk(chunks, columnId, granule, stream),
                 this::damaged, decoder);
     }
 
-    /**
-     * {@link PartReader#mayContain} by granule, for any thread; use it only while holding a reference.
-     *
-     * @param beforeRead is called for each granule whose answer is not remembered
-     */
-    public IntPredicate search(int columnId, long value, IntConsumer beforeRead) {
-        IntPredicate mayContain = granule -> {
-            beforeRead.accept(granule);
-            return newReader().mayContain(columnId, granule, value);
-        };
-        int granuleCount = manifest().granuleCount();
-        if (granuleCount == 1) {
-            return mayContain; // such parts may be very many, and are soon merged
-        }
-        RecentSearches recent = searches.with(columnId, value, granuleCount);
-        searches = recent;
-        return recent.remembering(mayContain);
+    /** See {@link ConditionCache#of}. Ask only while holding a reference. */
+    public GranuleOutcomes outcomesOf(String condition) {
+        ConditionCache cache = Objects.requireNonNullElseGet(conditions, ConditionCache::new);
+        conditions = cache;
+        return cache.of(condition, manifest().granuleCount());
     }
 
     /** Whether the first granule of a JSON column has paths that are stored apart; call it while holding a reference. */
@@ -263,12 +257,6 @@ public final class StoredPart {
         } catch (CorruptionException e) {
             throw damaged(e);
         }
-    }
-
-    /** Use it only while holding a reference. */
-    public ChunkStarts chunkStarts(int columnId) {
-        ChunkStarts starts = bytes.chunkStarts(columnId);
-        return (granule, sizeBytes) -> isDamaged.get() ? null : starts.read(granule, sizeBytes);
     }
 
     /** Reads which skip indexes the part has; call it while holding a reference. */

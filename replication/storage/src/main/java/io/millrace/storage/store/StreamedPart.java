@@ -39,6 +39,7 @@ public final class StreamedPart implements AutoCloseable {
         this.onWritten = onWritten;
         this.pieceMemory = store.newPieceMemory();
         this.writer = new GranuleWriter(spec, spec.hasTransforms(), pieceMemory);
+        writer.splitText(store.hasSecondLayout());
         this.spool = new ChunkSpool(store, spec.partId(), spec.codecs(ColumnCodec.ZSTD));
     }
 

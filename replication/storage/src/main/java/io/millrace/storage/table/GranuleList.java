@@ -2,12 +2,13 @@ package io.millrace.storage.table;
 
 import io.millrace.storage.cold.ReadAhead;
 import io.millrace.storage.part.ChunkDecoder;
-import io.millrace.storage.part.ChunkStarts;
 import io.millrace.storage.part.ManifestColumn;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.PartReader;
 import io.millrace.storage.part.TableColumn;
+import io.millrace.storage.part.TextChunk;
+import io.millrace.storage.store.GranuleOutcomes;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.IntColumn;
@@ -22,23 +23,20 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
-import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The granules of a scan, numbered through all its parts. For any thread; valid while its snapshot is open. */
 public final class GranuleList {
-    /** Smaller chunks are decompressed whole, and then stay in the cache: ZSTD cannot stop before 128 KiB. */
-    private static final int LARGE_CHUNK_BYTES = 192 << 10;
-    /** For fewer, reading the index of the file does not pay. */
-    private static final int MANY_GRANULES = 4;
-
     private final ReadRequest request;
     private final List<TableScan.Task> tasks;
     /** The number of each task's first granule, then the count. */
     private final int[] starts;
+    /** By task; 0 until it is known. Threads that race set the same. */
+    private final int[] rowBytes;
     private final ColdGranules cold;
     private final Queue<ChunkDecoder> spareDecoders = new ConcurrentLinkedQueue<>();
     private final Map<Thread, OpenedPaths> opened = new ConcurrentHashMap<>();
@@ -49,6 +47,7 @@ public final class GranuleList {
         this.request = request;
         this.tasks = tasks;
         this.starts = TableScan.Task.starts(tasks);
+        this.rowBytes = new int[tasks.size()];
         this.cold = cold;
     }
 
@@ -57,6 +56,9 @@ public final class GranuleList {
     }
 
     private int taskOf(int number) {
+        if (number < starts[1]) {
+            return 0;
+        }
         int found = Arrays.binarySearch(starts, number);
         return found >= 0 ? found : -found - 2;
     }
@@ -77,18 +79,26 @@ public final class GranuleList {
 
     /** The size of the requested columns in memory, by the average of the part. */
     public long estimatedBytes(int number) {
-        return estimatedBytes(number, _ -> false);
+        int task = taskOf(number);
+        if (rowBytes[task] == 0) {
+            rowBytes[task] = Math.clamp(rowBytes(number, _ -> false), 0, Integer.MAX_VALUE);
+        }
+        return (long) rowBytes[task] * rowCount(number);
     }
 
     /** @param isReadByPath the JSON columns of which only some paths are read. They do not count in parts that have them split */
     public long estimatedBytes(int number, IntPredicate isReadByPath) {
+        return rowBytes(number, isReadByPath) * rowCount(number);
+    }
+
+    private long rowBytes(int number, IntPredicate isReadByPath) {
         PartManifest manifest = partOf(number).manifest();
         long bytes = 0;
         for (int column = 0; column < request.columns().size(); column++) {
             ManifestColumn stored = manifest.column(request.columns().get(column).id());
             bytes += stored == null || isReadByPath.test(column) && isSplit(number, column) ? 0 : stored.sizeBytes();
         }
-        return Math.ceilDiv(bytes, manifest.rowCount()) * rowCount(number);
+        return Math.ceilDiv(bytes, manifest.rowCount());
     }
 
     private boolean isSplit(int number, int column) {
@@ -140,25 +150,21 @@ public final class GranuleList {
     /** Reads the lengths of a column of plain strings, by the granule's number; empty unless that is quicker than reading the strings. */
     public Optional<IntFunction<Column>> lengths(int column) {
         TableColumn wanted = request.columns().get(column);
-        if (tasks.stream().noneMatch(task -> hasLargeChunks(task, wanted))) {
+        if (tasks.stream().noneMatch(task -> hasLargeChunks(task.part().manifest(), wanted))) {
             return Optional.empty();
         }
-        List<ChunkStarts> byTask = tasks.stream()
-                .map(task -> hasLargeChunks(task, wanted) ? task.part().stored().chunkStarts(wanted.id())
-                        : ChunkStarts.NONE)
-                .toList();
-        return Optional.of(number -> withReader(number, reader -> {
+        return Optional.of(number -> {
+            if (!wanted.isCurrentIn(partOf(number).manifest())) {
+                return lengthsOf(read(number, column));
+            }
             cold.before(number, wanted, ReadAhead.WHOLE);
-            Column lengths = reader.readLengths(placeInPart(number), byTask.get(taskOf(number)));
-            return lengths != null ? lengths : lengthsOf(request.read(reader, wanted, placeInPart(number)));
-        }));
+            return withReader(number, reader -> reader.readLengths(wanted.id(), placeInPart(number)));
+        });
     }
 
-    private static boolean hasLargeChunks(TableScan.Task task, TableColumn column) {
-        PartManifest manifest = task.part().manifest();
-        ManifestColumn stored = manifest.column(column.id());
-        return task.granules().length >= MANY_GRANULES && stored != null && column.isCurrentIn(manifest)
-                && stored.encodedBytes() / manifest.granuleCount() >= LARGE_CHUNK_BYTES;
+    private static boolean hasLargeChunks(PartManifest part, TableColumn column) {
+        ManifestColumn stored = part.column(column.id());
+        return stored != null && stored.encodedBytes() / part.granuleCount() >= TextChunk.MIN_BYTES;
     }
 
     private static Column lengthsOf(Column strings) {
@@ -174,21 +180,59 @@ public final class GranuleList {
         return values;
     }
 
-    /** Tests by its number whether a granule may have an integer. It may if its part lacks the column, or has it in an older type. */
-    public IntPredicate search(int column, long value) {
-        List<IntPredicate> byTask = IntStream.range(0, tasks.size())
-                .mapToObj(task -> search(task, request.columns().get(column), value))
-                .toList();
-        return number -> byTask.get(taskOf(number)).test(placeInPart(number));
+    /** Whether a granule may have an integer. It may if its part lacks the column, or has it in an older type. */
+    public boolean mayContain(int number, int column, long value) {
+        TableColumn wanted = request.columns().get(column);
+        VisiblePart part = partOf(number);
+        if (!wanted.isCurrentIn(part.manifest())) {
+            return true;
+        }
+        cold.before(number, wanted, ReadAhead.WHOLE);
+        return part.stored().newReader().mayContain(wanted.id(), placeInPart(number), value);
     }
 
-    private IntPredicate search(int task, TableColumn column, long value) {
-        VisiblePart part = tasks.get(task).part();
-        IntConsumer beforeRead = cold.isEmpty() ? _ -> {}
-                : granule -> cold.before(starts[task] + Arrays.binarySearch(tasks.get(task).granules(), granule),
-                        column,
-                        ReadAhead.WHOLE);
-        return column.isCurrentIn(part.manifest()) ? part.stored().search(column.id(), value, beforeRead) : _ -> true;
+    /**
+     * What the parts know of a condition.
+     *
+     * @param condition says all on which the outcome for a row depends, but for which columns it reads
+     */
+    public Outcomes outcomesOf(String condition, List<Integer> columns) {
+        List<TableColumn> read = columns.stream().map(request.columns()::get).toList();
+        StringBuilder whole = new StringBuilder(condition);
+        read.forEach(column -> whole.append(' ').append(column.id()));
+        String key = whole.toString();
+        Outcomes outcomes = new Outcomes();
+        for (int task = 0; task < tasks.size(); task++) {
+            VisiblePart part = tasks.get(task).part();
+            // Parts of one granule may be very many, and are soon merged. A default may change.
+            if (part.fact().rowCount() > PartLayout.GRANULE_ROWS
+                    && read.stream().allMatch(column -> column.isCurrentIn(part.manifest()))) {
+                outcomes.byTask[task] = part.stored().outcomesOf(key);
+            }
+        }
+        return outcomes;
+    }
+
+    /** As {@link GranuleOutcomes}, by the numbers of the scan. */
+    public final class Outcomes {
+        private final @Nullable GranuleOutcomes[] byTask = new GranuleOutcomes[tasks.size()];
+
+        public boolean hasNoRow(int number) {
+            GranuleOutcomes known = byTask[taskOf(number)];
+            return known != null && known.hasNoRow(placeInPart(number));
+        }
+
+        public boolean hasRow(int number) {
+            GranuleOutcomes known = byTask[taskOf(number)];
+            return known != null && known.hasRow(placeInPart(number));
+        }
+
+        public void note(int number, boolean hasRow) {
+            GranuleOutcomes known = byTask[taskOf(number)];
+            if (known != null) {
+                known.note(placeInPart(number), hasRow);
+            }
+        }
     }
 
     /** The greatest or the least value of each granule; empty unless all parts know them. */

@@ -4,6 +4,10 @@ import io.millrace.storage.part.ManifestColumn;
 import io.millrace.storage.part.PartReader;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.values.column.Column;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -19,6 +23,16 @@ public record ReadRequest(List<TableColumn> columns, GranulePruner pruner, Defau
 
     public ReadRequest(List<TableColumn> columns) {
         this(columns, GranulePruner.NONE, DefaultValues.OF_TYPE);
+    }
+
+    Block read(PartReader from, int granule) {
+        List<Field> fields = new ArrayList<>(columns.size());
+        List<Column> values = new ArrayList<>(columns.size());
+        for (TableColumn column : columns) {
+            fields.add(new Field(column.name(), column.type()));
+            values.add(read(from, column, granule));
+        }
+        return new Block(new Schema(fields), values, from.manifest().granuleRows(granule));
     }
 
     /** One granule of a column, as the table defines it today. */

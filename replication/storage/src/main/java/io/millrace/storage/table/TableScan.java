@@ -1,14 +1,9 @@
 package io.millrace.storage.table;
 
+import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.storage.part.PartReader;
-import io.millrace.storage.part.TableColumn;
-import io.millrace.values.column.Column;
 import io.millrace.values.type.Block;
-import io.millrace.values.type.Field;
-import io.millrace.values.type.Schema;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Blocks of one granule each, part after part. Owned by one thread; valid while its snapshot is open. */
@@ -27,7 +22,6 @@ public final class TableScan {
     }
 
     private final ReadRequest request;
-    private final Schema schema;
     private final List<Task> tasks;
     private final ColdGranules cold;
     private int readCount;
@@ -41,7 +35,6 @@ public final class TableScan {
         this.cold = cold;
         this.request = request;
         this.tasks = tasks;
-        this.schema = new Schema(request.columns().stream().map(c -> new Field(c.name(), c.type())).toList());
     }
 
     /**
@@ -49,8 +42,12 @@ public final class TableScan {
      * unless the caller has announced it to {@link ColdGranules}.
      */
     public static Block readGranule(ReadRequest request, VisiblePart part, int granule) {
-        return Objects.requireNonNull(
-                new TableScan(request, List.of(new Task(part, new int[] {granule})), ColdGranules.NONE).next());
+        return request.read(part.stored().newReader(), granule);
+    }
+
+    /** The same for a merge or a mutation, whose reads are not cached. */
+    public static Block readGranuleOnce(ReadRequest request, VisiblePart part, int granule) {
+        return request.read(part.stored().newOnePassReader(), granule);
     }
 
     /** Granules that are not pruned, read or not. */
@@ -80,11 +77,7 @@ public final class TableScan {
                 }
                 granule = current.granules()[at++];
                 cold.before(readCount++, request.columns());
-                List<Column> columns = new ArrayList<>(request.columns().size());
-                for (TableColumn column : request.columns()) {
-                    columns.add(request.read(open, column, granule));
-                }
-                return new Block(schema, columns, open.manifest().granuleRows(granule));
+                return request.read(open, granule);
             }
             task++;
             at = 0;

@@ -116,6 +116,7 @@ public abstract class MediumContract {
     private static void assertWhole(Medium medium, PartId part) {
         for (int column : COLUMNS) {
             for (int granule = 0; granule < (column == PartLayout.MANIFEST_COLUMN_ID ? 1 : 3); granule++) {
+                assertThat(medium.chunkOnce(part, column, granule, 0)).isEqualTo(value(part, column, granule));
                 assertThat(medium.chunk(part, column, granule)).isEqualTo(value(part, column, granule));
             }
         }

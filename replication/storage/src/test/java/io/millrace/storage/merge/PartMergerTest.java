@@ -36,6 +36,7 @@ import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.Iterator;
@@ -186,6 +187,50 @@ class PartMergerTest {
                     .concat(Stream.generate(merged::next).takeWhile(Objects::nonNull).map(KeyedBlock::block).toList());
             assertThat(ContentHash.of(all)).as("%s", draw).isEqualTo(ContentHash.of(sorted(recipe, rows)));
         }
+    }
+
+    @Test
+    void overlappingSourcesComeInWholeGranules() {
+        for (int spread : new int[] {3, 5000, 1 << 30}) {
+            int rowCount = 20 * PartLayout.GRANULE_ROWS;
+            Block rows = new Block(rows(NumberType.UINT64, 1, ColumnFixtures.Draw.WILD).schema(),
+                    List.of(new LongColumn(random.longs(rowCount, 0, spread).toArray(), 0, rowCount),
+                            new LongColumn(random.longs(rowCount).toArray(), 0, rowCount)),
+                    rowCount);
+            Recipe recipe = Recipe.of(rows);
+            SortedRows merged = MergedRows.of(insertCut(recipe, rows, 6).stream().map(recipe::read).toList());
+
+            List<Block> blocks = Stream.generate(merged::next)
+                    .takeWhile(Objects::nonNull)
+                    .map(KeyedBlock::block)
+                    .toList();
+
+            assertThat(ContentHash.of(Columns.concat(blocks))).isEqualTo(ContentHash.of(sorted(recipe, rows)));
+            if (spread > 3) {
+                assertThat(blocks).filteredOn(block -> block.rowCount() == PartLayout.GRANULE_ROWS)
+                        .hasSizeGreaterThan(14);
+            }
+        }
+    }
+
+    /** The last release cannot read that encoding, and may run until the store changes its layout. */
+    @Test
+    void longTextIsStoredApartOnlyInTheSecondLayout() {
+        StringColumnBuilder texts = new StringColumnBuilder(100);
+        IntStream.range(0, 100).forEach(row -> texts.append(Integer.toString(row).repeat(2000)));
+        Block rows = new Block(new Schema(List.of(new Field("k", StringType.STRING))), List.of(texts.build()), 100);
+        Recipe recipe = Recipe.of(rows);
+        List<VisiblePart> old = List.of(insert(recipe, rows));
+        StoredPart mergedBefore = new PartMerger(recipe, allowance, progress, () -> {})
+                .merge(store, "before", new PartId(6, 6), Optional.empty(), old)
+                .orElseThrow();
+
+        store.useSecondLayout();
+
+        assertThat(old.getFirst().stored().startsSplit(0)).isFalse();
+        assertThat(mergedBefore.startsSplit(0)).isFalse();
+        assertThat(insert(recipe, rows).stored().startsSplit(0)).isTrue();
+        assertThat(merge(recipe, old, () -> {}).orElseThrow().startsSplit(0)).isTrue();
     }
 
     private static Block sorted(Recipe recipe, Block rows) {

@@ -18,6 +18,7 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.string.StringType;
+import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -169,8 +170,9 @@ class ChunkCodecTest {
     @Test
     void bitPackingKeepsEveryWidth() {
         Random random = new Random(15);
+        BitUnpacker unpacker = new BitUnpacker();
         for (int bits = 0; bits <= 64; bits++) {
-            for (int count : new int[] {1, 2, 7, 64, 65, 1000}) {
+            for (int count : new int[] {1, 2, 7, 64, 65, 1000, 8192, 9001}) {
                 long[] values = new long[count];
                 long base = random.nextLong();
                 for (int i = 0; i < count; i++) {
@@ -180,13 +182,19 @@ class ChunkCodecTest {
                 BitPacking.pack(values, 0, count, base, bits, out);
                 assertThat(out.length()).isEqualTo(BitPacking.sizeBytes(count, bits));
                 long[] back = new long[count];
-                long[] words = BitPacking.words(out.copyBytes(), 0, out.length(), random.longs(100).toArray());
-                BitPacking.unpack(words, count, bits, base, back);
+                byte[] packed = new byte[3 + out.length() + random.nextInt(2) * random.nextInt(20)];
+                random.nextBytes(packed);
+                System.arraycopy(out.bytes(), 0, packed, 3, out.length());
+                unpacker.unpack(packed, 3, count, bits, base, Long.BYTES, MemorySegment.ofArray(back));
                 assertThat(back).as("bits=%s count=%s", bits, count).isEqualTo(values);
-                int[] narrow = new int[count];
-                BitPacking.unpack(words, count, bits, (int) base, narrow);
-                assertThat(narrow).as("bits=%s count=%s", bits, count)
-                        .isEqualTo(Arrays.stream(values).mapToInt(value -> (int) value).toArray());
+                for (int width = Integer.BYTES; width > 0 && bits <= Byte.SIZE * width; width /= 2) {
+                    ByteWriter expected = new ByteWriter(16);
+                    expected.bits(values, count, width);
+                    byte[] narrow = new byte[count * width];
+                    unpacker.unpack(packed, 3, count, bits, base, width, MemorySegment.ofArray(narrow));
+                    assertThat(narrow).as("bits=%s count=%s width=%s", bits, count, width)
+                            .isEqualTo(expected.copyBytes());
+                }
             }
         }
     }

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.PartOutput;
-import io.millrace.storage.part.ChunkStarts;
-import io.millrace.storage.part.ColumnCodec;
 import io.millrace.storage.part.FileHash;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.sst.SstTable;
@@ -133,47 +131,6 @@ class SstTableIT {
             assertThat(properties.getComparatorName()).isEqualTo("leveldb.BytewiseComparator");
             assertThat(properties.getCompressionName()).isEqualTo("LZ4");
         }
-    }
-
-    @Test
-    void theStartOfALargeChunkIsReadWithoutRocksDb() throws Exception {
-        Random random = new Random(54);
-        Path path = directory.resolve("starts.sst");
-        for (ColumnCodec codec : List.of(ColumnCodec.LZ4, ColumnCodec.ZSTD)) {
-            Map<byte[], byte[]> pairs = pairs(random, 12, 3, 300_000);
-            ByteArrayOutputStream out = new ByteArrayOutputStream();
-            SstTable.Sink sink = (bytes, length) -> out.write(bytes, 0, length);
-            table.reset();
-            table.compressWith(Map.of(1, codec, 5, codec, 7, codec, 11, codec));
-            pairs.forEach((key, value) -> table.put(key, value, value.length, sink));
-            table.finish(sink);
-            byte[] file = out.toByteArray();
-
-            Files.write(path, file);
-            assertThat(countStarts(path, pairs, random))
-                    .isGreaterThanOrEqualTo(pairs.values().stream().filter(value -> value.length > 16 << 10).count())
-                    .isGreaterThan(10);
-            for (int at = 0; at < file.length * 0.9; at += 100) {
-                file[at] ^= 1;
-            }
-            Files.write(path, file);
-            assertThat(countStarts(path, pairs, random)).isLessThan(10);
-            Files.write(path, Arrays.copyOf(file, 20));
-            assertThat(countStarts(path, pairs, random)).isZero();
-        }
-    }
-
-    /** How many chunks tell their start. None may tell a wrong one. */
-    private long countStarts(Path path, Map<byte[], byte[]> pairs, Random random) {
-        return pairs.entrySet().stream().filter(pair -> {
-            ChunkStarts starts = new SstColumn(path, new StoreFailures(directory), PART,
-                    PartLayout.columnOf(pair.getKey()));
-            int sizeBytes = random.nextInt(200_000);
-            byte[] start = starts.read(PartLayout.granuleOf(pair.getKey()), sizeBytes);
-            byte[] expected = Arrays.copyOf(pair.getValue(), Math.min(sizeBytes, pair.getValue().length));
-            assertThat(start == null || Arrays.equals(start, expected)).isTrue();
-            return start != null;
-        }).count();
     }
 
     @Test

@@ -176,7 +176,7 @@ public final class MergeTreeMutator implements Mutator {
                 return null;
             }
             List<String> wanted = List.of(column.name());
-            Block block = TableScan.readGranule(added.readRequest(wanted, List.of(part), GranulePruner.NONE), part,
+            Block block = TableScan.readGranuleOnce(added.readRequest(wanted, List.of(part), GranulePruner.NONE), part,
                     granule);
             return new MutatedRows.Values(added.complete(block, manifest, wanted).column(0), column.type(),
                     layout.schemaVersion());

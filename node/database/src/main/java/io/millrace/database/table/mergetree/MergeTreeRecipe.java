@@ -43,7 +43,7 @@ public record MergeTreeRecipe(TableLayout layout, AddedColumns added, Supplier<M
             if (!granules.hasNext()) {
                 return null;
             }
-            Block stored = TableScan.readGranule(request, part, granules.next());
+            Block stored = TableScan.readGranuleOnce(request, part, granules.next());
             Block complete = added.complete(stored, part.manifest(), names);
             return new KeyedBlock(complete, compiled.sortKey(complete));
         };

@@ -1,12 +1,13 @@
 package io.millrace.database.table.mergetree;
 
 import io.millrace.sql.table.Granules;
+import io.millrace.sql.table.KnownOutcomes;
 import io.millrace.storage.table.GranuleList;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.values.column.Column;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
-import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -48,8 +49,30 @@ record PartGranules(PartSnapshot snapshot, GranuleList list) implements Granules
     }
 
     @Override
-    public IntPredicate search(int column, long value) {
-        return list.search(column, value);
+    public boolean mayContain(int granule, int column, long value) {
+        return list.mayContain(granule, column, value);
+    }
+
+    @Override
+    public KnownOutcomes outcomesOf(String condition, List<Integer> columns) {
+        return new PartOutcomes(list.outcomesOf(condition, columns));
+    }
+
+    private record PartOutcomes(GranuleList.Outcomes stored) implements KnownOutcomes {
+        @Override
+        public boolean hasNoRow(int granule) {
+            return stored.hasNoRow(granule);
+        }
+
+        @Override
+        public boolean hasRow(int granule) {
+            return stored.hasRow(granule);
+        }
+
+        @Override
+        public void note(int granule, boolean hasRow) {
+            stored.note(granule, hasRow);
+        }
     }
 
     @Override

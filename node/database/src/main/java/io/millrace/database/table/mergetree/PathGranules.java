@@ -1,13 +1,14 @@
 package io.millrace.database.table.mergetree;
 
 import io.millrace.sql.table.Granules;
+import io.millrace.sql.table.KnownOutcomes;
 import io.millrace.sql.table.ScannedPaths;
 import io.millrace.values.column.Column;
 import io.millrace.values.type.dynamic.PathSource;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
-import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -78,8 +79,15 @@ final class PathGranules implements Granules {
     }
 
     @Override
-    public IntPredicate search(int column, long value) {
-        return paths.pathOf(column).isPresent() ? _ -> true : stored.search(paths.placeOf(column), value);
+    public boolean mayContain(int granule, int column, long value) {
+        return paths.pathOf(column).isPresent() || stored.mayContain(granule, paths.placeOf(column), value);
+    }
+
+    /** A path has no name that says how it is read. */
+    @Override
+    public KnownOutcomes outcomesOf(String condition, List<Integer> columns) {
+        return columns.stream().anyMatch(column -> paths.pathOf(column).isPresent()) ? KnownOutcomes.NONE
+                : stored.outcomesOf(condition, columns.stream().map(paths::placeOf).toList());
     }
 
     @Override

@@ -14,7 +14,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -85,11 +84,6 @@ final class ProjectionGranules implements Granules {
         Column values = place.rows().read(columns.get(column), place.granule(), decoder);
         spareDecoders.add(decoder);
         return values;
-    }
-
-    @Override
-    public IntPredicate search(int column, long value) {
-        return _ -> true;
     }
 
     @Override

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.millrace.server.main.TestNode;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -169,6 +171,60 @@ class LazyReadsIT {
                     .doesNotContain("Exception")
                     .isEqualTo(answer(query, "plain"));
         }
+    }
+
+    /** Each filter comes twice, so that the second run meets what the first one has noted. */
+    @Test
+    void theConditionCacheAndRunsOfKeysDoNotChangeAnswers() throws Exception {
+        Random random = new Random(SEED);
+        for (int round = 0; round < ROUNDS / 2; round++) {
+            String source = source(random);
+            for (String query : List.of(
+                    "SELECT t, count(), sum(few), avg(mixed), avg(length(s)), quantileExact(f) FROM %s GROUP BY t ORDER BY t",
+                    "SELECT count(DISTINCT intDiv(k, 5), low), sum(cityHash64(s)) FROM %s SETTINGS group_by_two_level_threshold = 9000")) {
+                assertThat(answer(query.formatted(source), "parts")).as("seed %d: %s", SEED, query.formatted(source))
+                        .doesNotContain("Exception")
+                        .isEqualTo(answer(query.formatted(source), "(SELECT * FROM plain ORDER BY intHash32(k))"));
+            }
+        }
+    }
+
+    @Test
+    void aFilterSkipsTheGranulesInWhichItHasFoundNoRow() throws Exception {
+        String query = "SELECT sum(k) FROM parts WHERE s LIKE '%" + node.ask("SELECT s FROM parts WHERE k = 77").strip()
+                + "%'";
+
+        long firstBytes = read("bytes", query);
+
+        assertThat(read("bytes", query)).isLessThan(firstBytes / 3);
+        assertThat(read("bytes", query + " SETTINGS use_query_condition_cache = 0")).isEqualTo(firstBytes);
+        assertThat(node.ask(query).strip()).isEqualTo("77");
+    }
+
+    @Test
+    void theSameTextIsAnotherConditionIfItMeansSomethingElse() throws Exception {
+        node.run(
+                "CREATE TABLE notes ENGINE = MergeTree ORDER BY () AS SELECT number % 10 AS a, number % 20 AS b, toDateTime(a) AS at FROM numbers(20000)",
+                "CREATE TABLE names (k UInt8, v UInt8) ENGINE = Join(ANY, LEFT, k)",
+                "ALTER TABLE notes ADD COLUMN late UInt8 DEFAULT 1");
+        Map<String, String> changes = new LinkedHashMap<>();
+        changes.put("joinGet('names', 'v', a) = 1", "INSERT INTO names VALUES (3, 1)");
+        changes.put("a IN (SELECT k FROM names WHERE v = 2)", "INSERT INTO names VALUES (4, 2)");
+        changes.put("late + a * 0 = 2", "ALTER TABLE notes MODIFY COLUMN late DEFAULT 2");
+        changes.put("a % 100 = 15",
+                "ALTER TABLE notes RENAME COLUMN a TO c;ALTER TABLE notes RENAME COLUMN b TO a");
+        for (Map.Entry<String, String> change : changes.entrySet()) {
+            String query = "SELECT count() FROM notes WHERE " + change.getKey();
+            assertThat(node.ask(query).strip()).as(query).isEqualTo("0");
+
+            node.run(change.getValue().split(";", -1));
+
+            assertThat(node.ask(query)).as(query)
+                    .isEqualTo(node.ask(query + " SETTINGS use_query_condition_cache = 0"));
+        }
+        String ofZone = "SELECT count() FROM notes WHERE toString(toHour(at)) LIKE '9' SETTINGS session_timezone = ";
+        assertThat(node.ask(ofZone + "'UTC'").strip()).isEqualTo("0");
+        assertThat(node.ask(ofZone + "'Asia/Tokyo'").strip()).isEqualTo("20000");
     }
 
     /** For a longer run: {@code -Drounds=4000 -Dseed=2}. */
