@@ -98,7 +98,7 @@ final class ArchitectureTest {
             new MavenModule("node/api", "coordination values", "configfile http rpc terminal"),
             new MavenModule("node/client", "coordination values sql api", "login", "admin sql", "load", "doctor pipe"),
             new MavenModule("node/server", BELOW_FEATURES + FEATURES + " api", "config",
-                    "outbound", "login formatschema", "initial failpoint identity console", "wire zkrecovery",
+                    "outbound", "login formatschema", "initial failpoint identity console warmup", "wire zkrecovery",
                     "http tcp rpc",
                     "health logging",
                     "main"),

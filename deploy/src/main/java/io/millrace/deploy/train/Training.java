@@ -10,11 +10,11 @@ import io.millrace.deploy.local.LocalCluster;
 import io.millrace.deploy.local.LocalNode;
 import io.millrace.deploy.produce.EventProducer;
 import io.millrace.deploy.produce.Topics;
+import io.millrace.server.warmup.UsualQueries;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 
-/** The workload of the profiled node: both kinds of events from Kafka into tables, and some queries. Owned by one thread. */
+/** The workload of the profiled node: both kinds of events from Kafka into tables, and the usual queries. Owned by one thread. */
 final class Training implements AutoCloseable {
     private static final int PARTITIONS = 4;
     /** Several full blocks of each kind, so that the profile also covers code that is well compiled only from the second block on. */
@@ -25,21 +25,10 @@ final class Training implements AutoCloseable {
     private static final int POLL_MS = 200;
     private static final String FLUSH = "kafka_flush_interval_ms = 500";
     private static final String DATABASE = "KafkaEngine";
-    /** What dashboards ask. Without them, a node's first scans take several times as long as later ones. */
-    private static final List<String> QUERIES = List.of(
-            "SELECT event_type, count() FROM github GROUP BY event_type ORDER BY count() DESC",
-            "SELECT count() FROM github WHERE title LIKE '%fix%' AND number > 10",
-            "SELECT * FROM github WHERE number = 77 ORDER BY created_at DESC LIMIT 10",
-            "SELECT Action, count(), uniq(UserID) FROM sample GROUP BY Action",
-            "SELECT count() FROM sample WHERE duration = 300",
-            "SELECT toStartOfHour(EventDate) AS t, avg(duration), median(duration) FROM sample WHERE duration > 4000 GROUP BY t",
-            "SELECT count(), sum(duration), avg(UserID), min(EventDate), max(duration) FROM sample WHERE duration != 0",
-            "SELECT UserID, duration, count() AS c FROM sample GROUP BY ALL ORDER BY c DESC LIMIT 10",
-            "SELECT repo_name, uniqExact(actor_login) AS u FROM github GROUP BY repo_name ORDER BY u DESC LIMIT 10",
-            "SELECT title, count() AS c, min(path) FROM github WHERE title != '' GROUP BY title ORDER BY c DESC LIMIT 10",
-            "SELECT extract(path, '[.]([a-z]+)$') AS kind, avg(length(title)) FROM github GROUP BY kind",
-            "SELECT title FROM github WHERE event_type IN ('IssuesEvent', 'PullRequestEvent') ORDER BY title LIMIT 10");
+    private static final int SAMPLE_ROWS = 2_000_000;
     private static final int QUERY_ROUNDS = 3;
+    /** Code that runs once for each query is compiled only after several hundred. */
+    private static final int SHORT_QUERY_ROUNDS = 25;
 
     private final LocalCluster cluster;
     private final LocalNode node;
@@ -70,15 +59,25 @@ final class Training implements AutoCloseable {
                 + cluster.bootstrap() + "', 'user', 'user', 'JSONEachRow') SETTINGS " + FLUSH);
         execute("CREATE MATERIALIZED VIEW user_mv TO user AS SELECT * FROM user_queue");
         await("user", USER_EVENTS);
-        execute("""
-                CREATE TABLE sample ENGINE = MergeTree ORDER BY () AS
-                SELECT UserID, Action, EventDate, toUInt16(intHash32(UserID + EventDate::UInt32) % 5000) AS duration
-                FROM user LIMIT 2000000""");
-        for (int round = 0; round < QUERY_ROUNDS; round++) {
-            for (String query : QUERIES) {
+        trainQueries();
+    }
+
+    /** Without this, a node's first scans take several times as long as later ones. */
+    private void trainQueries() throws IOException, InterruptedException {
+        createSample("sample", SAMPLE_ROWS);
+        createSample("small", SAMPLE_ROWS / 100);
+        for (int round = 0; round < QUERY_ROUNDS + SHORT_QUERY_ROUNDS; round++) {
+            for (String query : UsualQueries.over(round < QUERY_ROUNDS ? "sample" : "small")) {
                 execute(query);
             }
         }
+    }
+
+    private void createSample(String table, int rowCount) throws IOException, InterruptedException {
+        execute("CREATE TABLE " + table + " ENGINE = MergeTree ORDER BY (" + String.join(", ", UsualQueries.SORTING_KEY)
+                + ") AS "
+                + UsualQueries.rows(rowCount));
+        execute("OPTIMIZE TABLE " + table + " FINAL");
     }
 
     private void produce(String topic, long count, EventSource events) throws IOException, InterruptedException {

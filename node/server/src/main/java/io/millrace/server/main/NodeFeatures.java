@@ -6,6 +6,7 @@ import io.millrace.lake.feature.LakeFeature;
 import io.millrace.pipelines.feature.PipelinesFeature;
 import io.millrace.rebalance.feature.RebalanceFeature;
 import io.millrace.server.config.ConfigInForce;
+import io.millrace.server.warmup.WarmUpFeature;
 import java.util.List;
 
 /** The features that a node has. Each of them can be taken off this list. */
@@ -13,7 +14,7 @@ final class NodeFeatures {
     private NodeFeatures() {}
 
     static List<Feature> all(ConfigInForce config) {
-        return List.of(new LakeFeature(), new PipelinesFeature(), new RebalanceFeature(),
+        return List.of(new LakeFeature(), new PipelinesFeature(), new RebalanceFeature(), new WarmUpFeature(),
                 new BackupFeature(() -> config.get().backups(), () -> config.get().schedule()));
     }
 }
