@@ -1,8 +1,8 @@
 // Lets ClickHouse, in this process, take in rows, and says when it has them. Its argument names a file with what to do, in JSON:
 // {data, connection, setup: [SQL], start: SQL, count: SQL, expected, shortestPauseMs, longestPauseMs, pauseShare, deadlineMs,
-// after: SQL}.
+// after: SQL, merges: SQL}.
 // It prints "version V"; "started"; "visible ROWS SECONDS" as soon as all rows are counted, and then waits for a line of input, so that
-// the harness can read what the kernel has counted for this process; then "after VALUES".
+// the harness can read what the kernel has counted for this process; then "after VALUES", for that line and each further one.
 'use strict';
 const fs = require('fs');
 const path = require('path');
@@ -76,6 +76,7 @@ for (;;) {
   const leftMs = rows === 0 ? Infinity : (seconds() * 1000 * (task.expected - rows)) / rows;
   sleep(Math.min(task.longestPauseMs, Math.max(task.shortestPauseMs, leftMs / task.pauseShare)));
 }
-awaitLine();
-say('after ' + run(task.count) + '\t' + run(task.after));
-awaitLine();
+for (;;) {
+  awaitLine();
+  say('after ' + [task.count, task.after, task.merges].map(run).join('\t'));
+}

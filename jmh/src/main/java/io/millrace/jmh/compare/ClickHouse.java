@@ -2,6 +2,7 @@ package io.millrace.jmh.compare;
 
 import io.millrace.deploy.cli.CommandException;
 import io.millrace.jmh.measure.MeasuredProcess;
+import io.millrace.jmh.measure.MergesEnd;
 import io.millrace.jmh.measure.ProcessUsage;
 import io.millrace.jmh.measure.Teardown;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * ClickHouse as the npm package {@code chdb}, which holds the whole engine as a library, in a Node.js process. It is installed into a build
@@ -82,7 +84,8 @@ public record ClickHouse(Path directory) {
     record Result(Measured measured, String version) {}
 
     /** Runs a task in a new process with its data in {@code scratch}. */
-    Result run(Engine engine, ClickHouseTask task, Path scratch, Duration deadline, Teardown teardown)
+    Result run(Engine engine, ClickHouseTask task, boolean awaitsMerges, Path scratch, Duration deadline,
+            Teardown teardown)
             throws IOException, InterruptedException {
         Path file = scratch.resolve("task.json");
         Files.writeString(file, task.json(scratch.resolve("data"), deadline));
@@ -94,19 +97,26 @@ public record ClickHouse(Path directory) {
             String version = process.line("version ");
             process.line("started");
             String[] visible = process.line("visible ").split(" ");
-            ProcessUsage usage = process.usage();
+            ProcessUsage usage = awaitsMerges ? MergesEnd.await(() -> after(process).subList(3, 5), process::usage)
+                    : process.usage();
             Thread.sleep(SETTLE_MS);
-            process.tell("go on");
-            String[] after = process.line("after ").split("\t");
-            if (Long.parseLong(after[0]) != task.rows()) {
-                throw new CommandException(engine.title() + " has " + after[0] + " rows of " + task.rows()
+            List<Long> after = after(process);
+            if (after.getFirst() != task.rows()) {
+                throw new CommandException(engine.title() + " has " + after.getFirst() + " rows of " + task.rows()
                         + " messages; a figure for a wrong result is worth nothing");
             }
             return new Result(new Measured(engine, task.rows(), usage.cpuSeconds(), Double.parseDouble(visible[1]),
-                    Long.parseLong(after[2]), usage.peakBytes()), version);
+                    after.get(1), after.get(2), usage.peakBytes()), version);
         } finally {
             process.kill();
+
             teardown.close(process);
         }
+    }
+
+    /** Rows, parts and bytes of the table, then the answer to {@link MergesEnd#QUESTION}. */
+    private static List<Long> after(MeasuredProcess process) throws IOException, InterruptedException {
+        process.tell("go on");
+        return Stream.of(process.line("after ").split("\t")).map(Long::valueOf).toList();
     }
 }

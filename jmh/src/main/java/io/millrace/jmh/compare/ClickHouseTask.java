@@ -1,6 +1,7 @@
 package io.millrace.jmh.compare;
 
 import io.millrace.jmh.measure.JsonObject;
+import io.millrace.jmh.measure.MergesEnd;
 import io.millrace.jmh.measure.TopicReading;
 import io.millrace.jmh.workload.EncodedEvents;
 import io.millrace.jmh.workload.Workload;
@@ -91,6 +92,7 @@ record ClickHouseTask(List<String> setup, String start, long rows) {
                 .number("deadlineMs", deadline.toMillis())
                 .text("after", "SELECT count(), sum(bytes_on_disk) FROM system.parts WHERE active AND table = '"
                         + TARGET + "'")
+                .text("merges", MergesEnd.QUESTION)
                 .toString();
     }
 }

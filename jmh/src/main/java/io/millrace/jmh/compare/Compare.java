@@ -29,7 +29,7 @@ public final class Compare {
                 List.of("Millrace in relation to", "events", "target", "median", "least",
                         "most", "met", "basis"));
         TextTable engines = TextTable.markdown(List.of("engine", "events", "rows/CPU-s", "rows/s", "CPU s", "wall s",
-                "disk MB", "peak RSS MB"));
+                "parts", "disk MB", "peak RSS MB"));
         List<String> runs = new ArrayList<>();
         List<String> targetsJson = new ArrayList<>();
         String version = "";
@@ -46,8 +46,9 @@ public final class Compare {
                 List<Measured> results = rounds.run();
                 version = rounds.clickHouseVersion();
                 add(engines, workload, results);
-                for (Target each : options.format == MessageFormat.JSON ? Target.of(workload, results)
-                        : Target.ofBinaryFormat(workload, results)) {
+                for (Target each : options.awaitsMerges ? Target.ofMerged(workload, results)
+                        : options.format == MessageFormat.JSON ? Target.of(workload, results)
+                                : Target.ofBinaryFormat(workload, results)) {
                     add(targets, each);
                     targetsJson.add(each.json());
                 }
@@ -83,6 +84,7 @@ public final class Compare {
                         cell(rounds, Measured::rowsPerSecond, Numbers::whole),
                         cell(rounds, Measured::cpuSeconds, Numbers::decimal),
                         cell(rounds, Measured::wallSeconds, Numbers::decimal),
+                        cell(rounds, each -> (double) each.partCount(), Numbers::whole),
                         cell(rounds, each -> each.diskBytes() / 1e6, Numbers::decimal),
                         cell(rounds, each -> each.peakBytes() / 1e6, Numbers::whole)));
             }

@@ -69,6 +69,9 @@ final class CompareOptions implements Arguments.Checked {
     @Option(names = "--flush", paramLabel = "MS", description = "kafka_flush_interval_ms of both")
     @Within(least = 10, most = 600_000)
     int flushIntervalMs = 1000;
+    @Option(names = "--merged", description = "counts CPU time until each engine has finished merging")
+    boolean awaitsMerges;
+
     @Option(names = "--json", paramLabel = "FILE", description = JsonObject.HELP)
     @Nullable
     Path json;

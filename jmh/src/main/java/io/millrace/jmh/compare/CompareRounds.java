@@ -103,7 +103,7 @@ final class CompareRounds {
                     TopicReading.of(encoded, "bench", topic(), bootstrap,
                             group(engine, round), options.queueSettings(options.consumers), options.count,
                             options.deadline),
-                    directory,
+                    options.awaitsMerges, directory,
                     teardown);
             case TUTORIAL, STRING, EXPERT, FILE -> {
                 ClickHouseTask.Source source = new ClickHouseTask.Source(bootstrap, topic(),
@@ -111,7 +111,7 @@ final class CompareRounds {
                 ClickHouseTask task = ClickHouseTask.of(engine, encoded, source,
                         options.queueSettings(options.clickHouseConsumers), options.count);
                 ClickHouse.Result result = Objects.requireNonNull(clickHouse)
-                        .run(engine, task, directory, options.deadline, teardown);
+                        .run(engine, task, options.awaitsMerges, directory, options.deadline, teardown);
                 clickHouseVersion = result.version();
                 yield result.measured();
             }

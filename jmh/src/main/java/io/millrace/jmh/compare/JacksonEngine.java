@@ -28,7 +28,7 @@ final class JacksonEngine {
         try {
             String[] done = process.line("done ").split(" ");
             // the child's figure excludes generating the messages, so it is used instead of the kernel's
-            return new Measured(engine, rows, Double.parseDouble(done[0]), Double.parseDouble(done[1]), 0, 0);
+            return new Measured(engine, rows, Double.parseDouble(done[0]), Double.parseDouble(done[1]), 0, 0, 0);
         } finally {
             teardown.close(process);
         }

@@ -7,12 +7,14 @@ import io.millrace.jmh.workload.Workload;
  * One engine, one round.
  *
  * @param engine the engine that was measured
- * @param cpuSeconds of the process and all its threads, from its start until all rows were seen
+ * @param cpuSeconds of the process and all its threads, from its start until all rows were seen, or merged
  * @param wallSeconds from the statement that started consumption until all rows were seen
- * @param diskBytes of the table's active parts half a second later; 0 where nothing is kept
+ * @param partCount active parts half a second later; 0 where nothing is kept
+ * @param diskBytes of those parts
  * @param peakBytes most resident memory of the process by then
  */
-record Measured(Engine engine, long rows, double cpuSeconds, double wallSeconds, long diskBytes, long peakBytes) {
+record Measured(Engine engine, long rows, double cpuSeconds, double wallSeconds, long partCount, long diskBytes,
+        long peakBytes) {
     double rowsPerCpuSecond() {
         return rows / Math.max(0.01, cpuSeconds);
     }
@@ -30,6 +32,7 @@ record Measured(Engine engine, long rows, double cpuSeconds, double wallSeconds,
                 .number("wall_seconds", wallSeconds)
                 .number("rows_per_cpu_second", Math.round(rowsPerCpuSecond()))
                 .number("rows_per_second", Math.round(rowsPerSecond()))
+                .number("parts", partCount)
                 .number("disk_bytes", diskBytes)
                 .number("peak_bytes", peakBytes)
                 .toString();

@@ -2,6 +2,7 @@ package io.millrace.jmh.compare;
 
 import io.millrace.jmh.measure.Arrivals;
 import io.millrace.jmh.measure.FreshNode;
+import io.millrace.jmh.measure.MergesEnd;
 import io.millrace.jmh.measure.NodeSql;
 import io.millrace.jmh.measure.ProcessUsage;
 import io.millrace.jmh.measure.Teardown;
@@ -13,17 +14,19 @@ import java.nio.file.Path;
 final class MillraceEngine {
     private MillraceEngine() {}
 
-    static Measured run(FreshNode.Options options, TopicReading reading, Path directory, Teardown teardown)
+    static Measured run(FreshNode.Options options, TopicReading reading, boolean awaitsMerges, Path directory,
+            Teardown teardown)
             throws IOException, InterruptedException {
         try (FreshNode node = FreshNode.start(options, directory, teardown);
                 NodeSql sql = new NodeSql(node.http())) {
             sql.run("CREATE DATABASE " + reading.database());
             reading.prepare(sql);
             Arrivals arrivals = reading.read(sql, node::demandAlive);
-            ProcessUsage usage = node.usage();
+            ProcessUsage usage = awaitsMerges ? MergesEnd.await(() -> sql.numbers(MergesEnd.QUESTION), node::usage)
+                    : node.usage();
             TopicReading.Stored stored = reading.finish(sql);
             return new Measured(Engine.MILLRACE, reading.rows(), usage.cpuSeconds(), arrivals.lastSeconds(),
-                    stored.sizeBytes(), usage.peakBytes());
+                    stored.partCount(), stored.sizeBytes(), usage.peakBytes());
         }
     }
 }

@@ -42,7 +42,7 @@ record Target(Workload workload, String what, double wanted, boolean isAtMost, S
         switch (workload) {
             case GITHUB -> {
                 lines.ratio(perCpu, Engine.TUTORIAL, 20, Measured::rowsPerCpuSecond);
-                lines.ratio(perCpu, Engine.EXPERT, 5, Measured::rowsPerCpuSecond);
+                lines.ratio(perCpu, Engine.EXPERT, 6, Measured::rowsPerCpuSecond);
                 lines.ratio(perCpu, Engine.FILE, 1.5, Measured::rowsPerCpuSecond);
                 lines.ratio(perCpu, Engine.JACKSON, 1, Measured::rowsPerCpuSecond);
                 lines.derived(Engine.STRING, 1.5, GITHUB_18_16, GITHUB_26_7_STRING);
@@ -50,13 +50,23 @@ record Target(Workload workload, String what, double wanted, boolean isAtMost, S
                 lines.ratio("wall clock, ", Engine.TUTORIAL, 6, Measured::rowsPerSecond);
             }
             case USER -> {
-                lines.ratio(perCpu, Engine.TUTORIAL, 5, Measured::rowsPerCpuSecond);
+                lines.ratio(perCpu, Engine.TUTORIAL, 10, Measured::rowsPerCpuSecond);
                 lines.derived(Engine.TUTORIAL, 1.7, USER_18_16, USER_26_7);
                 lines.ratio("wall clock, ", Engine.TUTORIAL, 3, Measured::rowsPerSecond);
             }
         }
         lines.ratio("rows per byte of disk, ", Engine.TUTORIAL, 1, each -> each.rows() / (double) each.diskBytes());
         lines.peak();
+        return lines.made;
+    }
+
+    /** The same for CPU time until the merges have ended. That counts only if Millrace is left with at most twice the parts. */
+    static List<Target> ofMerged(Workload workload, List<Measured> results) {
+        Lines lines = new Lines(workload, results);
+        Engine peer = workload == Workload.GITHUB ? Engine.EXPERT : Engine.TUTORIAL;
+        lines.ratio("rows/CPU-s with merges, ", peer, 4, Measured::rowsPerCpuSecond);
+        lines.ratio("rows per part, ", peer, 0.5, each -> each.rows() / (double) each.partCount());
+        lines.ratio("rows per byte of disk, ", peer, 1, each -> each.rows() / (double) each.diskBytes());
         return lines.made;
     }
 

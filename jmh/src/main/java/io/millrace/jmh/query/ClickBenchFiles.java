@@ -14,7 +14,6 @@ import java.util.stream.IntStream;
 
 /**
  * ClickBench's table and queries, and rows for them. Its licence keeps its files out of this repository, so they come from a copy.
- * {@code web-columns.tsv} gives the columns that the queries read a skew like that of web traffic; the others get few values.
  *
  * @param create in one line
  */
@@ -47,33 +46,21 @@ record ClickBenchFiles(String create, List<String> queries) {
     }
 
     /** The statements that create and fill the table. */
-    List<String> fill(int rowCount) {
-        Map<String, String> skewed = Scripts.lines("web-columns.tsv")
-                .stream()
-                .map(line -> line.split("\t", 2))
-                .collect(Collectors.toMap(cells -> cells[0], cells -> cells[1]));
+    List<String> fill(WebRows generator, int rowCount) {
         Map<String, String> sought = SOUGHT.matcher(String.join("\n", queries))
                 .results()
                 .collect(Collectors.toMap(found -> found.group(1), found -> found.group(2), (first, _) -> first));
         List<String> values = new ArrayList<>();
         for (Matcher column = COLUMN.matcher(create); column.find();) {
             String name = column.group(1);
-            String value = skewed.getOrDefault(name, fewValues(column.group(2), values.size()));
+            String value = generator.expression(name, column.group(2), values.size(), rowCount);
             values.add(sought.containsKey(name)
                     ? "if(other % " + (name.endsWith("Hash") ? 7 : 100_003) + " = 0, " + sought.get(name) + ", " + value
                             + ")"
                     : value);
         }
         return List.of(create, "INSERT INTO hits SELECT " + String.join(", ", values) + " FROM ("
-                + Scripts.lines("web-sources.sql", rowCount).getFirst() + ")");
-    }
-
-    private static String fewValues(String type, int position) {
-        return switch (type) {
-            case "TIMESTAMP" -> "seen";
-            case "TEXT", "VARCHAR", "CHAR" -> "if(visitor % " + (position + 9) + " = 0, words[1 + other % 17], '')";
-            default -> "visitor % " + (position + 2);
-        };
+                + generator.sources(rowCount) + ")");
     }
 
     /** The query with all ties broken, and with averages of remainders, since ClickHouse lets the sum of an average overflow. */

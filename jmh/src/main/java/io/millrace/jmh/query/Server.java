@@ -1,26 +1,21 @@
 package io.millrace.jmh.query;
 
-import io.millrace.deploy.cli.CommandException;
 import io.millrace.jmh.compare.ClickHouse;
 import io.millrace.jmh.measure.FreshNode;
 import io.millrace.jmh.measure.MeasuredProcess;
+import io.millrace.jmh.measure.MergesEnd;
 import io.millrace.jmh.measure.NodeOptions;
 import io.millrace.jmh.measure.NodeSql;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Teardown;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 
 /** A node or ClickHouse, as far as a benchmark of queries needs it. Owned by one thread. */
 interface Server {
-    Duration MERGE_POLL = Duration.ofSeconds(1);
-    /** Large merges start only some seconds after the last insert. */
-    int QUIET_POLLS = 12;
-    int MOST_MERGE_POLLS = 900;
-
     /** @param sql in one line */
     TimedAnswer ask(String sql) throws IOException, InterruptedException;
 
@@ -58,20 +53,13 @@ interface Server {
 
     /** Merges would take a core from the queries of all servers. */
     static void awaitMerges(List<Server> servers) throws IOException, InterruptedException {
-        int quietPolls = 0;
-        for (int poll = 0; poll < MOST_MERGE_POLLS; poll++) {
-            Thread.sleep(MERGE_POLL);
-            quietPolls++;
+        var _ = MergesEnd.await(() -> {
+            long[] sums = new long[2];
             for (Server server : servers) {
-                if (!server.ask("SELECT count() FROM system.merges").rows().strip().equals("0")) {
-                    quietPolls = 0;
-                }
+                String[] cells = server.ask(MergesEnd.QUESTION).rows().strip().split("\t", -1);
+                Arrays.setAll(sums, i -> sums[i] + Long.parseLong(cells[i]));
             }
-            if (quietPolls == QUIET_POLLS) {
-                return;
-            }
-        }
-        throw new CommandException(
-                "merges still run after " + MERGE_POLL.multipliedBy(MOST_MERGE_POLLS).toSeconds() + " s");
+            return List.of(sums[0], sums[1]);
+        }, () -> true);
     }
 }

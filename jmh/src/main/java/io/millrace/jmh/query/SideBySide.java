@@ -2,11 +2,11 @@ package io.millrace.jmh.query;
 
 import io.millrace.api.terminal.TextTable;
 import io.millrace.api.terminal.Within;
-import io.millrace.deploy.cli.Tool;
 import io.millrace.jmh.measure.NodeOptions;
 import io.millrace.jmh.measure.Numbers;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Teardown;
+import io.millrace.jmh.measure.Verdicts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 
 /** The same table and queries in a new node and in ClickHouse. */
 final class SideBySide {
-    private static final double MOST_MEAN_RATIO = 1.2;
+    private static final String UNCACHED = " SETTINGS use_query_condition_cache = 0";
 
     /** The options that all such commands have. */
     static final class Options {
@@ -31,6 +31,9 @@ final class SideBySide {
 
     record Query(String title, String sql) {}
 
+    /** The most that the ratios to ClickHouse may be: the geometric mean and the worst of the times, and the table's bytes. */
+    record Targets(double mean, double worst, double bytes) {}
+
     /** Gives a query that has only one right answer, and so can be compared. */
     interface Settling {
         String settled(String sql, int columnCount);
@@ -42,10 +45,9 @@ final class SideBySide {
      * Prints the times.
      *
      * @param fill statements that make the table
-     * @param mostRatio the target for the slowest query
      * @return the exit status
      */
-    static int run(Options options, List<String> fill, List<Query> queries, Settling settling, double mostRatio)
+    static int run(Options options, List<String> fill, List<Query> queries, Settling settling, Targets targets)
             throws IOException, InterruptedException {
         try (Teardown teardown = new Teardown()) {
             Scratch scratch = teardown.add(Scratch.of(options.node.keep));
@@ -62,13 +64,18 @@ final class SideBySide {
                 System.err.println(query.title());
                 races.add(Race.of(ours, query.sql(), theirs, query.sql(), options.rounds));
             }
-            boolean isMet = report(queries, races, mostRatio);
+            List<Race> uncached = new ArrayList<>();
+            for (int i = 0; i < queries.size(); i++) {
+                String sql = queries.get(i).sql() + UNCACHED;
+                uncached.add(sql.contains(" WHERE ") ? Race.of(ours, sql, theirs, sql, options.rounds) : races.get(i));
+            }
+            print(queries, races, uncached);
             // Answers are compared after the timing, so that the comparison warms nothing up.
             for (int i = 0; i < queries.size(); i++) {
                 compare(queries.get(i).sql(), races.get(i), settling, ours, theirs);
             }
-            System.out.println("The answers agree.");
-            return isMet ? Tool.OK : Tool.FAILED;
+            System.out.println("The answers agree.\n");
+            return judge(races, uncached, bytesOf(ours) / bytesOf(theirs), targets);
         }
     }
 
@@ -81,23 +88,39 @@ final class SideBySide {
         }
     }
 
-    private static boolean report(List<Query> queries, List<Race> races, double mostRatio) {
-        TextTable table = TextTable.markdown(List.of("query", "first ms", "best ms", "ClickHouse ms", "ratio"));
+    private static double bytesOf(Server server) throws IOException, InterruptedException {
+        return Double.parseDouble(
+                server.ask("SELECT sum(bytes_on_disk) FROM system.parts WHERE active AND table = 'hits'").rows());
+    }
+
+    private static void print(List<Query> queries, List<Race> races, List<Race> uncached) {
+        TextTable table = TextTable
+                .markdown(
+                        List.of("query", "first ms", "best ms", "ClickHouse ms", "ratio", "without condition caches"));
         for (int i = 0; i < races.size(); i++) {
             Race race = races.get(i);
             table.row(List.of(queries.get(i).title(), Numbers.whole(race.firstMs()), Numbers.whole(race.bestMs()),
-                    Numbers.whole(race.otherBestMs()), Numbers.decimal(race.paddedRatio())));
+                    Numbers.whole(race.otherBestMs()), Numbers.decimal(race.paddedRatio()),
+                    Numbers.decimal(uncached.get(i).paddedRatio())));
         }
         table.print(System.out);
-        double mean = Math
-                .exp(races.stream().mapToDouble(race -> Math.log(race.paddedRatio())).average().orElseThrow());
-        double worst = races.stream().mapToDouble(Race::paddedRatio).max().orElseThrow();
-        System.out.println(
-                "Geometric mean " + verdict(mean, MOST_MEAN_RATIO) + ". Worst " + verdict(worst, mostRatio) + ".");
-        return mean <= MOST_MEAN_RATIO && worst <= mostRatio;
     }
 
-    private static String verdict(double ratio, double most) {
-        return Numbers.decimal(ratio) + " (target " + most + (ratio <= most ? ")" : ", missed)");
+    private static int judge(List<Race> races, List<Race> uncached, double bytesRatio, Targets targets) {
+        Verdicts verdicts = new Verdicts();
+        verdicts.atMost("time, geometric mean", mean(races), targets.mean());
+        verdicts.atMost("time, the worst query", worst(races), targets.worst());
+        verdicts.add("without condition caches, geometric mean", mean(uncached));
+        verdicts.add("without condition caches, the worst query", worst(uncached));
+        verdicts.atMost("bytes on disk", bytesRatio, targets.bytes());
+        return verdicts.print();
+    }
+
+    private static double mean(List<Race> races) {
+        return Math.exp(races.stream().mapToDouble(race -> Math.log(race.paddedRatio())).average().orElseThrow());
+    }
+
+    private static double worst(List<Race> races) {
+        return races.stream().mapToDouble(Race::paddedRatio).max().orElseThrow();
     }
 }

@@ -70,7 +70,7 @@ public final class Spill {
             System.err.println("filling the tables");
             node.run(Scripts.lines("permutation.sql", options.rowCount));
             if (clickBench != null) {
-                List<String> fill = clickBench.fill(options.hitCount);
+                List<String> fill = clickBench.fill(WebRows.WEB, options.hitCount);
                 // The usual blocks of 105 columns take 200 MB, which is nearly all that statements get.
                 node.run(List.of(fill.getFirst(), fill.getLast() + " SETTINGS max_block_size = 8192"));
             }

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 
 final class TargetTest {
     private static Measured measured(Engine engine, double cpuSeconds) {
-        return new Measured(engine, 1_000_000, cpuSeconds, cpuSeconds / 2, 90_000_000, 512L << 20);
+        return new Measured(engine, 1_000_000, cpuSeconds, cpuSeconds / 2, engine == Engine.MILLRACE ? 9 : 4,
+                90_000_000, 512L << 20);
     }
 
     private static Target named(List<Target> targets, String what, String basis) {
@@ -30,6 +31,15 @@ final class TargetTest {
         assertThat(cpu.figure().most()).isEqualTo(11, within(1e-9));
         assertThat(cpu.wanted()).isEqualTo(20);
         assertThat(named(targets, "wall clock, " + Engine.TUTORIAL.title(), "measured").isMet()).isTrue();
+    }
+
+    @Test
+    void mergesHaveNotFinishedWithMoreThanTwiceTheParts() {
+        List<Target> targets = Target.ofMerged(Workload.GITHUB,
+                List.of(measured(Engine.MILLRACE, 1), measured(Engine.EXPERT, 5)));
+
+        assertThat(named(targets, "rows/CPU-s with merges, " + Engine.EXPERT.title(), "measured").isMet()).isTrue();
+        assertThat(named(targets, "rows per part, " + Engine.EXPERT.title(), "measured").isMet()).isFalse();
     }
 
     @Test

@@ -15,13 +15,15 @@ final class ClickBenchFilesTest {
                 """, "SELECT 1 FROM hits WHERE Id = 12345678901;\r\n\r\n");
 
         assertThat(files.queries()).containsExactly("SELECT 1 FROM hits WHERE Id = 12345678901");
-        List<String> fill = files.fill(77);
+        List<String> fill = files.fill(WebRows.WEB, 77);
         assertThat(fill.getFirst()).isEqualTo(
                 "CREATE TABLE hits (Id BIGINT NOT NULL, EventDate Date NOT NULL, Name VARCHAR(9) NOT NULL) ENGINE = Memory");
         assertThat(fill.getLast())
                 .startsWith(
                         "INSERT INTO hits SELECT if(other % 100003 = 0, 12345678901, visitor % 2), toDate(seen), if(")
                 .endsWith("FROM numbers(77))");
+        assertThat(files.fill(WebRows.INDEPENDENT, 77).getLast()).doesNotContain("$")
+                .contains("toDate('2013-07-01') + intHash64(number + " + (18L << 32) + ") % 31");
     }
 
     @Test

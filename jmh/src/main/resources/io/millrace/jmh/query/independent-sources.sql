@@ -1,0 +1,1 @@
+SELECT number, intHash64(number + 0x100000000) AS other, toUInt32(pow((intHash64(number + 0x200000000) % 1000003) / 1000003, 4) * $rows / 4) AS page, toUInt32(pow((intHash64(number + 0x300000000) % 1000003) / 1000003, 4) * $rows / 10) AS heading, toUInt32(pow((intHash64(number + 0x400000000) % 1000003) / 1000003, 3) * $rows / 5) AS origin FROM numbers($rows)
