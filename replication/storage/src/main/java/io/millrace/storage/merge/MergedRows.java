@@ -41,12 +41,13 @@ public final class MergedRows implements SortedRows {
         /** Moves on to a row that was not taken; false at the end of the source. */
         boolean refill() {
             while (fromRow == block.rowCount()) {
+                if (takenFromRow < fromRow) {
+                    takenBefore.add(block.slice(takenFromRow, fromRow));
+                    takenFromRow = fromRow; // also at the end of the source, which cannot take rows back
+                }
                 KeyedBlock next = source.next();
                 if (next == null) {
                     return false;
-                }
-                if (takenFromRow < fromRow) {
-                    takenBefore.add(block.slice(takenFromRow, fromRow));
                 }
                 block = next;
                 fromRow = 0;
@@ -55,20 +56,25 @@ public final class MergedRows implements SortedRows {
             return true;
         }
 
-        /** Returns how many rows it has added. */
-        int handOver(List<KeyedBlock> pieces) {
-            if (takenFromRow < fromRow) {
-                takenBefore.add(block.slice(takenFromRow, fromRow));
-            }
-            int rowCount = takenBefore.stream().mapToInt(KeyedBlock::rowCount).sum();
-            pieces.addAll(takenBefore);
-            takenBefore.clear();
-            takenFromRow = fromRow;
-            return rowCount;
+        /** The number of rows that are taken from its present block. */
+        int lastPieceRows() {
+            return fromRow - takenFromRow;
         }
 
-        void giveBackRow() {
-            takenFromRow = --fromRow;
+        /** Returns how many rows it has added. */
+        int addTakenTo(List<KeyedBlock> pieces) {
+            pieces.addAll(takenBefore);
+            if (lastPieceRows() > 0) {
+                pieces.add(block.slice(takenFromRow, fromRow));
+            }
+            return takenBefore.stream().mapToInt(KeyedBlock::rowCount).sum() + lastPieceRows();
+        }
+
+        /** The rows that are taken are in a result now, but for the last few, which will be taken again. */
+        void endResult(int givenBackCount) {
+            takenBefore.clear();
+            fromRow -= givenBackCount;
+            takenFromRow = fromRow;
         }
 
         /** The end of the rows whose key is less than that of the bounding row, or equal to it if {@code takesEqual}. */
@@ -141,9 +147,17 @@ public final class MergedRows implements SortedRows {
             if (heads.isEmpty()) {
                 return;
             }
-            // Only the source that ends the step gives all these rows.
-            takenCount += advanceTo(ends(MIN_STEP_ROWS + (wantedCount - takenCount) * 5 / 4 / sourceCount));
+            takenCount += advanceTo(stepEnds(wantedCount - takenCount, sourceCount));
         }
+    }
+
+    /** @param sourceCount how many sources are likely to give rows. More may join in */
+    private int[] stepEnds(int missingCount, int sourceCount) {
+        // Only the source that ends the step gives its whole share.
+        int sharedCount = missingCount + missingCount / 4;
+        int[] ends = ends(MIN_STEP_ROWS + sharedCount / sourceCount);
+        return countUpTo(ends) <= sharedCount + (long) MIN_STEP_ROWS * heads.size() ? ends
+                : ends(MIN_STEP_ROWS + sharedCount / heads.size());
     }
 
     private long countUpTo(int[] ends) {
@@ -159,25 +173,43 @@ public final class MergedRows implements SortedRows {
         return rowCount;
     }
 
-    /** The rows that are taken, in order. Those beyond the wanted ones go back to their sources, unless all are one piece. */
+    /** The rows that are taken, in order. Those beyond the wanted ones go back to their sources, where that is possible. */
     private static KeyedBlock sorted(List<Head> sources, int wantedCount) {
         List<KeyedBlock> pieces = new ArrayList<>();
-        int[] starts = new int[sources.size() + 1];
-        for (int i = 0; i < sources.size(); i++) {
-            starts[i + 1] = starts[i] + sources.get(i).handOver(pieces);
+        int[] ends = new int[sources.size()];
+        for (int i = 0; i < ends.length; i++) {
+            ends[i] = (i == 0 ? 0 : ends[i - 1]) + sources.get(i).addTakenTo(pieces);
         }
         KeyedBlock all = KeyedBlock.concat(pieces);
         int[] order = pieces.size() == 1 ? null : RowOrder.sort(all.key(), all.rowCount());
-        int count = pieces.size() == 1 ? all.rowCount() : Math.min(wantedCount, all.rowCount());
-        for (int place = count; place < all.rowCount(); place++) {
-            int row = order == null ? place : order[place];
-            int source = 0;
-            while (starts[source + 1] <= row) {
-                source++;
-            }
-            sources.get(source).giveBackRow();
+        int[] surplus = IntStream.range(pieces.size() == 1 ? all.rowCount() : wantedCount, all.rowCount())
+                .map(place -> order == null ? place : order[place])
+                .sorted()
+                .toArray();
+        int[] givenBack = tailCounts(surplus, sources, ends);
+        int count = all.rowCount() - IntStream.of(givenBack).sum();
+        for (int i = 0; i < givenBack.length; i++) {
+            sources.get(i).endResult(givenBack[i]);
         }
         return order == null ? all.slice(0, count) : all.gather(order, count);
+    }
+
+    /**
+     * For each source, how many of these rows it has. All zeros unless they are the last ones of their sources, which need not hold for a
+     * source that is out of order.
+     *
+     * @param rows ascending
+     * @param ends of each source's rows
+     */
+    private static int[] tailCounts(int[] rows, List<Head> sources, int[] ends) {
+        int[] counts = new int[ends.length];
+        int at = rows.length - 1;
+        for (int i = ends.length - 1; i >= 0; i--) {
+            for (; at >= 0 && rows[at] == ends[i] - 1 - counts[i] && counts[i] < sources.get(i).lastPieceRows(); at--) {
+                counts[i]++;
+            }
+        }
+        return at < 0 ? counts : new int[ends.length];
     }
 
     /** Where the next step ends in each source, if none gives more than {@code maxRows}: at the least of their last keys. */

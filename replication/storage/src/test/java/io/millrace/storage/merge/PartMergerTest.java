@@ -27,6 +27,7 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.column.ColumnFixtures;
 import io.millrace.values.column.LongColumn;
+import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.Block;
@@ -38,6 +39,8 @@ import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -200,10 +203,7 @@ class PartMergerTest {
             Recipe recipe = Recipe.of(rows);
             SortedRows merged = MergedRows.of(insertCut(recipe, rows, 6).stream().map(recipe::read).toList());
 
-            List<Block> blocks = Stream.generate(merged::next)
-                    .takeWhile(Objects::nonNull)
-                    .map(KeyedBlock::block)
-                    .toList();
+            List<Block> blocks = blocksOf(merged);
 
             assertThat(ContentHash.of(Columns.concat(blocks))).isEqualTo(ContentHash.of(sorted(recipe, rows)));
             if (spread > 3) {
@@ -211,6 +211,69 @@ class PartMergerTest {
                         .hasSizeGreaterThan(14);
             }
         }
+    }
+
+    /** Keys are computed again, and a part is out of order after a change of the time zone. FINAL and moves between shards do not check. */
+    @Test
+    void sourcesThatAreOutOfOrderStillGiveEachRowOnce() {
+        Schema schema = rows(NumberType.UINT64, 1, ColumnFixtures.Draw.WILD).schema();
+        for (int round = 0; round < 60; round++) {
+            List<SortedRows> sources = new ArrayList<>();
+            int rowCount = 0;
+            for (int source = 0; source < 4; source++) {
+                int disorder = 1 << random.nextInt(2) * random.nextInt(14);
+                int period = random.nextBoolean() ? PartLayout.GRANULE_ROWS : 1 + random.nextInt(50_000);
+                long[] keys = LongStream.range(0, 1 + random.nextInt(20_000))
+                        .map(row -> row % period + random.nextInt(disorder))
+                        .toArray();
+                long[] ids = LongStream.range(rowCount, rowCount + keys.length).toArray();
+                rowCount += keys.length;
+                sources.add(inGranules(new Block(schema,
+                        List.of(new LongColumn(keys, 0, keys.length), new LongColumn(ids, 0, ids.length)),
+                        ids.length)));
+            }
+
+            long[] ids = ((LongColumn) Columns.concat(blocksOf(MergedRows.of(sources))).column("v")).copyValues();
+
+            Arrays.sort(ids);
+            assertThat(Arrays.mismatch(ids, LongStream.range(0, rowCount).toArray())).as("round %d", round)
+                    .isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void aStepCopiesLittleMoreThanAGranuleWhenManySourcesJoinIn() {
+        Schema schema = new Schema(List.of(new Field("k", NumberType.UINT64), new Field("s", StringType.STRING)));
+        int rowBytes = 100;
+        StringColumn texts = new StringColumn(new byte[rowBytes * PartLayout.GRANULE_ROWS],
+                IntStream.rangeClosed(0, PartLayout.GRANULE_ROWS).map(row -> row * rowBytes).toArray(), 0,
+                PartLayout.GRANULE_ROWS);
+        List<SortedRows> sources = new ArrayList<>();
+        for (int source = 0; source < 42; source++) {
+            long[] keys = source < 2 ? LongStream.range(0, 500).toArray()
+                    : LongStream.range(1000, 1000 + PartLayout.GRANULE_ROWS).toArray();
+            sources.add(inGranules(new Block(schema,
+                    List.of(new LongColumn(keys, 0, keys.length), texts.slice(0, keys.length)), keys.length)));
+        }
+        SortedRows merged = MergedRows.of(sources);
+
+        try (Allowance fourGranules = new Allowance(new MemoryBudget(4L * texts.sizeBytes()), 0, 0, false)) {
+            assertThat(Objects.requireNonNull(fourGranules.during(merged::next)).rowCount())
+                    .isEqualTo(PartLayout.GRANULE_ROWS);
+        }
+    }
+
+    private static SortedRows inGranules(Block rows) {
+        Recipe recipe = Recipe.of(rows);
+        return SortedRows.of(IntStream.range(0, PartLayout.granuleCount(rows.rowCount()))
+                .map(granule -> granule * PartLayout.GRANULE_ROWS)
+                .mapToObj(from -> rows.slice(from, Math.min(rows.rowCount(), from + PartLayout.GRANULE_ROWS)))
+                .map(granule -> new KeyedBlock(granule, recipe.key(granule)))
+                .toList());
+    }
+
+    private static List<Block> blocksOf(SortedRows rows) {
+        return Stream.generate(rows::next).takeWhile(Objects::nonNull).map(KeyedBlock::block).toList();
     }
 
     /** The last release cannot read that encoding, and may run until the store changes its layout. */
