@@ -282,7 +282,8 @@ final class ColdPartsIT {
 
         a.insert(3, 1);
         a.insert(4, 1);
-        await(() -> b.shown().getLast().equals("all_6_7_1@default"));
+        // Either replica may be the first to show it.
+        await(() -> a.shown().getLast().equals("all_6_7_1@default") && b.shown().getLast().equals("all_6_7_1@default"));
 
         assertThat(a.shown()).hasSize(4);
         answers.set(true);
