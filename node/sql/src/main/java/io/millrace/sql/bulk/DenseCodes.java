@@ -80,11 +80,11 @@ public final class DenseCodes {
     }
 
     private static @Nullable DenseCodes ofRuns(Column[] columns, int rowCount) {
-        int[] codes = KeyRuns.numbers(columns, MIN_ROWS);
+        int[] codes = EqualNeighbours.runNumbers(columns, MIN_ROWS);
         if (codes == null || codes[MIN_ROWS - 1] >= MIN_ROWS / 2) {
             return null;
         }
-        codes = Objects.requireNonNull(KeyRuns.numbers(columns, rowCount));
+        codes = Objects.requireNonNull(EqualNeighbours.runNumbers(columns, rowCount));
         return new DenseCodes(codes, codes[rowCount - 1] + 1);
     }
 

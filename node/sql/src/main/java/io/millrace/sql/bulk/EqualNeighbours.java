@@ -12,11 +12,11 @@ import io.millrace.values.column.StringColumn;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the runs of equal keys in neighbouring rows, as sorted tables and the events of one visit have them. */
-final class KeyRuns {
-    private KeyRuns() {}
+final class EqualNeighbours {
+    private EqualNeighbours() {}
 
     /** For each of the first rows, the number of its run. A run may be cut into several. Null for a column of another form. */
-    static int @Nullable [] numbers(Column[] columns, int rowCount) {
+    static int @Nullable [] runNumbers(Column[] columns, int rowCount) {
         int[] starts = new int[Allowance.arrayLength(rowCount, Integer.BYTES)];
         for (Column column : columns) {
             if (!markChanges(column, starts)) {
