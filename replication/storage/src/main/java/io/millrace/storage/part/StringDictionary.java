@@ -1,5 +1,6 @@
 package io.millrace.storage.part;
 
+import io.millrace.values.column.ShortBytes;
 import io.millrace.values.column.StringColumn;
 import java.util.Arrays;
 
@@ -8,7 +9,7 @@ final class StringDictionary {
     private static final int SAMPLE_ROWS = 256;
 
     private int[] table = new int[1024]; // code + 1; 0 = free
-    private long[] hashes = new long[512]; // by code
+    private int[] hashes = new int[512]; // by code
     private int[] firstRows = new int[512]; // by code
     private int[] codes = new int[0]; // by row
 
@@ -50,14 +51,13 @@ final class StringDictionary {
             int start = offsets[offset + row];
             int end = offsets[offset + row + 1];
             if (lastEnd - lastStart == end - start
-                    && (start == end || Arrays.equals(bytes, lastStart, lastEnd, bytes, start,
-                            end))) {
+                    && ShortBytes.equal(bytes, lastStart, bytes, start, end - start)) {
                 codes[row] = lastCode;
                 continue;
             }
-            long hash = ByteHash.hash64(bytes, start, end - start);
+            int hash = ShortBytes.hash(bytes, start, end - start);
             int mask = table.length - 1;
-            int slot = (int) hash & mask;
+            int slot = hash & mask;
             int code = table[slot] - 1;
             while (code >= 0
                     && !(hashes[code] == hash && equal(bytes, offsets, offset + firstRows[code], start, end))) {
@@ -82,11 +82,10 @@ final class StringDictionary {
     private static boolean equal(byte[] bytes, int[] offsets, int at, int start, int end) {
         int length = end - start;
         return offsets[at + 1] - offsets[at] == length
-                && (length == 0 || Arrays.equals(bytes, offsets[at], offsets[at + 1], bytes,
-                        start, end));
+                && ShortBytes.equal(bytes, offsets[at], bytes, start, length);
     }
 
-    private void add(int code, long hash, int row, int slot) {
+    private void add(int code, int hash, int row, int slot) {
         if (code == hashes.length) {
             hashes = Arrays.copyOf(hashes, code * 2);
             firstRows = Arrays.copyOf(firstRows, code * 2);
@@ -98,7 +97,7 @@ final class StringDictionary {
             table = new int[table.length * 2];
             int mask = table.length - 1;
             for (int each = 0; each <= code; each++) {
-                int free = (int) hashes[each] & mask;
+                int free = hashes[each] & mask;
                 while (table[free] != 0) {
                     free = free + 1 & mask;
                 }

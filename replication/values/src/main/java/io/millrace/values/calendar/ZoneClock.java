@@ -9,7 +9,7 @@ import java.time.zone.ZoneRules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Local seconds to unix seconds and back, in one zone. Remembers the stretch between two transitions it used last. Owned by one
+ * Local seconds to unix seconds and back, in one zone. Remembers the stretches between transitions that it used last. Owned by one
  * thread.
  *
  * <p>Local times that a transition skips or repeats are read as ClickHouse reads them: from the local time on at which the old
@@ -24,10 +24,19 @@ public final class ZoneClock {
     /** No zone is further from UTC than 18 hours. */
     private static final long FAR_SECONDS = 2 * DAY_SECONDS;
 
+    /** Local seconds between two transitions, and their offset. */
+    private record Stretch(long from, long endExclusive, long offset) {
+        static final Stretch NONE = new Stretch(0, 0, 0);
+
+        boolean contains(long seconds) {
+            return seconds >= from && seconds < endExclusive;
+        }
+    }
+
     private final ZoneRules rules;
-    private long localFrom = Long.MAX_VALUE;
-    private long localEndExclusive = Long.MIN_VALUE;
-    private long localOffset;
+    private Stretch local = Stretch.NONE;
+    /** Rows often have times of today beside times of 1970, which stand for none. */
+    private Stretch earlierLocal = Stretch.NONE;
     private long unixFrom = Long.MAX_VALUE;
     private long unixEndExclusive = Long.MIN_VALUE;
     private long unixOffset;
@@ -38,10 +47,15 @@ public final class ZoneClock {
 
     /** Unix seconds of local seconds (those that UTC would show as the same clock face). */
     public long toUnix(long localSeconds) {
-        if (localSeconds < localFrom || localSeconds >= localEndExclusive) {
-            findLocal(localSeconds);
+        if (local.contains(localSeconds)) {
+            return localSeconds - local.offset();
         }
-        return localSeconds - localOffset;
+        if (earlierLocal.contains(localSeconds)) {
+            return localSeconds - earlierLocal.offset();
+        }
+        earlierLocal = local;
+        local = findLocal(localSeconds);
+        return localSeconds - local.offset();
     }
 
     public long toLocal(long unixSeconds) {
@@ -79,7 +93,7 @@ public final class ZoneClock {
         return firstFrom(localDay * DAY_SECONDS);
     }
 
-    private void findLocal(long anyLocalSeconds) {
+    private Stretch findLocal(long anyLocalSeconds) {
         long localSeconds = Math.clamp(anyLocalSeconds, FIRST_SECOND, LAST_SECOND);
         ZoneOffsetTransition last = rules.previousTransition(Instant.ofEpochSecond(localSeconds + FAR_SECONDS));
         ZoneOffsetTransition next = null;
@@ -90,9 +104,9 @@ public final class ZoneClock {
         if (next == null) {
             next = rules.nextTransition(Instant.ofEpochSecond(localSeconds + FAR_SECONDS - 1));
         }
-        localFrom = last == null ? Long.MIN_VALUE : wallBefore(last);
-        localEndExclusive = next == null ? Long.MAX_VALUE : wallBefore(next);
-        localOffset = (last == null ? firstOffset(next) : last.getOffsetAfter()).getTotalSeconds();
+        return new Stretch(last == null ? Long.MIN_VALUE : wallBefore(last),
+                next == null ? Long.MAX_VALUE : wallBefore(next),
+                (last == null ? firstOffset(next) : last.getOffsetAfter()).getTotalSeconds());
     }
 
     private void findUnix(long unixSeconds) {

@@ -44,6 +44,14 @@ public final class Append {
         }
     }
 
+    public static void emptyString(ColumnBuilder to) {
+        if (to instanceof DictionaryColumnBuilder c) {
+            c.appendEmpty();
+        } else {
+            ((StringColumnBuilder) to).appendDefault();
+        }
+    }
+
     public static void bytes(ColumnBuilder to, byte[] b, int from, int length) {
         if (to instanceof StringColumnBuilder c) {
             c.append(b, from, length);

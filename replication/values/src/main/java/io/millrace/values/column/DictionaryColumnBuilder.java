@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DictionaryColumnBuilder implements ColumnBuilder {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final int NONE = -1;
     /** Smaller dictionaries stay in the caches. */
     private static final int PEND_FROM_SIZE = 512;
@@ -78,6 +77,11 @@ public final class DictionaryColumnBuilder implements ColumnBuilder {
         }
     }
 
+    /** Of a dictionary of strings. */
+    void appendEmpty() {
+        appendCode(emptyCode != NONE ? emptyCode : code(scratch, 0, 0));
+    }
+
     private void pend(byte[] source, int from, int length) {
         PendingKeys p = pending;
         if (p == null) {
@@ -101,7 +105,7 @@ public final class DictionaryColumnBuilder implements ColumnBuilder {
         int start = 0;
         for (int i = 0; i < count; i++) {
             int end = p.ends[i];
-            p.hashes[i] = hash(p.bytes, start, end - start);
+            p.hashes[i] = ShortBytes.hash(p.bytes, start, end - start);
             start = end;
         }
         long[] slots = table;
@@ -122,7 +126,7 @@ public final class DictionaryColumnBuilder implements ColumnBuilder {
             long head = p.heads[i];
             long key = p.keys[i];
             boolean isFound = (int) (head >>> 32) == hash && (int) key == length && p.firsts[i] == p.bytes[start]
-                    && equal(known, (int) (key >>> 32), p.bytes, start, length);
+                    && ShortBytes.equal(known, (int) (key >>> 32), p.bytes, start, length);
             codes[p.rows[i]] = isFound ? (int) head - 1 : find(p.bytes, start, length, hash);
             start += length;
         }
@@ -172,7 +176,7 @@ public final class DictionaryColumnBuilder implements ColumnBuilder {
             }
             return emptyCode;
         }
-        return find(source, from, length, hash(source, from, length));
+        return find(source, from, length, ShortBytes.hash(source, from, length));
     }
 
     private int find(byte[] source, int from, int length, int hash) {
@@ -185,7 +189,7 @@ public final class DictionaryColumnBuilder implements ColumnBuilder {
             }
             if ((int) (head >>> 32) == hash) {
                 long key = table[2 * slot + 1];
-                if ((int) key == length && equal(keyBytes, (int) (key >>> 32), source, from, length)) {
+                if ((int) key == length && ShortBytes.equal(keyBytes, (int) (key >>> 32), source, from, length)) {
                     return (int) head - 1;
                 }
             }
@@ -212,26 +216,6 @@ public final class DictionaryColumnBuilder implements ColumnBuilder {
             grow();
         }
         return code;
-    }
-
-    /** Of two ranges that are not empty. The last word may overlap the one before. */
-    private static boolean equal(byte[] a, int aFrom, byte[] b, int bFrom, int length) {
-        if (length >= 8) {
-            int last = length - 8;
-            for (int i = 0; i < last; i += 8) {
-                if ((long) LONGS.get(a, aFrom + i) != (long) LONGS.get(b, bFrom + i)) {
-                    return false;
-                }
-            }
-            return (long) LONGS.get(a, aFrom + last) == (long) LONGS.get(b, bFrom + last);
-        }
-        if (length >= 4) {
-            int last = length - 4;
-            return (int) INTS.get(a, aFrom) == (int) INTS.get(b, bFrom)
-                    && (int) INTS.get(a, aFrom + last) == (int) INTS.get(b, bFrom + last);
-        }
-        return a[aFrom] == b[bFrom] && a[aFrom + (length >> 1)] == b[bFrom + (length >> 1)]
-                && a[aFrom + length - 1] == b[bFrom + length - 1];
     }
 
     private void appendValue(byte[] source, int from, int length) {
@@ -284,27 +268,6 @@ public final class DictionaryColumnBuilder implements ColumnBuilder {
             }
         }
         table = bigger;
-    }
-
-    /** Of a range that is not empty. The last word may overlap the one before. */
-    private static int hash(byte[] source, int from, int length) {
-        long h = length * 0x9E3779B97F4A7C15L;
-        long tail;
-        if (length >= 8) {
-            int last = length - 8;
-            for (int i = 0; i < last; i += 8) {
-                h = (h ^ (long) LONGS.get(source, from + i)) * 0xFF51AFD7ED558CCDL;
-                h ^= h >>> 32;
-            }
-            tail = (long) LONGS.get(source, from + last);
-        } else if (length >= 4) {
-            tail = (int) INTS.get(source, from) & 0xFFFF_FFFFL | (long) (int) INTS.get(source, from + length - 4) << 32;
-        } else {
-            tail = source[from] & 0xFF | (source[from + (length >> 1)] & 0xFF) << 8
-                    | (source[from + length - 1] & 0xFF) << 16;
-        }
-        h = (h ^ tail) * 0xC4CEB9FE1A85EC53L;
-        return (int) (h ^ h >>> 32);
     }
 
     @Override

@@ -41,23 +41,42 @@ public final class JsonScan {
 
     /** The first quote or backslash at or after {@code p}, or {@code end}. */
     public static int quoteOrBackslash(byte[] b, int p, int end) {
+        if (p > b.length - 2 * Long.BYTES) {
+            return inLoop(b, p, end);
+        }
+        // Most strings end before a loop would have begun.
+        long hits = quotesAndBackslashes((long) LONGS.get(b, p));
         int q = p;
-        int lastWord = Math.min(end, b.length) - 8;
-        while (q <= lastWord) {
-            long w = (long) LONGS.get(b, q);
-            long x = w ^ QUOTES;
-            long y = w ^ BACKSLASHES;
-            // The lowest set high bit marks the first hit exactly; bits above it may be wrong.
-            long hits = (x - ONES & ~x | y - ONES & ~y) & HIGHS;
-            if (hits != 0) {
-                return q + (Long.numberOfTrailingZeros(hits) >>> 3);
+        if (hits == 0) {
+            q += Long.BYTES;
+            hits = quotesAndBackslashes((long) LONGS.get(b, q));
+            if (hits == 0) {
+                return inLoop(b, q + Long.BYTES, end);
             }
-            q += 8;
+        }
+        return Math.min(end, q + (Long.numberOfTrailingZeros(hits) >>> 3));
+    }
+
+    private static int inLoop(byte[] b, int p, int end) {
+        int q = p;
+        int lastWord = Math.min(end - 1, b.length - Long.BYTES);
+        for (; q <= lastWord; q += Long.BYTES) {
+            long hits = quotesAndBackslashes((long) LONGS.get(b, q));
+            if (hits != 0) {
+                return Math.min(end, q + (Long.numberOfTrailingZeros(hits) >>> 3));
+            }
         }
         while (q < end && b[q] != '"' && b[q] != '\\') {
             q++;
         }
-        return q;
+        return Math.min(end, q);
+    }
+
+    /** The lowest bit that is set marks the first of them. Bits above it may be wrong. */
+    private static long quotesAndBackslashes(long word) {
+        long x = word ^ QUOTES;
+        long y = word ^ BACKSLASHES;
+        return (x - ONES | y - ONES) & ~word & HIGHS;
     }
 
     public static int expect(char c, byte[] b, int p, int end) {

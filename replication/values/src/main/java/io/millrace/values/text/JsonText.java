@@ -1,5 +1,6 @@
 package io.millrace.values.text;
 
+import io.millrace.values.column.ShortBytes;
 import io.millrace.values.error.ErrorCode;
 
 /** Reads a JSON string; the bytes it means are then {@code source[from, from + length)}. Owned by one thread. */
@@ -32,7 +33,8 @@ public final class JsonText {
         return readEscaped(b, p + 1, q, end);
     }
 
-    private int readEscaped(byte[] b, int start, int firstEscape, int end) {
+    /** The same for a string whose text begins at {@code start}, and has no escape before {@code firstEscape}. */
+    public int readEscaped(byte[] b, int start, int firstEscape, int end) {
         scratch.clear();
         int copied = start;
         int q = firstEscape;
@@ -40,7 +42,9 @@ public final class JsonText {
             if (q >= end) {
                 throw JsonScan.noClosingQuote(q);
             }
-            scratch.put(b, copied, q - copied);
+            int count = q - copied;
+            ShortBytes.copy(b, copied, scratch.reserve(count), scratch.length(), count);
+            scratch.advance(count);
             if (b[q] == '"') {
                 source = scratch.array();
                 from = 0;
@@ -59,6 +63,10 @@ public final class JsonText {
                     "Cannot parse escape sequence: unexpected eof", p);
         }
         byte c = b[p];
+        if (c < 'b') { // a quote or a slash, mostly
+            scratch.put(c);
+            return p + 1;
+        }
         switch (c) {
             case 'b' -> scratch.put('\b');
             case 'f' -> scratch.put('\f');

@@ -44,6 +44,8 @@ final class CalendarTest {
             assertThat(clock.toWall(second)).isEqualTo(wall);
             // Of two instants with one local time the earlier.
             assertThat(clock.toUnix(wall)).isEqualTo(local.atZone(zone).withEarlierOffsetAtOverlap().toEpochSecond());
+            assertThat(clock.toUnix(0))
+                    .isEqualTo(Instant.EPOCH.atOffset(ZoneOffset.UTC).atZoneSimilarLocal(zone).toEpochSecond());
             assertThat(clock.startOfDay(clock.localDay(second)))
                     .isEqualTo(local.toLocalDate().atStartOfDay(zone).toEpochSecond());
         }

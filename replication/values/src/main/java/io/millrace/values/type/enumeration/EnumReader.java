@@ -2,6 +2,7 @@ package io.millrace.values.type.enumeration;
 
 import io.millrace.values.column.Append;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.ShortBytes;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.NearestNames;
 import io.millrace.values.text.FieldText;
@@ -20,6 +21,7 @@ import java.util.Arrays;
 final class EnumReader extends ValueReader {
     private final EnumType type;
     private final boolean wraps;
+    /** Each with a word of zeros after it, so that a short one can be read as one word. */
     private final byte[][] names;
     private final int[] values;
     /** Open addressing: entry + 1 by hash of the name. */
@@ -29,11 +31,14 @@ final class EnumReader extends ValueReader {
         super(context, to, type::text);
         this.type = type;
         this.wraps = context.settings.wrapsIntegers();
-        this.names = type.utf8Names().toArray(new byte[0][]);
+        this.names = type.utf8Names()
+                .stream()
+                .map(name -> Arrays.copyOf(name, name.length + Long.BYTES))
+                .toArray(byte[][]::new);
         this.values = type.entries().stream().mapToInt(EnumType.Entry::value).toArray();
         this.table = new int[Integer.highestOneBit(names.length) * 4];
         for (int i = 0; i < names.length; i++) {
-            int slot = hash(names[i], 0, names[i].length) & table.length - 1;
+            int slot = ShortBytes.hash(names[i], 0, names[i].length - Long.BYTES) & table.length - 1;
             while (table[slot] != 0) {
                 slot = slot + 1 & table.length - 1;
             }
@@ -41,23 +46,12 @@ final class EnumReader extends ValueReader {
         }
     }
 
-    private static int hash(byte[] b, int from, int length) {
-        if (length == 0) {
-            return 0;
-        }
-        int h = length * 31 + b[from];
-        h = h * 31 + b[from + length / 2];
-        h = h * 31 + b[from + length - 1];
-        h = h * 31 + b[from + length / 4];
-        return h ^ h >>> 8;
-    }
-
     private void name(byte[] b, int from, int length, int p) {
-        int slot = hash(b, from, length) & table.length - 1;
+        int slot = ShortBytes.hash(b, from, length) & table.length - 1;
         int entry = table[slot];
         while (entry != 0) {
             byte[] name = names[entry - 1];
-            if (name.length == length && Arrays.equals(name, 0, length, b, from, from + length)) {
+            if (name.length - Long.BYTES == length && ShortBytes.equal(name, 0, b, from, length)) {
                 Append.bits(to, values[entry - 1]);
                 return;
             }
@@ -102,8 +96,13 @@ final class EnumReader extends ValueReader {
         if (p < end && b[p] != '"') {
             return number(b, p, end);
         }
+        int q = JsonScan.quoteOrBackslash(b, p + 1, end);
+        if (q < end && b[q] == '"') {
+            name(b, p + 1, q - p - 1, q + 1);
+            return q + 1;
+        }
         JsonText text = context.json;
-        int q = text.read(b, p, end);
+        q = text.read(b, p, end);
         name(text.source, text.from, text.length, q);
         return q;
     }

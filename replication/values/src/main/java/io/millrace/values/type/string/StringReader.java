@@ -42,8 +42,12 @@ final class StringReader extends ValueReader {
     private void append(byte[] b, int from, int length, int p) {
         if (width == 0) {
             Append.bytes(to, b, from, length);
-            return;
+        } else {
+            appendFixed(b, from, length, p);
         }
+    }
+
+    private void appendFixed(byte[] b, int from, int length, int p) {
         if (length > width) {
             throw new ParseFailure(ErrorCode.TOO_LARGE_STRING_SIZE, "Too large value for " + typeName(), p);
         }
@@ -65,13 +69,17 @@ final class StringReader extends ValueReader {
         if (p >= end || b[p] != '"') {
             return jsonOther(b, p, end);
         }
+        if (p + 1 < end && b[p + 1] == '"' && width == 0) {
+            Append.emptyString(to);
+            return p + 2;
+        }
         int q = JsonScan.quoteOrBackslash(b, p + 1, end);
         if (q < end && b[q] == '"') {
             append(b, p + 1, q - p - 1, q);
             return q + 1;
         }
         JsonText text = context.json;
-        q = text.read(b, p, end);
+        q = text.readEscaped(b, p + 1, q, end);
         append(text.source, text.from, text.length, q);
         return q;
     }

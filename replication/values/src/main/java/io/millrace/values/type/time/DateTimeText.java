@@ -35,8 +35,9 @@ final class DateTimeText {
     private final DateTimeInput input;
     private final boolean isExact;
     private final BestEffort bestEffort;
-    private long lastText;
-    private short lastTail;
+    /** The text of the last day that was read. No text has a negative day. */
+    private long lastYearAndMonth;
+    private int lastDayAndSeparator = -1;
     private long lastDaySeconds;
     /** Whether the text that is being read has a day or a time of day that does not exist. */
     private boolean isUnreal;
@@ -96,32 +97,36 @@ final class DateTimeText {
 
     /** Whether 19 bytes are a time in the canonical form that exists; sets the seconds. */
     private boolean canonical(byte[] b, int p) {
-        long date = (long) JsonScan.LONGS.get(b, p);
-        short tail = (short) (b[p + 8] << 8 | b[p + 9] & 0xFF);
-        if (date != lastText || tail != lastTail) {
-            if (b[p + 4] != '-' || b[p + 7] != '-' || !digits(b, p, 4) || !digits(b, p + 5, 2)
-                    || !digits(b, p + 8, 2)) {
+        long yearAndMonth = (long) JsonScan.LONGS.get(b, p);
+        int dayAndSeparator = (int) (long) JsonScan.LONGS.get(b, p + 8) & 0xFF_FFFF;
+        if (yearAndMonth != lastYearAndMonth || dayAndSeparator != lastDayAndSeparator) {
+            if (!readDay(b, p)) {
                 return false;
             }
-            int year = two(b, p) * 100 + two(b, p + 2);
-            int month = two(b, p + 5);
-            int day = two(b, p + 8);
-            if (year == 0 || !CivilDate.exists(year, month, day)) {
-                return false;
-            }
-            lastText = date;
-            lastTail = tail;
-            lastDaySeconds = CivilDate.days(year, month, day) * DAY_SECONDS;
-        }
-        byte separator = b[p + 10];
-        if (separator != ' ' && separator != 'T') {
-            return false;
+            lastYearAndMonth = yearAndMonth;
+            lastDayAndSeparator = dayAndSeparator;
         }
         int second = secondOfDay((long) JsonScan.LONGS.get(b, p + 11));
         if (second < 0) {
             return false;
         }
         seconds = clock.toUnix(lastDaySeconds + second);
+        return true;
+    }
+
+    /** Whether a day that exists stands there, and a space or a T after it. */
+    private boolean readDay(byte[] b, int p) {
+        if (b[p + 4] != '-' || b[p + 7] != '-' || !digits(b, p, 4) || !digits(b, p + 5, 2) || !digits(b, p + 8, 2)
+                || b[p + 10] != ' ' && b[p + 10] != 'T') {
+            return false;
+        }
+        int year = two(b, p) * 100 + two(b, p + 2);
+        int month = two(b, p + 5);
+        int day = two(b, p + 8);
+        if (year == 0 || !CivilDate.exists(year, month, day)) {
+            return false;
+        }
+        lastDaySeconds = CivilDate.days(year, month, day) * DAY_SECONDS;
         return true;
     }
 
@@ -132,9 +137,10 @@ final class DateTimeText {
         if (((digits + DIGIT_LIMITS | digits) & HIGH_BITS) != 0) {
             return -1;
         }
-        int hour = (int) (digits & 15) * 10 + (int) (digits >>> 8 & 15);
-        int minute = (int) (digits >>> 24 & 15) * 10 + (int) (digits >>> 32 & 15);
-        int second = (int) (digits >>> 48 & 15) * 10 + (int) (digits >>> 56 & 15);
+        long pairs = digits * 10 + (digits >>> 8);
+        int hour = (int) pairs & 0xFF;
+        int minute = (int) (pairs >>> 24) & 0xFF;
+        int second = (int) (pairs >>> 48) & 0xFF;
         return hour > 23 || minute > 59 || second > 59 ? -1 : hour * 3600 + minute * 60 + second;
     }
 
