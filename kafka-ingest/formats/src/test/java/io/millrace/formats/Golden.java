@@ -39,8 +39,9 @@ import java.util.zip.GZIPInputStream;
  * ? why the answer below is not ClickHouse's
  * </pre>
  */
-record Golden(String format, Schema schema, FormatSettings settings, byte[] input, String expected, String name) {
-    static final FormatSettings DEFAULTS = FormatSettings.defaults(ZoneOffset.UTC,
+public record Golden(String format, Schema schema, FormatSettings settings, byte[] input, String expected,
+        String name) {
+    public static final FormatSettings DEFAULTS = FormatSettings.defaults(ZoneOffset.UTC,
             InstantSource.fixed(Instant.parse("2026-11-20T12:00:00Z")));
 
     static List<Golden> load(String resource) {
@@ -114,7 +115,7 @@ record Golden(String format, Schema schema, FormatSettings settings, byte[] inpu
         return value.matches("'.*'") ? unescape(value.substring(1, value.length() - 1)) : value;
     }
 
-    static Schema schema(String columns) {
+    public static Schema schema(String columns) {
         List<Field> fields = new ArrayList<>();
         int depth = 0;
         int start = 0;
@@ -180,7 +181,7 @@ record Golden(String format, Schema schema, FormatSettings settings, byte[] inpu
         return new String(utf8, StandardCharsets.UTF_8);
     }
 
-    static String tsv(Block block) {
+    public static String tsv(Block block) {
         return encode("TSV", block, DEFAULTS);
     }
 

@@ -19,10 +19,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * JSONEachRow: objects one after another, with white space, commas or nothing between, or all in one array. The first of two equal
- * keys counts, and one spelt like the column before one in another letter case. Expects the keys in the order of the object before, and the same white space, which makes the usual message one
- * pass without a lookup.
+ * keys counts, and one spelt like the column before one in another letter case. Expects the keys in the order of the object before, and
+ * the same white space, which makes the usual message one pass without a lookup. A long stream gets a {@link JsonLayout}.
  */
 final class JsonEachRowReader extends RowReader {
+    /**
+     * When layouts are made.
+     *
+     * @param reviewRows after so many rows it learns a layout, or drops one that has read less than half of its members
+     * @param joinRows   after so many rows a layout has itself compiled
+     */
+    record Learning(int reviewRows, long joinRows) {
+        /** Compiling takes about as long as it saves in a million rows. */
+        static final Learning USUAL = new Learning(1000, 500_000);
+    }
+
     private final ReadContext context;
     private final ValueReader[] readers;
     private final boolean[] nullAsDefault;
@@ -40,6 +51,11 @@ final class JsonEachRowReader extends RowReader {
     /** That key, and where its value begins. */
     private final JsonKeys.Key[] otherCaseKey;
     private final int[] otherCaseAt;
+    private final Learning learning;
+    private @Nullable JsonLayout layout;
+    private long nextReviewRow;
+    /** Members of the layout that it could not read since the last review. */
+    private long missedCount;
     private long rowSerial;
     private int seenCount;
     /** How many objects of nested columns are open. */
@@ -58,7 +74,12 @@ final class JsonEachRowReader extends RowReader {
 
     /** @param strings each value is its text in a JSON string */
     JsonEachRowReader(Schema schema, FormatSettings settings, boolean strings) {
+        this(schema, settings, strings, Learning.USUAL);
+    }
+
+    JsonEachRowReader(Schema schema, FormatSettings settings, boolean strings, Learning learning) {
         super(schema, settings);
+        this.learning = learning;
         this.strings = strings;
         this.context = fields.context;
         this.readers = new ValueReader[schema.size()];
@@ -72,6 +93,8 @@ final class JsonEachRowReader extends RowReader {
         this.maxDepth = settings.count(FormatSetting.INPUT_FORMAT_JSON_MAX_DEPTH) + 1;
         this.emptyAsDefault = settings.isOn(FormatSetting.INPUT_FORMAT_JSON_EMPTY_AS_DEFAULT);
         this.keys = new JsonKeys(new ColumnNames(schema, settings));
+        // A layout knows none of these.
+        this.nextReviewRow = strings || nested || emptyAsDefault ? Long.MAX_VALUE : learning.reviewRows();
         for (int i = 0; i < readers.length; i++) {
             readers[i] = fields.get(i);
             nullAsDefault[i] = fields.isNullAsDefault(i);
@@ -139,11 +162,33 @@ final class JsonEachRowReader extends RowReader {
 
     /** Reads an object. Its brace is part of what leads to the first value, so that a comma is only taken where one belongs. */
     private int members(byte[] b, int p, int end) {
+        JsonLayout usual = layout;
+        if (usual == null) {
+            return membersAfter(head, b, p, end);
+        }
+        int q = usual.read(b, p, end);
+        int readCount = usual.readCount();
+        if (readCount == usual.size() && usual.columnCount() == readers.length && q < end && b[q] == '}') {
+            seenCount = readers.length;
+            return q + 1;
+        }
+        missedCount += usual.size() - readCount;
+        for (int i = 0; i < readCount; i++) {
+            int column = usual.key(i).column;
+            if (column >= 0) {
+                seenInRow[column] = rowSerial;
+                seenCount++;
+            }
+        }
+        return membersAfter(readCount == 0 ? head : usual.key(readCount - 1), b, q, end);
+    }
+
+    private int membersAfter(JsonKeys.Key before, byte[] b, int p, int end) {
         int q = p;
-        JsonKeys.Key previous = head;
+        JsonKeys.Key previous = before;
         while (true) {
             JsonKeys.Key key = previous.next;
-            int atValue = key == null ? -1 : key.match(b, q, end);
+            int atValue = previous.leadToNext.match(b, q, end);
             if (key == null || atValue < 0) {
                 int from = q;
                 q = JsonScan.skipSpace(b, previous == head ? JsonScan.expect('{', b, q, end) : q, end);
@@ -152,6 +197,9 @@ final class JsonEachRowReader extends RowReader {
                             "Unexpected end of stream while parsing JSONEachRow format", q);
                 }
                 if (b[q] == '}') {
+                    if (rowSerial >= nextReviewRow && previous != head) {
+                        review(previous);
+                    }
                     return q + 1;
                 }
                 if (previous != head) {
@@ -160,15 +208,39 @@ final class JsonEachRowReader extends RowReader {
                 JsonText text = context.json;
                 int afterKey = text.read(b, q, end);
                 key = keys.find(text.source, text.from, text.length);
-                previous.next = key;
                 int afterColon = JsonScan.expect(':', b, JsonScan.skipSpace(b, afterKey, end), end);
                 atValue = JsonScan.skipSpace(b, afterColon, end);
-                key.lead(b, from, atValue);
+                previous.followedBy(key, b, from, atValue);
             } else if (atValue < end && b[atValue] <= ' ') {
                 atValue = JsonScan.skipSpace(b, atValue, end);
             }
             previous = key;
             q = key.column < 0 ? ofNoColumn(b, atValue, end, key) : ofColumn(b, atValue, end, key);
+        }
+    }
+
+    /** At the end of an object. A new layout is learned only without the old one, which does not keep the order of the keys up to date. */
+    private void review(JsonKeys.Key last) {
+        JsonLayout usual = layout;
+        long rowCount = rowSerial - nextReviewRow + learning.reviewRows();
+        if (usual == null) {
+            layout = new JsonLayout(head, last, readers, new OtherValues(), learning.joinRows());
+        } else if (2 * missedCount >= rowCount * usual.size()) {
+            layout = null;
+        }
+        missedCount = 0;
+        nextReviewRow = rowSerial + learning.reviewRows();
+    }
+
+    private final class OtherValues implements JsonLayout.Others {
+        @Override
+        public int read(JsonKeys.Key key, byte[] b, int p, int end) {
+            return key.column < 0 ? ofNoColumn(b, p, end, key) : value(key.column, b, p, end);
+        }
+
+        @Override
+        public ParseFailure ofKey(ParseFailure e, int column) {
+            return JsonEachRowReader.this.ofKey(e, column);
         }
     }
 
@@ -185,6 +257,10 @@ final class JsonEachRowReader extends RowReader {
             otherCaseKey[column] = key;
             otherCaseAt[column] = p;
         }
+        return value(column, b, p, end);
+    }
+
+    private int value(int column, byte[] b, int p, int end) {
         try {
             if (p < end && (b[p] == 'n' && nullAsDefault[column] || emptyAsDefault)) {
                 int q = defaulted(column, b, p, end);

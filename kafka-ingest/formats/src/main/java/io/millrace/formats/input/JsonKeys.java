@@ -1,7 +1,6 @@
 package io.millrace.formats.input;
 
 import io.millrace.formats.unknown.FieldTally;
-import io.millrace.values.text.JsonScan;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -16,29 +15,18 @@ final class JsonKeys {
 
     /** One key. */
     static final class Key {
-        private static final int MAX_LEAD_WORDS = 8;
-
         final byte[] name;
         /** Field position in the schema, or what {@link ColumnNames} has for none. */
         final int column;
         /** Whether the column is spelt just like this. */
         final boolean isExact;
-        /**
-         * What led from the value before, or from the object's begin, to this key's value last time, such as {@code , "name": }, as
-         * little-endian words.
-         */
-        private final long[] lead = new long[MAX_LEAD_WORDS];
-        /** So long that it matches nothing until one was learned, and when the last one did not fit. */
-        private int leadLength = Integer.MAX_VALUE;
-        private int lastWord;
-        private long lastMask;
-        /** Copies from {@link #lead}, so that a key of up to 12 letters needs no loop. The first may be the last. */
-        private long firstBytes;
-        private long firstMask;
-        private long lastBytes;
+        /** What led to its value last time, so that it need not be made anew when only the key before has changed. */
+        private JsonLead lead = JsonLead.NONE;
         /** The key that followed this one last time. */
         @Nullable
         Key next;
+        /** What led from this key's value to that one's. */
+        JsonLead leadToNext = JsonLead.NONE;
         /** Counts it, if no column takes it. */
         @Nullable
         FieldTally tally;
@@ -51,41 +39,13 @@ final class JsonKeys {
             this.isExact = isExact;
         }
 
-        /** The place after the lead when exactly this stands at {@code p}; else -1. */
-        int match(byte[] b, int p, int end) {
-            int last = lastWord;
-            if (leadLength > end - p || p + last * 8 + 8 > b.length) {
-                return -1;
+        /** Learns which key has followed this time, and what led to its value. */
+        void followedBy(Key key, byte[] b, int from, int endExclusive) {
+            if (key.lead.match(b, from, endExclusive) != endExclusive) {
+                key.lead = JsonLead.of(b, from, endExclusive);
             }
-            if (((long) JsonScan.LONGS.get(b, p) & firstMask) != firstBytes
-                    || ((long) JsonScan.LONGS.get(b, p + last * 8) & lastMask) != lastBytes) {
-                return -1;
-            }
-            for (int i = 1; i < last; i++) {
-                if ((long) JsonScan.LONGS.get(b, p + i * 8) != lead[i]) {
-                    return -1;
-                }
-            }
-            return p + leadLength;
-        }
-
-        /** Learns what led to the value this time. */
-        void lead(byte[] b, int from, int endExclusive) {
-            int length = endExclusive - from;
-            int last = (length - 1) / 8;
-            if (last >= MAX_LEAD_WORDS || from + last * 8 + 8 > b.length) {
-                leadLength = Integer.MAX_VALUE;
-                return;
-            }
-            for (int i = 0; i <= last; i++) {
-                lead[i] = (long) JsonScan.LONGS.get(b, from + i * 8);
-            }
-            leadLength = length;
-            lastWord = last;
-            lastMask = -1L >>> 64 - 8 * (length - last * 8);
-            lastBytes = lead[last] & lastMask;
-            firstMask = last == 0 ? lastMask : -1L;
-            firstBytes = lead[0] & firstMask;
+            next = key;
+            leadToNext = key.lead;
         }
 
         String text() {
