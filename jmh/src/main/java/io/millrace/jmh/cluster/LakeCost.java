@@ -2,6 +2,7 @@ package io.millrace.jmh.cluster;
 
 import io.millrace.api.terminal.TextTable;
 import io.millrace.api.terminal.Within;
+import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
 import io.millrace.jmh.measure.FilledTopic;
@@ -14,6 +15,7 @@ import io.millrace.jmh.measure.Spread;
 import io.millrace.jmh.measure.Teardown;
 import io.millrace.jmh.measure.TopicReading;
 import io.millrace.jmh.measure.Verdicts;
+import io.millrace.jmh.measure.Wait;
 import io.millrace.jmh.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +29,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Measures a node's CPU time for Kafka to Iceberg, beside Kafka to MergeTree. See {@code jmh/README.md}. Owned by one thread. */
+/** Measures a node's CPU time for Kafka to Iceberg, beside Kafka to MergeTree and beside Kafka Connect. See {@code jmh/README.md}. Owned by one thread. */
 public final class LakeCost {
     private static final String TOPIC = "events";
     private static final Duration DEADLINE = Duration.ofMinutes(15);
@@ -52,6 +54,10 @@ public final class LakeCost {
         @Option(names = "--partition-by", paramLabel = "EXPRESSION", description = """
                 of the Iceberg table, or tuple() for none; the day of the first DateTime column if not given""")
         private @Nullable String partitionBy;
+        @Option(names = "--connect", description = """
+                also read the topic with Kafka Connect and Iceberg's sink, which Maven fetches""")
+        boolean withConnect;
+
         @Mixin
         final NodeOptions node = new NodeOptions(null);
 
@@ -73,13 +79,16 @@ public final class LakeCost {
     private final FreshNode node;
     private final NodeSql sql;
     private final Path lakes;
+    private final @Nullable KafkaConnect connect;
 
-    private LakeCost(Options options, String bootstrap, FreshNode node, NodeSql sql, Path lakes) {
+    private LakeCost(Options options, String bootstrap, FreshNode node, NodeSql sql, Path lakes,
+            @Nullable KafkaConnect connect) {
         this.options = options;
         this.bootstrap = bootstrap;
         this.node = node;
         this.sql = sql;
         this.lakes = lakes;
+        this.connect = connect;
     }
 
     public static void main(String[] args) {
@@ -96,34 +105,49 @@ public final class LakeCost {
             Path lakes = Files.createDirectories(scratch.sub("lakes")).toAbsolutePath();
             FreshNode node = FreshNode.start(options.node.fresh(), "user_files_path: '" + lakes + "'\n",
                     scratch.sub("node"), teardown);
+            KafkaConnect connect = options.withConnect
+                    ? KafkaConnect.start(services.bootstrap(), lakes, scratch.sub("connect"), teardown)
+                    : null;
             try (NodeSql sql = new NodeSql(node.http())) {
-                return new LakeCost(options, services.bootstrap(), node, sql, lakes).compare();
+                return new LakeCost(options, services.bootstrap(), node, sql, lakes, connect).compare();
             }
         }
     }
 
     private int compare() throws IOException, InterruptedException {
-        TextTable table = TextTable.markdown(List.of("round", "MergeTree CPU s/M rows", "Iceberg CPU s/M rows", "ratio",
-                "parts", "MB", "data files", "MB"));
-        List<Double> ratios = new ArrayList<>();
+        TextTable table = TextTable.markdown(List.of("round", "writer", "CPU s/M rows", "parts or data files", "MB"));
+        List<Double> byTree = new ArrayList<>();
+        List<Double> connectByLake = new ArrayList<>();
         for (int round = 0; round <= options.rounds; round++) {
             Pass tree = intoMergeTree("tree_" + round);
+            table.row(row(round, "MergeTree", tree));
             Pass lake = intoIceberg("lake_" + round);
-            double ratio = lake.cpuSeconds() / tree.cpuSeconds();
-            if (round > 0) {
-                ratios.add(ratio);
+            table.row(row(round, "Iceberg", lake));
+            byTree.add(lake.cpuSeconds() / tree.cpuSeconds());
+            if (connect != null) {
+                Pass peer = throughConnect(connect, "connect_" + round);
+                table.row(row(round, "Iceberg, by Kafka Connect", peer));
+                connectByLake.add(peer.cpuSeconds() / lake.cpuSeconds());
             }
-            table.row(List.of(round == 0 ? "warm-up" : Integer.toString(round),
-                    Numbers.decimal(tree.cpuSeconds() * 1e6 / options.count),
-                    Numbers.decimal(lake.cpuSeconds() * 1e6 / options.count), Numbers.decimal(ratio),
-                    Numbers.whole(tree.fileCount()), Numbers.decimal(tree.sizeBytes() / 1e6),
-                    Numbers.whole(lake.fileCount()), Numbers.decimal(lake.sizeBytes() / 1e6)));
         }
         table.print(System.out);
         System.out.println();
         Verdicts verdicts = new Verdicts();
-        verdicts.atMost("CPU time of Iceberg by that of MergeTree, median", Spread.of(ratios).median(), TARGET);
+        verdicts.atMost("CPU time of Iceberg by that of MergeTree, median", warmMedian(byTree), TARGET);
+        if (connect != null) {
+            verdicts.add("CPU time of Kafka Connect by that of the node, median", warmMedian(connectByLake));
+        }
         return verdicts.print();
+    }
+
+    private List<String> row(int round, String writer, Pass pass) {
+        return List.of(round == 0 ? "warm-up" : Integer.toString(round), writer,
+                Numbers.decimal(pass.cpuSeconds() * 1e6 / options.count), Numbers.whole(pass.fileCount()),
+                Numbers.decimal(pass.sizeBytes() / 1e6));
+    }
+
+    private static double warmMedian(List<Double> byRound) {
+        return Spread.of(byRound.subList(1, byRound.size())).median();
     }
 
     private Pass intoMergeTree(String table) throws IOException, InterruptedException {
@@ -135,12 +159,44 @@ public final class LakeCost {
     }
 
     private Pass intoIceberg(String table) throws IOException, InterruptedException {
-        TopicReading reading = prepare(table, "CREATE TABLE $target (" + String.join(", ", options.workload.columns())
-                + ") ENGINE = IcebergLocal('" + table + "') PARTITION BY " + options.partitionBy());
+        TopicReading reading = prepare(table, createLake(table));
         double cpuSeconds = cpuSeconds(reading, () -> rowsOnTheirWay(table));
         reading.stop(sql);
         LakeTotals totals = LakeTotals.of(lakes.resolve(table));
         return new Pass(cpuSeconds, totals.fileCount(), totals.sizeBytes());
+    }
+
+    private String createLake(String table) {
+        return "CREATE TABLE " + table + " (" + String.join(", ", options.workload.columns())
+                + ") ENGINE = IcebergLocal('"
+                + table + "') PARTITION BY " + options.partitionBy();
+    }
+
+    /** The node creates the table, so that both fill the same columns and partitions. */
+    private Pass throughConnect(KafkaConnect peer, String table) throws IOException, InterruptedException {
+        sql.run(createLake(table));
+        sql.run("DROP TABLE " + table);
+        Path lake = lakes.resolve(table);
+        removeZones(lake.resolve("metadata", "v1.metadata.json"));
+        double before = peer.cpuSeconds();
+        peer.startSink(TOPIC, table);
+        Wait.until("Kafka Connect has written all rows", DEADLINE, Duration.ofSeconds(1), () -> {
+            peer.demandRunning(table);
+            return LakeTotals.of(lake).rowCount() >= options.count;
+        });
+        double seconds = peer.cpuSeconds() - before;
+        System.err.println(table + ": " + Numbers.decimal(seconds) + " CPU s");
+        peer.stopSink(table);
+        LakeTotals totals = LakeTotals.of(lake);
+        if (totals.rowCount() != options.count) {
+            throw new CommandException(table + " has " + totals.rowCount() + " rows of " + options.count + " messages");
+        }
+        return new Pass(seconds, totals.fileCount(), totals.sizeBytes());
+    }
+
+    /** The times in the messages have no zone. For a column with one, the sink would fail to parse each of them, and try again. */
+    private static void removeZones(Path metadata) throws IOException {
+        Files.writeString(metadata, Files.readString(metadata).replace("\"timestamptz\"", "\"timestamp\""));
     }
 
     /**
