@@ -38,6 +38,8 @@ import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.replica.QuorumMark;
 import io.millrace.coordination.replica.ReplicaOwner;
 import io.millrace.coordination.replica.ReplicaState;
+import io.millrace.coordination.table.JobCursor;
+import io.millrace.coordination.table.JobMarks;
 import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.TableSchema;
@@ -119,6 +121,11 @@ class GoldenTest {
                         new Counters(5, 5, 0, 0, 0, 0), List.of(), "tok-7").withShard("02"), LedgerState::encode,
                         LedgerState::decode),
                 of("log-head", new LogHead("5f2c", 1, false), LogHead.CODEC::text, LogHead.CODEC::parse),
+                of("log-head-with-jobs",
+                        new LogHead("5f2c", 1, false, new JobMarks(12, List.of(new JobCursor("j1", 3, 9,
+                                new JobCursor.Place(4, "202603", 2), "j1/f", true,
+                                new JobCursor.Report("n1", 5, 6, 7, 8, "room"))), "j1/f")),
+                        LogHead.CODEC::text, LogHead.CODEC::parse),
                 of("truncation", new TruncationMark(99), TruncationMark.CODEC::text, TruncationMark.CODEC::parse),
                 of("schema", new TableSchema(3, "a UInt8"), TableSchema.CODEC::text, TableSchema.CODEC::parse),
                 of("node-leveled",

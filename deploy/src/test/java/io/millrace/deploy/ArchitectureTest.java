@@ -89,7 +89,7 @@ final class ArchitectureTest {
             new MavenModule("node/catalog", BELOW_CATALOG, "access namedcollection", "definition", "definer",
                     "deadletter", "ddl"),
             new MavenModule("node/database", BELOW_CATALOG + " catalog", "file resource", "meter session", "audit",
-                    "limit", "activity", "system", "table", "statement gauge cut", "refresh", "feature"),
+                    "limit", "activity", "system", "table", "statement gauge cut", "refresh job", "feature"),
             new MavenModule("node/backup", BELOW_FEATURES, "place job", "format", "plan offsets load write schedule",
                     "restore", "statement", "feature"),
             new MavenModule("node/lake", BELOW_FEATURES, "api", "schema place", "data", "iceberg", "table", "feature"),

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -82,12 +83,20 @@ final class ShardRig implements SeriesRig, AutoCloseable {
     }
 
     void addShards() throws IOException, InterruptedException {
+        addSpares(() -> "0" + (shards.size() + 1));
+    }
+
+    void addShardOfTwoReplicas() throws IOException, InterruptedException {
+        addSpares(() -> "02");
+    }
+
+    private void addSpares(Supplier<String> nextShard) throws IOException, InterruptedException {
         for (Node spare : cluster.spares()) {
-            String name = "0" + (shards.size() + 1);
+            String name = nextShard.get();
             Path config = spare.directory().resolve("config.yaml");
             Files.writeString(config, Files.readString(config).replace("shard: \"01\"", "shard: \"" + name + "\""));
             spare.process().start();
-            shards.put(name, List.of(spare));
+            shards.put(name, Stream.concat(shard(name).stream(), Stream.of(spare)).toList());
         }
         awaitShards(shards.size());
         reader.start(nodes());
@@ -202,6 +211,18 @@ final class ShardRig implements SeriesRig, AutoCloseable {
             IdenticalReplicas.check(shard("01"), "default", target.name());
         }
         producer.resume();
+    }
+
+    /** Runs a check while the stream stands still, and all its messages are committed. */
+    void whileCalm(Calm check) throws IOException, InterruptedException {
+        producer.pause();
+        awaitProgress();
+        check.run(history);
+        producer.resume();
+    }
+
+    interface Calm {
+        void run(ChangeHistory sent) throws IOException, InterruptedException;
     }
 
     @Override

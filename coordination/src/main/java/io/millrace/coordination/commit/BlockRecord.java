@@ -7,7 +7,10 @@ import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.Znode;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.coordination.znode.Znodes;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The value of {@code <table>/blocks/<hash>}. Older releases write and read only the token.
@@ -24,6 +27,14 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
     public static BlockRecord of(LogEntry.PartsAdded entry) {
         return new BlockRecord(entry.token(), entry.parts().stream().map(PartFact::tablePartition).toList(), List.of(),
                 0, "");
+    }
+
+    /** If the table has all rows of the block with this hash, a check that fails once that is no longer so. */
+    public static Optional<ZnodeOp> witness(Znodes znodes, TablePath table, BlockHash hash) {
+        String path = path(table, hash);
+        return znodes.read(path)
+                .filter(znode -> decode(znode.text(), path).dropped().isEmpty())
+                .map(znode -> new ZnodeOp.Check(path, znode.version()));
     }
 
     static String path(TablePath table, BlockHash hash) {

@@ -10,6 +10,7 @@ import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.LogEntryCodec;
 import io.millrace.coordination.log.LogIndexes;
 import io.millrace.coordination.log.TableGoneException;
+import io.millrace.coordination.table.JobMarks;
 import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.Tables;
@@ -49,11 +50,18 @@ public record JointCommit(Znodes znodes, WriterFence fence, TablePath home, Stri
          * The operations that append the entries.
          *
          * @throws TableGoneException the table was dropped
+         * @throws RetriableException a job is in the way
          */
         public List<ZnodeOp> plan(Znodes znodes) {
             Versioned<LogHead> head = new Tables(znodes).head(table)
                     .filter(found -> found.value().incarnation().equals(tableId.toString()))
                     .orElseThrow(() -> new TableGoneException(table));
+            JobMarks jobs = head.value().jobs();
+            // Rows that leave could come back, here or in another shard, and be read a second time.
+            if (jobs.isFrozen() || (!jobs.cursors().isEmpty()
+                    && !entries.stream().allMatch(LogEntry.PartsAdded.class::isInstance))) {
+                throw new RetriableException("a job is reading the table at " + table + "; see system.jobs");
+            }
             List<ZnodeOp> ops = new ArrayList<>();
             ops.add(new ZnodeOp.Check(table.log(), head.version()));
             structureVersions.forEach(

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** The log of statements. Stateless; for any thread. */
 public final class DdlLog {
@@ -66,8 +67,15 @@ public final class DdlLog {
 
     /** The same, but only while the log {@linkplain #endsAt ends at} this index. Empty if another statement has come first. */
     public Optional<Long> appendInPlace(long index, LoggedStatement statement, Deadline deadline) {
+        return appendInPlace(index, statement, List.of(), deadline);
+    }
+
+    /** The same in one transaction with other operations. Also empty if one of them does not fit. */
+    public Optional<Long> appendInPlace(long index, LoggedStatement statement, List<ZnodeOp> alongside,
+            Deadline deadline) {
         try {
-            return endsAt(index).map(check -> append(statement, List.of(check), deadline));
+            return endsAt(index).map(
+                    check -> append(statement, Stream.concat(Stream.of(check), alongside.stream()).toList(), deadline));
         } catch (ZnodeConflictException _) {
             return Optional.empty();
         }

@@ -216,7 +216,7 @@ public final class TableLog {
                 || LogIndexes.number(last.getAsLong()) < rollAfterNumber) {
             return false;
         }
-        LogHead next = new LogHead(head.incarnation(), head.generation() + 1, false);
+        LogHead next = head.nextGeneration();
         try {
             znodes.multi(List.of(head.sameLife(table),
                     new ZnodeOp.SetData(table.log(), LogHead.CODEC.text(next), log.version()),

@@ -145,6 +145,14 @@ public final class Topologies {
         return freshLook().topology();
     }
 
+    /** A check that fails once a shard is added. Take it before {@link #fresh}. */
+    public List<ZnodeOp> checkOfShards() {
+        return znodes.read(ShardRoster.PATH)
+                .<ZnodeOp> map(roster -> new ZnodeOp.Check(ShardRoster.PATH, roster.version()))
+                .stream()
+                .toList();
+    }
+
     /** The callback runs when the topology may have changed, on any thread, and must only enqueue. See {@link Znodes#watch}. */
     public Watch watch(Runnable onChange) {
         listeners.add(onChange);

@@ -1,6 +1,8 @@
 package io.millrace.coordination.table;
 
 import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
+import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 
@@ -11,14 +13,32 @@ import io.millrace.coordination.znode.Znodes;
  *                    same path cannot write into this one
  * @param generation  the directory that entries go to
  * @param isDropped   true once the table is being dropped
+ * @param jobs        not written while there are none
  */
-public record LogHead(String incarnation, int generation, boolean isDropped) {
+public record LogHead(String incarnation, int generation, boolean isDropped,
+        @Stored(orElse = "{}", omitDefault = true, last = true) JobMarks jobs) {
     public static final JsonCodec<LogHead> CODEC = JsonCodec.of("log-head", 1, LogHead.class);
 
     public LogHead {
         if (incarnation.isEmpty() || incarnation.contains("/") || generation < 0) {
             throw new IllegalArgumentException("incarnation='" + incarnation + "' generation=" + generation);
         }
+    }
+
+    public LogHead(String incarnation, int generation, boolean isDropped) {
+        this(incarnation, generation, isDropped, JobMarks.NONE);
+    }
+
+    public LogHead nextGeneration() {
+        return new LogHead(incarnation, generation + 1, isDropped, jobs);
+    }
+
+    /** The operation that gives a head other marks, if it is still as it was read. */
+    public static ZnodeOp mark(TablePath table, Versioned<LogHead> read, JobMarks marks) {
+        LogHead head = read.value();
+        return new ZnodeOp.SetData(table.log(),
+                new LogHead(head.incarnation, head.generation, head.isDropped, marks).encode(),
+                read.version());
     }
 
     /** The directory of one generation. */

@@ -5,6 +5,7 @@ import io.millrace.backup.format.SavedSystemTable;
 import io.millrace.catalog.access.Directory;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.DatabaseEntry;
+import io.millrace.catalog.definition.FillingViews;
 import io.millrace.catalog.definition.Renaming;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
@@ -82,6 +83,12 @@ record BackupChoice(Catalog catalog, Map<QualifiedName, Chosen> tables, Map<Stri
                                             why -> notices.add("Table " + table.name() + " is not saved: " + why),
                                             () -> add(new Chosen(table, name, List.of()), catalog, tables))));
         }
+        // A restore could not finish the job, and nothing would tell that rows are missing.
+        FillingViews.incomplete(catalog).forEach((name, view) -> {
+            if (tables.containsKey(name) && !view.innerTable().equals(Optional.of(name))) {
+                throw FillingViews.refusal(name, view);
+            }
+        });
         return new BackupChoice(catalog, tables, databases, SavedSystemTable.takenBy(elements),
                 notices);
     }

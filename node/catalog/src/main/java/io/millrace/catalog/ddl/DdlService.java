@@ -13,6 +13,7 @@ import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.DdlResult;
+import io.millrace.coordination.ddl.IndexedStatement;
 import io.millrace.coordination.ddl.LoggedStatement;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.FaultHandler;
@@ -26,8 +27,10 @@ import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.TypeName;
@@ -222,6 +225,38 @@ public final class DdlService {
                 e);
     }
 
+    /** Whether a node of the last release is left, running or stopped. */
+    public boolean hasNodesBehind() {
+        return !nodesBehind().isEmpty();
+    }
+
+    /**
+     * Logs that a view has its history, directly after this catalog and in one transaction with other operations. Does not wait for nodes.
+     *
+     * @param name that it gets; see {@link FillingViews#finish}
+     * @return false if nothing was written, because another statement came first or one of the operations does not fit
+     * @throws UserException the catalog refuses it
+     */
+    public boolean finishFilling(Catalog checked, TableEntry view, QualifiedName name, List<ZnodeOp> alongside,
+            Deadline deadline) {
+        DdlStatement statement = new DdlStatement.Rename(List.of(new DdlStatement.RenamePair(false, view.name(), name)),
+                null);
+        StatementTerms terms = StatementTerms.filling(view);
+        var _ = terms.apply(checked, statement);
+        boolean isLogged = log
+                .appendInPlace(checked.ddlIndex(), entry(statement, terms, FormatLevel.CURRENT), alongside, deadline)
+                .isPresent();
+        applier.wake();
+        return isLogged;
+    }
+
+    /** Waits until all live nodes have applied the statement that follows this index. */
+    public void awaitAfter(long index, Duration timeout) {
+        for (IndexedStatement next : log.read(index, 1)) {
+            await(next.index(), Deadline.after(ticker, timeout), timeout, "The statement is done, but ");
+        }
+    }
+
     /** Has every node delete the dropped tables whose time is over. Does not wait for them; harmless to repeat. */
     public void freeExpired(Instant now) {
         try {
@@ -325,7 +360,7 @@ public final class DdlService {
         Catalog checked = first;
         while (true) {
             long checkedIndex = checked.ddlIndex();
-            Optional<Long> index = appending(() -> log.appendInPlace(checkedIndex, entry, deadline));
+            Optional<Long> index = appending(() -> log.appendInPlace(checkedIndex, entry, guard.alongside(), deadline));
             if (index.isPresent()) {
                 return index.get();
             }

@@ -70,6 +70,7 @@ final class PreviousRelease {
 
     private Stream<String> lacksIn(Record node) {
         return switch (node) {
+            case DdlStatement.CreateMaterializedView view when view.populate() -> Stream.of("a job for POPULATE");
             case DdlStatement _,AlterAction _ -> statement(node.getClass().getSimpleName());
             case DdlStatement.Engine engine -> Stream.concat(unlisted("engine", engine.name()), arguments(engine));
             case DdlStatement.IndexDefinition index -> unlisted("index type", index.typeName());
@@ -91,7 +92,8 @@ final class PreviousRelease {
                     ? format(Settings.text(value))
                     : Stream.empty();
             case "skip_unavailable_parts", "iceberg_allow_repeated_rows", "wait_for_kafka",
-                    "wait_for_kafka_timeout_ms" ->
+                    "wait_for_kafka_timeout_ms", "wait_for_job", "max_job_rows_per_second",
+                    "allow_populate_into_non_empty_table" ->
                 Stream.of("the setting " + name);
             default -> unlisted("setting", name)
                     .filter(_ -> KafkaTableSettings.isKnown(name) || FormatSettings.isKnown(name));

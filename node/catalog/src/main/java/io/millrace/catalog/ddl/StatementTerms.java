@@ -4,6 +4,7 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.CatalogMachine;
 import io.millrace.catalog.definition.CatalogStep;
 import io.millrace.catalog.definition.DroppedTables;
+import io.millrace.catalog.definition.FillingViews;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableNames;
 import io.millrace.sql.syntax.AlterAction;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
@@ -25,6 +27,7 @@ import java.util.stream.Collectors;
  * keepUntilMs  DROP: the tables are kept for UNDROP
  * frees        DROP: deletes the kept tables with these UUIDs, and never a table that has one of the names now
  * fixesPaths   RENAME: {database} and {table} in ZooKeeper paths are replaced with the old names
+ * fills        RENAME: the view with this UUID has its history, and takes the place of a view with the new name. Format level 8
  * </pre>
  */
 record StatementTerms(Map<String, String> attributes) {
@@ -33,6 +36,7 @@ record StatementTerms(Map<String, String> attributes) {
     private static final String KEEP_UNTIL = "keepUntilMs";
     private static final String FREES = "frees";
     private static final String FIXES_PATHS = "fixesPaths";
+    private static final String FILLS = "fills";
     static final Duration KEEP_DROPPED = Duration.ofMinutes(8);
 
     StatementTerms {
@@ -70,6 +74,10 @@ record StatementTerms(Map<String, String> attributes) {
         if (freed != null) {
             return DroppedTables.free(catalog, table -> freed.contains(table.uuid().toString()));
         }
+        String filled = attributes.get(FILLS);
+        if (filled != null && statement instanceof DdlStatement.Rename rename) {
+            return FillingViews.finish(catalog, UUID.fromString(filled), rename.pairs().getFirst().to());
+        }
         CatalogStep step = CatalogMachine
                 .apply(attributes.containsKey(FIXES_PATHS) && statement instanceof DdlStatement.Rename rename
                         ? TableNames.withFixedPaths(catalog, rename)
@@ -85,6 +93,10 @@ record StatementTerms(Map<String, String> attributes) {
 
     static StatementTerms keepingUntil(long timeMs) {
         return new StatementTerms(Map.of(KEEP_UNTIL, Long.toString(timeMs)));
+    }
+
+    static StatementTerms filling(TableEntry view) {
+        return new StatementTerms(Map.of(FILLS, view.uuid().toString()));
     }
 
     static StatementTerms freeing(List<TableEntry> dropped) {

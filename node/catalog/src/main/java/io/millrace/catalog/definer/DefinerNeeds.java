@@ -1,6 +1,7 @@
 package io.millrace.catalog.definer;
 
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.FillingViews;
 import io.millrace.catalog.definition.ForwardingTables;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.ViewSources;
@@ -24,6 +25,14 @@ public final class DefinerNeeds {
      */
     public static void require(Principal definer, TableEntry view, Catalog catalog, List<String> columns) {
         ViewSources.of(view).ifPresent(source -> definer.require(toFeed(source)));
+        if (view.isFilling()) { // its job reads the parts behind a Distributed table as they are
+            FillingViews.readBy(view, catalog).stream().skip(1).forEach(stored -> {
+                definer.require(toFeed(stored));
+                definer.require(new Need(Privilege.SELECT,
+                        GrantTarget.table(Objects.requireNonNull(stored.database()), stored.name())));
+                definer.requireUnfiltered(stored.database(), stored.name());
+            });
+        }
         boolean replacesRows = view.refresh().filter(refresh -> !refresh.isAppend()).isPresent();
         Map<QualifiedName, List<String>> reaching = ForwardingTables.columnsWritten(view.name(), columns, catalog);
         for (QualifiedName target : ForwardingTables.of(view.name(), catalog).stream().skip(1).toList()) {

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * Format 4 is format 2 with the list {@code "functions"} (CREATE statements), which format 3 may have too.
  * Format 5 is format 4 with the list {@code "staged"}, which format 3 may have too: id, node, instance, held tables and a catalog.
  * Format 6 is format 5 with the list {@code "access"}, see {@link EntityCodec}. Format 3 never has it.
+ * From format level 8 on, a view may have {@code "history"} in any of them.
  */
 public final class CatalogCodec {
     private static final int FORMAT = 1;
@@ -126,6 +127,9 @@ public final class CatalogCodec {
                 .with("nextColumnId", table.nextColumnId())
                 .with("schemaVersion", table.schemaVersion())
                 .with("detached", table.isDetached());
+        if (table.history() != TableEntry.History.NONE) {
+            fields = fields.with("history", table.history().name());
+        }
         List<Fields> changes = table.columns()
                 .stream()
                 .flatMap(column -> column.typeChanges().stream().map(change -> encodeChange(column.id(), change)))
@@ -206,7 +210,10 @@ public final class CatalogCodec {
             columns.add(new CatalogColumn(id, column.declaredType(), column.written(), typeChanges(fields, id)));
         }
         return new TableEntry(create, fresh.kind(), columns, fields.intValue("nextColumnId"),
-                fields.intValue("schemaVersion"), fields.booleanValue("detached"));
+                fields.intValue("schemaVersion"), fields.booleanValue("detached"))
+                .with(fields.optionalString("history")
+                        .map(TableEntry.History::valueOf)
+                        .orElse(TableEntry.History.NONE));
     }
 
     private static Fields encodeChange(int columnId, TypeChange change) {

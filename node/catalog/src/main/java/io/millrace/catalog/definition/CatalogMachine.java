@@ -26,6 +26,12 @@ public final class CatalogMachine {
 
     /** @throws UserException when the statement is invalid; the catalog stays as it was */
     public static CatalogStep apply(Catalog catalog, DdlStatement statement) {
+        CatalogStep step = stepOf(catalog, statement);
+        FillingViews.check(catalog, step);
+        return step;
+    }
+
+    private static CatalogStep stepOf(Catalog catalog, DdlStatement statement) {
         return switch (statement) {
             case DdlStatement.CreateDatabase s -> createDatabase(catalog, s);
             case DdlStatement.CreateTable s ->
@@ -241,7 +247,7 @@ public final class CatalogMachine {
         TableEntry before = catalog.require(s.name());
         TableEntry after = before;
         for (AlterAction action : s.actions()) {
-            after = Alteration.apply(after, action);
+            after = Alteration.apply(after, action).with(before.history());
         }
         if (after.equals(before)) {
             return unchanged(catalog);

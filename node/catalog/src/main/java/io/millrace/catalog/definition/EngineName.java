@@ -89,7 +89,7 @@ public enum EngineName {
     }
 
     /** @throws UserException UNKNOWN_STORAGE (56) */
-    static EngineName require(String text) {
+    public static EngineName require(String text) {
         if (text.equals("S3") || text.equals("S3Queue")) {
             throw new UserException(ErrorCode.UNKNOWN_STORAGE, "The table engine " + text
                     + " is not supported. Read with"

@@ -40,10 +40,6 @@ final class TableEntries {
     }
 
     private static List<TableEntry> materializedView(DdlStatement.CreateMaterializedView s) {
-        if (s.populate()) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    "POPULATE cannot be run from the DDL log");
-        }
         if (s.refresh() == null && ViewSources.of(s.query()).isEmpty()) {
             throw new UserException(ErrorCode.QUERY_NOT_ALLOWED,
                     "Materialized view " + s.name() + " reads from no table, so no insert could ever run it");
@@ -67,7 +63,7 @@ final class TableEntries {
         return entry(new DdlStatement.CreateMaterializedView(false, s.ifNotExists(), s.name(), s.uuid(), s.cluster(),
                 target, s.definition(), DdlStatement.Storage.NONE, false, s.refresh(), s.query(), s.comment(),
                 s.security()),
-                TableKind.MATERIALIZED_VIEW);
+                TableKind.MATERIALIZED_VIEW).with(s.populate() ? TableEntry.History.FILLING : TableEntry.History.NONE);
     }
 
     /** The hidden table of a materialized view created with an engine. */
@@ -137,6 +133,7 @@ final class TableEntries {
     static TableEntry renamed(TableEntry t, QualifiedName to) {
         DdlStatement.CreateTableOrView old = t.statement();
         DdlStatement create = old.with(to, old.definition(), old.storage(), old.comment());
-        return new TableEntry(create, t.kind(), t.columns(), t.nextColumnId(), t.schemaVersion(), t.isDetached());
+        return new TableEntry(create, t.kind(), t.columns(), t.nextColumnId(), t.schemaVersion(), t.isDetached())
+                .with(t.history());
     }
 }

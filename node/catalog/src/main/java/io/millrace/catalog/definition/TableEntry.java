@@ -22,15 +22,30 @@ import org.jspecify.annotations.Nullable;
  * @param schemaVersion 0 at creation, one more with each ALTER
  * @param isDetached it exists and keeps its data, but cannot be used until ATTACH
  * @param unread what is stored of a table of kind {@link TableKind#UNREADABLE}, of which {@code create} has the name alone
+ * @param history whether a job gives a materialized view the older rows of its source
  */
 public record TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn> columns, int nextColumnId,
         int schemaVersion,
-        boolean isDetached, @Nullable UnreadDefinition unread) {
+        boolean isDetached, @Nullable UnreadDefinition unread, History history) {
+    /** Format level 8 has the last two. */
+    public enum History {
+        NONE,
+        /** The job has not ended. Inserts do not run the view. */
+        FILLING,
+        FILLED
+    }
+
     public TableEntry {
         columns = List.copyOf(columns);
         if ((kind == TableKind.UNREADABLE) != (unread != null)) {
             throw new IllegalArgumentException("kind=" + kind + " unread=" + unread);
         }
+    }
+
+    public TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn> columns, int nextColumnId,
+            int schemaVersion,
+            boolean isDetached, @Nullable UnreadDefinition unread) {
+        this(create, kind, columns, nextColumnId, schemaVersion, isDetached, unread, History.NONE);
     }
 
     TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn> columns, int nextColumnId, int schemaVersion,
@@ -185,6 +200,14 @@ public record TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn
     }
 
     TableEntry detached(boolean detached) {
-        return new TableEntry(create, kind, columns, nextColumnId, schemaVersion, detached, unread);
+        return new TableEntry(create, kind, columns, nextColumnId, schemaVersion, detached, unread, history);
+    }
+
+    public boolean isFilling() {
+        return history == History.FILLING;
+    }
+
+    TableEntry with(History other) {
+        return new TableEntry(create, kind, columns, nextColumnId, schemaVersion, isDetached, unread, other);
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.catalog.definer.Definers;
 import io.millrace.catalog.definer.ViewErrors;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.ViewSources;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
@@ -123,11 +124,33 @@ public final class InsertPlans {
     public TableWriter writer(TableEntry entry, TableWriter.Options options) {
         ViewErrors errors = ViewErrors.ofStatement(tables.catalog());
         try {
-            TableWriter writer = new TableWriter(planOf(entry), shards, options, services.storage().ticker());
+            TableWriter writer = new TableWriter(new PlansOf(entry), shards, options, services.storage().ticker());
             writer.setViewErrors(errors);
             return writer;
         } catch (UserException e) {
             throw errors.shown(e);
+        }
+    }
+
+    private final class PlansOf implements TableWriter.Replanning {
+        private final TableEntry table;
+
+        PlansOf(TableEntry table) {
+            this.table = table;
+        }
+
+        @Override
+        public InsertPlan newest() {
+            return planOf(table);
+        }
+
+        @Override
+        public boolean missesFilledView(InsertPlan plan) {
+            return tables.catalog()
+                    .tables()
+                    .filter(view -> view.history() == TableEntry.History.FILLED && !view.isDetached()
+                            && !plan.runs(view.uuid()))
+                    .anyMatch(view -> plan.reaches(ViewSources.of(view).orElseThrow()));
         }
     }
 

@@ -2,6 +2,7 @@ package io.millrace.rebalance.job;
 
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.EngineArguments;
+import io.millrace.catalog.definition.FillingViews;
 import io.millrace.catalog.definition.MergeVariant;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
@@ -37,6 +38,8 @@ final class MoveRules {
     private final Set<UUID> refreshed = new HashSet<>();
     /** For a table that a view reads in its own shard, that view. */
     private final Map<UUID, TableEntry> joinedBy = new HashMap<>();
+    /** For a table that a job reads, the job's view. */
+    private final Map<QualifiedName, TableEntry> filling = new HashMap<>();
     private final Map<UUID, List<TableEntry>> distributedOver = new HashMap<>();
 
     MoveRules(Catalog catalog, Supplier<QueryContext> contexts) {
@@ -47,6 +50,9 @@ final class MoveRules {
     }
 
     private void note(TableEntry table) {
+        if (table.isFilling()) {
+            FillingViews.readBy(table, catalog).forEach(source -> filling.put(source, table));
+        }
         if (table.kind() == TableKind.DISTRIBUTED) {
             ShardingKey.tableBehind(catalog, table)
                     .ifPresent(behind -> distributedOver.computeIfAbsent(behind.uuid(), _ -> new ArrayList<>())
@@ -74,6 +80,11 @@ final class MoveRules {
     /** Whether all shards hold the same rows of it. */
     boolean isCommon(TableEntry table) {
         return ShardPaths.isOneLog(table);
+    }
+
+    /** A view whose job reads the table. No rows can leave a shard until it has ended. */
+    Optional<TableEntry> fillingFrom(TableEntry table) {
+        return Optional.ofNullable(filling.get(table.name()));
     }
 
     /** Whether each refresh replaces its rows, in every shard. */

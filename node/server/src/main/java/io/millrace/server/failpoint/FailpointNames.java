@@ -7,6 +7,7 @@ import io.millrace.coordination.commit.CommitFailpoints;
 import io.millrace.coordination.failpoint.DeclaredFailpoints;
 import io.millrace.coordination.fence.FenceFailpoints;
 import io.millrace.coordination.oncluster.OnClusterFailpoints;
+import io.millrace.database.job.JobFailpoints;
 import io.millrace.database.refresh.RefreshFailpoints;
 import io.millrace.database.table.kafka.ProduceFailpoints;
 import io.millrace.database.table.newfield.NewColumnFailpoints;
@@ -48,7 +49,7 @@ public final class FailpointNames {
             IcebergFailpoints.class,
             NewColumnFailpoints.class,
             CutFailpoints.class, BackupFailpoints.class, RestoreFailpoints.class,
-            RefreshFailpoints.class, OnClusterFailpoints.class,
+            RefreshFailpoints.class, JobFailpoints.class, OnClusterFailpoints.class,
             ZkRecoveryFailpoints.class, StartFailpoints.class);
 
     private static final SortedSet<String> ALL = find();

@@ -4,7 +4,9 @@ import io.millrace.catalog.ddl.CatalogHolder;
 import io.millrace.coordination.oncluster.ClusterQueueRunner;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.activity.Activity;
+import io.millrace.database.job.Jobs;
 import io.millrace.database.refresh.RefreshCommands;
+import io.millrace.database.statement.StatementTask;
 import io.millrace.database.statement.StatementTasks;
 import io.millrace.database.statement.access.ChangeAccess;
 import io.millrace.database.statement.access.ShowRights;
@@ -72,8 +74,10 @@ final class NodeStatements {
     private final LiveTables tables;
     private final StorageServices storage;
     private final Ticker ticker;
+    private final Jobs jobs;
 
-    NodeStatements(CatalogHolder catalog, LiveTables tables, StorageServices storage) {
+    NodeStatements(CatalogHolder catalog, LiveTables tables, StorageServices storage, Jobs jobs) {
+        this.jobs = jobs;
         this.catalog = catalog;
         this.tables = tables;
         this.storage = storage;
@@ -87,13 +91,14 @@ final class NodeStatements {
     /** Before all others, which act on this node or its shard. */
     void addOnCluster(ShardChanges changes) {
         tasks.add(AccessStatement.class, new ChangeAccess(changes.logged()));
+        tasks.add(DdlStatement.class, jobs.refusals());
         tasks.add(Statement.class, new AllNodes(changes.logged(), tasks));
         tasks.add(Statement.class, new AllShards(changes));
     }
 
     void addQueries(Activity activity, AccessListing access) {
         tasks.add(Statement.SelectStatement.class,
-                new OwnShardNotice(new SelectRows(tables), storage.topologies(), catalog::catalog));
+                new OwnShardNotice(jobs.withNotices(new SelectRows(tables)), storage.topologies(), catalog::catalog));
         tasks.add(Statement.Explain.class, new ExplainStatement(tables));
         tasks.add(Statement.Use.class, new UseDatabase(tables));
         tasks.add(Statement.SetSettings.class, new SetInSession(tables.principals()));
@@ -121,7 +126,8 @@ final class NodeStatements {
         tasks.add(Statement.CheckTable.class, new TableCheck(targets));
         tasks.add(Statement.Kill.class, new KillMutation(targets));
         tasks.add(DdlStatement.class, temporary);
-        Population population = new Population(catalog, tables, logged.services().server().definers(), logged);
+        Population inexact = new Population(catalog, tables, logged.services().server().definers(), logged);
+        StatementTask<DdlStatement.CreateMaterializedView> population = jobs.populate(logged, inexact);
         tasks.add(DdlStatement.class, new PartialFill(logged, population));
         tasks.add(DdlStatement.class, new ShardedDdl(changes, population));
         tasks.add(DdlStatement.class, new SmallTableChange(targets, tables));
@@ -132,6 +138,7 @@ final class NodeStatements {
         tasks.add(DdlStatement.AlterTable.class, new AlterRows(targets, logged.ddl()));
         tasks.add(DdlStatement.AlterTable.class, new AlterTable(targets, parts, logged));
         tasks.add(DdlStatement.CreateMaterializedView.class, population);
+        tasks.add(DdlStatement.CreateMaterializedView.class, inexact);
         tasks.add(DdlStatement.class, logged);
     }
 

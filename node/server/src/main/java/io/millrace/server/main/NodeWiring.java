@@ -191,7 +191,7 @@ final class NodeWiring {
         start.keep(parts.orders)
                 .start(new OnClusterExecution(changes, parts.resources, parts.position::appliedIndex),
                         opened.applier()::wake);
-        NodeStatements kinds = new NodeStatements(catalog, tables, parts.services.storage());
+        NodeStatements kinds = new NodeStatements(catalog, tables, parts.services.storage(), parts.jobs);
         kinds.addOnCluster(changes);
         kinds.tasks().add(RestoreReplica.ACTIONS, rebuild.statement());
         kinds.addQueries(parts.activity, parts.listing);

@@ -34,6 +34,7 @@ import io.millrace.database.file.NodeFiles;
 import io.millrace.database.gauge.KafkaGauges;
 import io.millrace.database.gauge.TableGauges;
 import io.millrace.database.gauge.TierGauges;
+import io.millrace.database.job.Jobs;
 import io.millrace.database.meter.MeterList;
 import io.millrace.database.refresh.Refreshes;
 import io.millrace.database.resource.CpuShare;
@@ -112,6 +113,7 @@ final class TableWiring {
     final TableLifecycle lifecycle;
     final QueryResources resources;
     final Refreshes refreshes;
+    final Jobs jobs;
     final TableServices services;
     final DdlPosition position;
     final ClusterQueueRunner orders;
@@ -189,12 +191,14 @@ final class TableWiring {
                 new TemporaryDisk(config.temporaryPath(), config.maxTemporaryBytes(), config.keepFreeBytes())
                         .shownIn(meters));
         refreshes = new Refreshes(live, services, current, resources, meters);
+        jobs = new Jobs(live, current, resources);
         running = new RunningNode(start.inForce(), catalog, live, services, cluster.members, refreshes,
                 cluster.adopted.orElse(List.of()));
         shards = new ShardWatch(() -> running.shardWarnings().stream().map(ShardWarning::message).toList());
         lifecycle = new TableLifecycle(live, changed -> {
             topologies.tablesChanged();
             refreshes.follow(changed);
+            jobs.follow(changed);
             shards.wake();
         });
         activity = Activity.of(() -> start.inForce().get().database());
@@ -207,7 +211,7 @@ final class TableWiring {
         systemTables.add(AuditTables.of(config.nodeName(), start.audit()));
         systemTables.add(AccessTables.of(listing));
         systemTables.add(LimitTables.of(principals, activity));
-        systemTables.add(List.of(BackgroundTaskTable.of(start.loops())));
+        systemTables.add(List.of(BackgroundTaskTable.of(start.loops()), jobs.table()));
         FeatureContext context = new FeatureContext(live, services, catalog::catalog, running, resources, cuts,
                 heldCuts, meters);
         features.forEach(feature -> feature.register(context, registry));
@@ -282,6 +286,7 @@ final class TableWiring {
         cluster.unlessRescued(() -> log.watch(applier::wake)).ifPresent(start::keep);
         cluster.unlessRescued(() -> cluster.members.watch(shards::wake)).ifPresent(start::keep);
         startMaintenance(ddl);
+        start.keep(jobs).start(ddl);
         start.keep(asyncInserts);
         start.keep(storage.calls()).followDdl(position::appliedIndex);
         isOpen = true;

@@ -78,6 +78,7 @@ final class DocumentedStepsTest {
             new Protocol("iceberg", "node/lake/src/main/java/io/millrace/lake/table", "Steps"),
             new Protocol("columns", "node/database/src/main/java/io/millrace/database/table/newfield", "Steps"),
             new Protocol("refresh", "node/database/src/main/java/io/millrace/database/refresh", "Steps of a refresh"),
+            new Protocol("job", "node/database/src/main/java/io/millrace/database/job", "Steps"),
             new Protocol("order", "coordination/src/main/java/io/millrace/coordination/oncluster", "Steps"),
             new Protocol("fence", "coordination/src/main/java/io/millrace/coordination/fence", "Steps"),
             new Protocol("commit", "coordination/src/main/java/io/millrace/coordination/commit", "Steps"),

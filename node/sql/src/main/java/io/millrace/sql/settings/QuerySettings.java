@@ -527,6 +527,13 @@ public final class QuerySettings {
             "stream_like_engine_allow_direct_select", false, "Allow SELECT straight from a Kafka table.");
     public static final SettingKey<Duration> STREAM_POLL_TIMEOUT_MS = millis("stream_poll_timeout_ms", 500,
             "Timeout of one poll; a Kafka table reads it from the default profile.");
+    public static final SettingKey<Boolean> WAIT_FOR_JOB = bool("wait_for_job", true,
+            "A statement that starts a job, such as POPULATE, answers only when the job has ended.");
+    public static final SettingKey<Long> MAX_JOB_ROWS_PER_SECOND = unsigned("max_job_rows_per_second", 0,
+            "How fast a job reads the rows that each shard had at its start; 0 is no limit.");
+    public static final SettingKey<Boolean> ALLOW_POPULATE_INTO_NON_EMPTY_TABLE = bool(
+            "allow_populate_into_non_empty_table", false,
+            "POPULATE with TO may add to a table that has rows. None of them may be rows that the view would give.");
     public static final SettingKey<Boolean> WAIT_FOR_KAFKA = bool("wait_for_kafka", false,
             "The query sees every message that the topics of its tables held when it began.");
     public static final SettingKey<Duration> WAIT_FOR_KAFKA_TIMEOUT_MS = millis("wait_for_kafka_timeout_ms", 30_000,

@@ -2,13 +2,17 @@ package io.millrace.storage.mergescheduler;
 
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.table.JobCursor;
+import io.millrace.coordination.table.JobMarks;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Which parts of one table this node is merging, and whether it may merge at all. For any thread. */
 final class MergeClaims {
@@ -19,6 +23,8 @@ final class MergeClaims {
     /** The claimed parts that are being moved to another disk. */
     private final Set<PartId> relocated = new HashSet<>();
     private final List<Reservation> reservations = new ArrayList<>();
+    /** As this node last saw them. They save work; the commit checks the newest ones. */
+    private JobMarks jobs = JobMarks.NONE;
     private volatile boolean isStopped;
     private volatile boolean isClosed;
 
@@ -57,9 +63,25 @@ final class MergeClaims {
     }
 
     synchronized boolean isFree(PartFact part) {
-        return !claimed.contains(part.partId()) && reservations.stream()
+        return !claimed.contains(part.partId()) && jobsAllowMerge(part, part) && reservations.stream()
                 .noneMatch(blocks -> blocks.partition().equals(part.tablePartition())
                         && part.minBlock() <= blocks.lastBlock());
+    }
+
+    /** @return whether that changes what may be merged */
+    synchronized boolean follow(String job, Optional<JobCursor> cursor) {
+        Function<JobCursor, List<Long>> round = each -> List.of(each.doneUpTo(), each.upTo());
+        boolean isOther = !jobs.cursorOf(job).map(round).equals(cursor.map(round));
+        jobs = cursor.isPresent() ? jobs.with(cursor.get()) : jobs.without(job);
+        return isOther;
+    }
+
+    synchronized boolean jobsAllowMerge(PartFact first, PartFact last) {
+        return jobs.allowsMerge(first.minBlock(), last.maxBlock());
+    }
+
+    synchronized boolean jobsAllowDrop(PartFact part) {
+        return jobs.allowsDrop(part.maxBlock());
     }
 
     void setStopped(boolean stopped) {

@@ -13,9 +13,12 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.oncluster.ClusterTask;
+import io.millrace.coordination.table.JobMarks;
+import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.TableReplica;
@@ -35,6 +38,7 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,9 +97,10 @@ final class MergePublisher {
                 Map<String, Integer> versions = catchUp(
                         hasMutations ? List.of(partition, TableStorage.MUTATIONS) : List.of(partition)); // step 2
                 requireNeighbours(replica.storage().index(), sources);
+                ZnodeOp jobs = checkOfJobs(marks -> mayReplace(marks, sources, result), SourcesGoneException::new);
                 confirmation.run();
                 context.reach(stops.afterCheck());
-                return append(entry, versions); // step 3
+                return append(entry, versions, List.of(jobs)); // step 3
             });
         } catch (RuntimeException | Error e) {
             if (mayBeLogged) {
@@ -109,6 +114,23 @@ final class MergePublisher {
         context.reach(stops.afterCommit());
         awaitVisible(logIndex); // step 4
         context.reach(stops.afterApply());
+    }
+
+    /** A job finds its place in a copy with the same rows too, such as the result of a repair. */
+    private static boolean mayReplace(JobMarks jobs, List<PartFact> sources, Optional<PartFact> result) {
+        PartFact first = sources.getFirst();
+        return jobs.allowsMerge(first.minBlock(), sources.getLast().maxBlock()) || (sources.size() == 1
+                && result.filter(copy -> copy.contentChecksum().equals(first.contentChecksum())).isPresent());
+    }
+
+    /** An operation that fails if the marks of jobs change after they have allowed this entry. */
+    private ZnodeOp checkOfJobs(Predicate<JobMarks> allows, Supplier<RuntimeException> refusal) {
+        Versioned<LogHead> head = new Tables(context.replicas().znodes()).head(replica.path())
+                .orElseThrow(() -> new TableGoneException(replica.path()));
+        if (!allows.test(head.value().jobs())) {
+            throw refusal.get();
+        }
+        return new ZnodeOp.Check(replica.path().log(), head.version());
     }
 
     /** @throws SourcesGoneException unless the sources are exactly the parts of the set in their block range */
@@ -155,11 +177,14 @@ final class MergePublisher {
         if (parts.isEmpty()) {
             return Optional.of(parts);
         }
+        ZnodeOp jobs = checkOfJobs(marks -> parts.stream().allMatch(part -> marks.allowsDrop(part.maxBlock())),
+                () -> new UserException(ErrorCode.HAVE_DEPENDENT_OBJECTS,
+                        "The parts are not dropped, because a job has still to read them; see system.jobs"));
         confirmation.run();
         context.reach(MergeFailpoints.AFTER_CHOICE);
         String token = "drop-" + context.replicas().partIds().get();
         Optional<Long> logIndex = append(new LogEntry.PartsDropped(token, replica.replica(), ids(parts), reason),
-                versions, ClusterTask.marks()); // step 2
+                versions, Stream.concat(ClusterTask.marks().stream(), Stream.of(jobs)).toList()); // step 2
         logIndex.ifPresent(this::awaitVisible);
         return logIndex.map(_ -> parts);
     }

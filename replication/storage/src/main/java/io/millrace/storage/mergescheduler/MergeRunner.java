@@ -33,9 +33,9 @@ final class MergeRunner {
     /** How a merge ended, unless it failed. */
     enum Outcome {
         COMMITTED,
-        /** A source is being merged here, or is not on enough replicas yet. */
+        /** A source is being merged here, is being read by a job, or is not on enough replicas yet. */
         NOT_NOW,
-        /** Another merge or a drop took a source, or a mutation was killed. */
+        /** Another merge, a drop or a job took a source, or a mutation was killed. */
         OVERTAKEN
     }
 
@@ -88,6 +88,9 @@ final class MergeRunner {
             List<PartFact> facts = sources.stream()
                     .map(id -> index.find(id).orElseThrow(SourcesGoneException::new).fact())
                     .toList();
+            if (reason != RunningMerge.Reason.REPAIR && !claims.jobsAllowMerge(facts.getFirst(), facts.getLast())) {
+                return Outcome.NOT_NOW;
+            }
             List<PartId> read = reason == RunningMerge.Reason.REPAIR
                     ? index.wholeCover(sources.getFirst()).stream().map(PartRecord::partId).toList()
                     : sources;

@@ -342,8 +342,7 @@ final class MergeScheduler {
         runs.add(new ArrayList<>());
         for (PartRecord part : parts) {
             Optional<VisiblePart> here = index.describe(part.partId());
-            if (!runs.getLast().isEmpty()
-                    && !runs.getLast().getLast().fact().coldDisk().equals(part.fact().coldDisk())) {
+            if (!runs.getLast().isEmpty() && !mayJoin(runs.getLast().getLast().fact(), part.fact())) {
                 runs.add(new ArrayList<>());
             }
             if (here.isPresent() && isMergeable(here.get(), current)) {
@@ -366,6 +365,10 @@ final class MergeScheduler {
             sources = within.apply(context.limits().totalBytes());
         }
         return sources.stream().map(VisiblePart::fact).toList();
+    }
+
+    private boolean mayJoin(PartFact first, PartFact second) {
+        return first.coldDisk().equals(second.coldDisk()) && claims.jobsAllowMerge(first, second);
     }
 
     private boolean isMergeable(VisiblePart here, MergeRecipe current) {

@@ -2,6 +2,7 @@ package io.millrace.storage.mergescheduler;
 
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.table.JobCursor;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.MergeRule;
@@ -174,6 +175,18 @@ public final class TableMerges implements AutoCloseable {
 
     public boolean isStopped() {
         return !claims.isRunning();
+    }
+
+    /** Keeps merges from starting that the job's cursor would not let commit. Empty when the job has ended. */
+    public void follow(String job, Optional<JobCursor> cursor) {
+        if (claims.follow(job, cursor)) {
+            reconsider();
+        }
+    }
+
+    /** Whether a job has still to read the part, as far as this node knows. */
+    public boolean isAwaitedByJob(PartFact part) {
+        return !claims.jobsAllowDrop(part);
     }
 
     /** Looks at all table partitions again. Call it when the merge settings have changed. */

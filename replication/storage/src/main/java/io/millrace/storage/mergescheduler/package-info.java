@@ -64,6 +64,9 @@
  * A merge first waits, for a limited time, until another live replica has all sources and so could repair the result. A cold result needs no
  * such replica, and is never repaired.
  *
+ * <p>While a job reads the table, merges and drops check its cursor in the log head. No merge joins parts that it has read with others, and
+ * those of its present round are not replaced.
+ *
  * <h2>After a crash</h2>
  * Unfinished files are deleted at startup. The log decides whether a prepared result is kept, as for the parts of an insert, also when the
  * outcome of step 3 is unknown. Nothing else is durable: the merge is chosen again.

@@ -67,7 +67,7 @@ public final class NewTree {
     private void roll(TablePath table, Znode znode, String token) {
         LogHead head = LogHead.CODEC.parse(znode.text(), table.log());
         if (!head.isDropped()) {
-            beginGeneration(table, new LogHead(head.incarnation(), head.generation() + 1, false), List.of(), token);
+            beginGeneration(table, head.nextGeneration(), List.of(), token);
         }
     }
 

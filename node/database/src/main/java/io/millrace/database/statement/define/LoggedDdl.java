@@ -46,6 +46,16 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
 
     @Override
     public QueryResult run(DdlStatement written, StatementCall call) {
+        runAs(written, UnaryOperator.identity(), DdlGuard.NONE, call);
+        return call.done();
+    }
+
+    /**
+     * Checks the rights for a statement, and logs another form of it.
+     *
+     * @param further is asked last
+     */
+    public void runAs(DdlStatement written, UnaryOperator<DdlStatement> toLog, DdlGuard further, StatementCall call) {
         QueryContext context = call.context();
         String database = context.currentDatabase();
         DdlStatement statement = completed(withSecurity(written, context), database);
@@ -56,7 +66,7 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "ATTACH DATABASE is not supported");
         }
         Runnable execution = () -> discreetly(statement, context,
-                () -> execute(statement, database, timeout(context), context));
+                () -> execute(statement, toLog, further, context));
         if (statement instanceof DdlStatement.AlterTable alter) {
             Catalog now = catalog.catalog();
             now.attached(alter.name().inDatabase(database))
@@ -65,7 +75,6 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         } else {
             execution.run();
         }
-        return call.done();
     }
 
     public StorageServices storage() {
@@ -122,7 +131,10 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         }
     }
 
-    private void execute(DdlStatement statement, String database, Duration timeout, QueryContext context) {
+    private void execute(DdlStatement statement, UnaryOperator<DdlStatement> toLog, DdlGuard further,
+            QueryContext context) {
+        String database = context.currentDatabase();
+        Duration timeout = timeout(context);
         SettingValues settings = context.settings();
         // IF NOT EXISTS leaves a table that is there alone, with its rows.
         boolean isThere = statement instanceof DdlStatement.CreateTable create && create.ifNotExists()
@@ -141,7 +153,7 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         DdlGuard guard = guard(context).and((before, step) -> {
             StatementNeeds.recheck(statement, step, new RequestScope(context, before, tables::collections));
             guards.forEach(each -> each.check(before, step));
-        });
+        }).and(further);
         UnaryOperator<DdlStatement> run = each -> {
             DdlStatement done = ddl.execute(nested.flatten(inferred.complete(TableArguments.qualify(each, database))),
                     database, timeout,
@@ -158,7 +170,8 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         }
         boolean isSync = settings.get(QuerySettings.DATABASE_ATOMIC_WAIT_FOR_DROP_AND_DETACH_SYNCHRONOUSLY);
         DdlStatement logged = run.apply(
-                statement instanceof DdlStatement.Drop drop && (isSync || isDiskFull()) ? drop.withSync() : statement);
+                statement instanceof DdlStatement.Drop drop && (isSync || isDiskFull()) ? drop.withSync()
+                        : toLog.apply(statement));
         if (!isThere && statement instanceof DdlStatement.CreateTable create
                 && create.as() instanceof DdlStatement.CreateSource.OfQuery query && query.withRows()
                 && !wasOvertaken(logged)) {

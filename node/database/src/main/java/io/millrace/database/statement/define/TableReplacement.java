@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * CREATE OR REPLACE TABLE … AS SELECT. The new table is filled under another name, so the query can read the old one, and a failure
  * leaves the old one as it is. Used by one thread.
  */
-record TableReplacement(DdlStatement.CreateTable create, Query query) {
+public record TableReplacement(DdlStatement.CreateTable create, Query query) {
     /** Empty if no table is replaced, or if two tables could not have this definition at once. */
     static Optional<TableReplacement> of(DdlStatement statement, Catalog catalog, String database) {
         if (!(statement instanceof DdlStatement.CreateTable create)
@@ -28,12 +28,16 @@ record TableReplacement(DdlStatement.CreateTable create, Query query) {
                 || create.mode() == DdlStatement.CreateMode.CREATE || create.ifNotExists() || create.uuid() != null) {
             return Optional.empty();
         }
-        boolean namesPlace = Stream.ofNullable(create.storage().engine())
+        return catalog.attached(create.name().inDatabase(database))
+                .filter(old -> !namesPlace(create.storage()) && old.unread() == null)
+                .map(_ -> new TableReplacement(create, query));
+    }
+
+    /** Whether the engine names a place that a second table could not have too. */
+    public static boolean namesPlace(DdlStatement.Storage storage) {
+        return Stream.ofNullable(storage.engine())
                 .flatMap(engine -> engine.argumentList().stream().limit(1))
                 .anyMatch(first -> first instanceof Literal.StringLiteral path && !path.value().contains("{uuid}"));
-        return catalog.attached(create.name().inDatabase(database))
-                .filter(old -> !namesPlace && old.unread() == null)
-                .map(_ -> new TableReplacement(create, query));
     }
 
     /** @param tidy drops the table under the other name, for which the author needs no right */

@@ -10,20 +10,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Small blocks put together, counted while they are held. Owned by one insert. */
-final class BlockGatherer {
+public final class BlockGatherer {
     private final Schema schema;
     private final Allowance allowance;
     private final List<List<Column>> columns = new ArrayList<>();
     private int rowCount;
     private long sizeBytes;
 
-    BlockGatherer(Schema schema, Allowance allowance) {
+    public BlockGatherer(Schema schema, Allowance allowance) {
         this.schema = schema;
         this.allowance = allowance;
         schema.fields().forEach(field -> columns.add(new ArrayList<>()));
     }
 
-    void add(Block block) {
+    public void add(Block block) {
         allowance.hold(block.sizeBytes());
         sizeBytes += block.sizeBytes();
         rowCount += block.rowCount();
@@ -32,16 +32,16 @@ final class BlockGatherer {
         }
     }
 
-    int rowCount() {
+    public int rowCount() {
         return rowCount;
     }
 
-    long sizeBytes() {
+    public long sizeBytes() {
         return sizeBytes;
     }
 
     /** All rows; they count as held until {@link #clear}. */
-    Block take() {
+    public Block take() {
         List<Column> joined = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
             List<Column> pieces = columns.get(i);

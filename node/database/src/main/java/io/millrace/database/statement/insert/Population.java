@@ -30,13 +30,16 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * CREATE MATERIALIZED VIEW … POPULATE. The source is read as it was before the view existed, so no row arrives twice. As in ClickHouse,
+ * A POPULATE that no job can do. The source is read as it was before the view existed, so no row arrives twice. As in ClickHouse,
  * rows that are inserted while the view is being created are missed.
  */
 public record Population(CatalogHolder catalog, LiveTables tables, Definers definers,
         StatementTask<DdlStatement> ddl)
         implements
             StatementTask<DdlStatement.CreateMaterializedView> {
+    private static final String JOB_NEEDS = "if its source is a MergeTree table, its target is a MergeTree, Distributed, Null, Kafka or"
+            + " Iceberg table, and all nodes are upgraded";
+
     @Override
     public boolean takes(DdlStatement.CreateMaterializedView statement, QueryContext context) {
         return statement.populate();
@@ -49,7 +52,7 @@ public record Population(CatalogHolder catalog, LiveTables tables, Definers defi
                 .complete(written);
         if (s.target() != null) {
             throw new UserException(ErrorCode.SYNTAX_ERROR,
-                    "Syntax error: a materialized view cannot have both TO and POPULATE");
+                    "Syntax error: a materialized view can have both TO and POPULATE only " + JOB_NEEDS);
         }
         if (s.query() instanceof Query.Union) { // its later branches would be opened after the view exists
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "POPULATE with UNION is not supported");
@@ -62,6 +65,11 @@ public record Population(CatalogHolder catalog, LiveTables tables, Definers defi
                 false, null, s.query(), s.comment(), s.security());
         if (!s.orReplace() && catalog.catalog().entry(name).isPresent()) {
             return ddl.run(create, call);
+        }
+        if (context.usage().notices().isEmpty()) {
+            context.notice(
+                    name + " misses rows that are inserted while it is being created. POPULATE is an exact job only "
+                            + JOB_NEEDS + ".");
         }
         QueryContext asDefiner = asDefiner(s.security(), context);
         ViewSources.of(NameQualifier.qualify(s.query(), context.currentDatabase(), Set.of()))

@@ -16,7 +16,7 @@ import io.millrace.values.error.UserException;
  * A statement that creates a table in all shards and fills it from the rows of only one, although its text suggests all. POPULATE and
  * CREATE TABLE … AS SELECT with ON CLUSTER report this. Replacing a table is refused, since the other shards would lose their rows of it.
  *
- * @param population runs POPULATE
+ * @param population runs POPULATE, and takes the statements that it runs exactly
  */
 public record PartialFill(LoggedDdl logged, StatementTask<DdlStatement.CreateMaterializedView> population)
         implements
@@ -25,7 +25,8 @@ public record PartialFill(LoggedDdl logged, StatementTask<DdlStatement.CreateMat
     public boolean takes(DdlStatement statement, QueryContext context) {
         return switch (statement) {
             case DdlStatement.CreateMaterializedView s -> s.populate() && s.target() == null
-                    && (s.orReplace() || !exists(s.name(), context)) && missesShards(s.query(), context);
+                    && (s.orReplace() || !exists(s.name(), context)) && missesShards(s.query(), context)
+                    && !population.takes(s, context);
             case DdlStatement.CreateTable s when s.as() instanceof DdlStatement.CreateSource.OfQuery source ->
                 source.withRows()
                         && (exists(s.name(), context) ? s.mode() != DdlStatement.CreateMode.CREATE && !s.ifNotExists()

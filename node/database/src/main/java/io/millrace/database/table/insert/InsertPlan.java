@@ -1,6 +1,7 @@
 package io.millrace.database.table.insert;
 
 import io.millrace.catalog.definer.ViewErrors;
+import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.table.definition.Constraints;
 import io.millrace.database.table.definition.TargetColumns;
 import io.millrace.database.table.distributed.DistributedTarget;
@@ -11,6 +12,7 @@ import io.millrace.database.table.engine.TableWrite;
 import io.millrace.formats.input.OmittedMask;
 import io.millrace.ingest.block.ErrorPolicy;
 import io.millrace.sql.execution.CompiledView;
+import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.values.error.UserException;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -33,9 +36,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param columns null for a Kafka table that is consumed: its block is complete
  * @param constraints null for rows that are read again from Kafka
+ * @param ddlIndex of the catalog
  */
 public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nullable Constraints constraints,
-        List<View> views) {
+        List<View> views, long ddlIndex) {
     public InsertPlan {
         views = List.copyOf(views);
     }
@@ -44,11 +48,13 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
      * A materialized view and what its rows go into.
      *
      * @param distributed only for the way from a Distributed table to its destination, where the splitter divides the rows
+     * @param isFilled    a job has given it the rows that its source had before
      */
     record View(String name, String id, int version, CompiledView program, InsertPlan target,
-            Optional<ErrorPolicy> policy, Optional<DistributedTarget> distributed, Splitter splitter) {
+            Optional<ErrorPolicy> policy, Optional<DistributedTarget> distributed, Splitter splitter,
+            boolean isFilled) {
         View withTarget(InsertPlan other) {
-            return new View(name, id, version, program, other, policy, distributed, splitter);
+            return new View(name, id, version, program, other, policy, distributed, splitter, isFilled);
         }
 
         /** @param route of all the rows so far */
@@ -62,10 +68,24 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
         }
     }
 
-    /** Complete rows for one table. */
-    record Routed(TableEngine table, Block block, String viewPath, int viewVersion, Route route) {
+    /**
+     * Complete rows for one table.
+     *
+     * @param ddlIndex of the catalog whose views they go through
+     * @param witness  if views go without these rows because the table has them already, a check of that
+     */
+    record Routed(TableEngine table, Block block, String viewPath, int viewVersion, Route route, long ddlIndex,
+            Optional<ZnodeOp> witness) {
+        Routed(TableEngine table, Block block, String viewPath, int viewVersion, Route route, long ddlIndex) {
+            this(table, block, viewPath, viewVersion, route, ddlIndex, Optional.empty());
+        }
+
+        Routed witnessedBy(ZnodeOp check) {
+            return new Routed(table, block, viewPath, viewVersion, route, ddlIndex, Optional.of(check));
+        }
+
         Routed with(Block other) {
-            return new Routed(table, other, viewPath, viewVersion, route);
+            return new Routed(table, other, viewPath, viewVersion, route, ddlIndex, witness);
         }
 
         /** One block for all pieces with the same key, in the order of the first ones. */
@@ -93,20 +113,30 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
     }
 
     InsertPlan withViews(List<View> others) {
-        return new InsertPlan(table, columns, constraints, others);
+        return new InsertPlan(table, columns, constraints, others, ddlIndex);
     }
 
     /** The plan for one block. Without a splitter all rows stay with their writer. */
     InsertPlan splitBy(Splitter splitter) {
         return withViews(views.stream()
                 .map(view -> new View(view.name(), view.id(), view.version(), view.program(),
-                        view.target().splitBy(splitter), view.policy(), view.distributed(), splitter))
+                        view.target().splitBy(splitter), view.policy(), view.distributed(), splitter, view.isFilled()))
                 .toList());
     }
 
     /** All that rows can reach. */
     Stream<TableEngine> tables() {
         return Stream.concat(Stream.of(table), views.stream().flatMap(view -> view.target().tables()));
+    }
+
+    /** Whether the plan runs this view. */
+    public boolean runs(UUID view) {
+        return views.stream().anyMatch(each -> each.id().equals(view.toString()) || each.target().runs(view));
+    }
+
+    /** Whether rows can reach this table. */
+    public boolean reaches(QualifiedName name) {
+        return tables().anyMatch(each -> each.entry().name().equals(name));
     }
 
     /** Columns of the table, virtual ones included, that its views read. */
@@ -135,7 +165,7 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
             @Nullable List<ViewFailure> failures) {
         Block complete = complete(given, omitted);
         out.accept(new Routed(table, complete, path.stream().map(View::id).collect(Collectors.joining("/")),
-                path.isEmpty() ? 0 : path.getLast().version(), route));
+                path.isEmpty() ? 0 : path.getLast().version(), route, ddlIndex));
         pass(complete, path, route, out, failures);
     }
 

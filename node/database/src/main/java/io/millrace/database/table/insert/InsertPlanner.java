@@ -49,7 +49,7 @@ public final class InsertPlanner {
     private final ZoneId zone;
     private final Supplier<QueryContext> contexts;
     private final Definers definers;
-    private boolean skipsPausedViews;
+    private boolean isForChecks;
 
     public InsertPlanner(Catalog catalog, Function<TableEntry, TableEngine> live, TableResolver resolver, ZoneId zone,
             Supplier<QueryContext> contexts, Definers definers) {
@@ -61,9 +61,12 @@ public final class InsertPlanner {
         this.contexts = () -> BlockTime.applyTo(contexts.get());
     }
 
-    /** For plans that take no rows: a view whose definer lacks a right is no obstacle to a change of another. Returns this. */
+    /**
+     * For plans that take no rows. A view whose definer lacks a right is no obstacle to a change of another, and one that is being filled
+     * counts already. Returns this.
+     */
     public InsertPlanner forChecks() {
-        skipsPausedViews = true;
+        isForChecks = true;
         return this;
     }
 
@@ -131,6 +134,12 @@ public final class InsertPlanner {
                 .map(source -> view(view, live.apply(source), 0));
     }
 
+    /** For stored rows of a view's source, which go through this view alone. */
+    public InsertPlan planHistory(TableEntry view) {
+        TableEngine source = live.apply(catalog.require(ViewSources.of(view).orElseThrow()));
+        return new InsertPlan(source, null, null, List.of(view(view, source, 0)), catalog.ddlIndex());
+    }
+
     /** Where the rows of a refreshable view go. As in ClickHouse, the views of its target see them only with APPEND. */
     public InsertPlan planRefresh(TableEntry view) {
         checkRights(view);
@@ -163,12 +172,13 @@ public final class InsertPlanner {
         boolean hasViews = !isStream || depth == 0;
         List<InsertPlan.View> views = hasViews
                 ? catalog.viewsOf(table.name())
+                        .filter(view -> isForChecks || !view.isFilling())
                         .flatMap(view -> viewUnlessSkipped(view, engine, depth).stream())
                         .toList()
                 : List.of();
         Optional<InsertPlan.View> onward = TableArguments.destination(table).map(name -> forward(engine, name, depth));
         return new InsertPlan(engine, columns, new Constraints(table, contexts),
-                Stream.concat(onward.stream(), views.stream()).toList());
+                Stream.concat(onward.stream(), views.stream()).toList(), catalog.ddlIndex());
     }
 
     /** Buffer and Distributed work like a view that selects the columns which their destination takes. */
@@ -193,14 +203,14 @@ public final class InsertPlanner {
                 Optional.of(table)
                         .filter(it -> it.kind() == TableKind.DISTRIBUTED)
                         .map(it -> new DistributedTarget(catalog, it, contexts)),
-                Splitter.NONE);
+                Splitter.NONE, false);
     }
 
     private Optional<InsertPlan.View> viewUnlessSkipped(TableEntry view, TableEngine source, int depth) {
         try {
             return Optional.of(view(view, source, depth));
         } catch (UserException e) {
-            if (skipsPausedViews && Definers.isRefusal(e)) {
+            if (isForChecks && Definers.isRefusal(e)) {
                 return Optional.empty();
             }
             throw ViewErrors.inViews(view.uuid().toString(), String.valueOf(e.getMessage()), e);
@@ -218,7 +228,8 @@ public final class InsertPlanner {
             requireColumns(view, program.schema(), target);
         }
         return new InsertPlan.View(view.name().toString(), view.uuid().toString(), view.schemaVersion(), program,
-                target, view.query().flatMap(ViewErrorMode::of), Optional.empty(), Splitter.NONE);
+                target, view.query().flatMap(ViewErrorMode::of), Optional.empty(), Splitter.NONE,
+                view.history() == TableEntry.History.FILLED);
     }
 
     private static boolean selectsByPattern(Record node) {

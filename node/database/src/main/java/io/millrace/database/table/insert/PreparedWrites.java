@@ -94,7 +94,10 @@ final class PreparedWrites implements PreparedInsert {
         this.rules = rules;
         this.outboxes = new OutboxWrites();
         this.holders = new Participants(storage.context(), storage.calls(), token);
-        this.guard = requireOpen(block.isOwnShardClosed()).and(placements);
+        this.guard = requireOpen(block.isOwnShardClosed()).and(placements)
+                .and(RepeatedBlocks.guardOf(routed))
+                .and(shards.viewsGuard(
+                        routed.stream().mapToLong(InsertPlan.Routed::ddlIndex).min().orElse(Long.MAX_VALUE)));
         try {
             block.requireShards(isFromKafka);
             this.parts = prepare(token, block, new Shipment.Terms(isFromKafka, ranges, rules.maxPartitions(),
@@ -304,6 +307,11 @@ final class PreparedWrites implements PreparedInsert {
     /** Only for a block without rows for a KeeperMap. */
     void alsoCommit(GatheredHashes hashes) {
         parts.alsoCommit(hashes::nextTry);
+    }
+
+    /** It is asked only if there are parts. */
+    void alsoGuardBy(CommitGuard further) {
+        parts.guardBy(guard.and(further));
     }
 
     KeeperWrites keeper() {

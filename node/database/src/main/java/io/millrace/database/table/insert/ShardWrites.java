@@ -2,6 +2,7 @@ package io.millrace.database.table.insert;
 
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
+import io.millrace.coordination.commit.ViewsGuard;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.database.table.definition.StorageServices;
@@ -92,6 +93,10 @@ public final class ShardWrites {
         });
     }
 
+    ViewsGuard viewsGuard(long ddlIndex) {
+        return new ViewsGuard(storage.context().znodes(), storage.ticker(), ddlIndex);
+    }
+
     /** The log that gets these rows. */
     TablePath logOf(InsertPlan.Routed rows, TablePath own) {
         TableEntry table = rows.table().entry();
@@ -105,7 +110,7 @@ public final class ShardWrites {
     }
 
     /** The logs of a table, or of its outbox, in all shards. */
-    List<TablePath> logsOf(TableEntry table) {
+    public List<TablePath> logsOf(TableEntry table) {
         return storage.topologies()
                 .current()
                 .shards()

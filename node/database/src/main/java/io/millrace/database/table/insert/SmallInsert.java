@@ -27,26 +27,34 @@ public final class SmallInsert {
 
     private final TableWriter writer;
     private final List<Piece> pieces;
-    /** Only if it is spread over shards, since it may have to be routed again. */
-    private final @Nullable Given given;
+    private final Given given;
+    /** The view paths whose rows a table has already. */
+    private final Set<String> leftOut;
 
-    private record Given(Block rows, @Nullable OmittedMask omitted) {}
+    /** What is needed to route it again, after a change of shards or views. */
+    private record Given(Block rows, @Nullable OmittedMask omitted,
+            BiFunction<String, Boolean, Optional<BlockHash>> hashes,
+            boolean isSpread) {}
 
     /** The rows for one table, after {@code optimize_on_insert}; at least one. */
     record Piece(InsertPlan.Routed rows, TablePath table, List<String> partitions, Optional<BlockHash> hash) {}
 
-    private SmallInsert(TableWriter writer, List<Piece> pieces, @Nullable Given given) {
+    private SmallInsert(TableWriter writer, List<Piece> pieces, Given given, Set<String> leftOut) {
         this.given = given;
+        this.leftOut = leftOut;
         this.writer = writer;
         this.pieces = pieces;
     }
 
-    /** Empty if a table keeps rows outside a MergeTree, or if no row is kept. */
+    /** Empty if a table keeps rows outside a MergeTree, if no row is kept, or if the block is known to be a repeat. */
     static Optional<SmallInsert> of(TableWriter writer, Block block, @Nullable OmittedMask omitted,
             List<InsertPlan.Routed> routed,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
         List<Piece> pieces = new ArrayList<>();
         for (InsertPlan.Routed each : routed) {
+            if (each.witness().isPresent()) {
+                return Optional.empty();
+            }
             TableWrite write = each.table().write(each.block(), List.of(), writer.options().maxPartitions());
             if (write instanceof TableWrite.Parts parts && each.table().entry().kind().has(TableKind.Feature.PARTS)) {
                 InsertRows rows = writer.options().optimize() ? parts.merge().apply(parts.rows()) : parts.rows();
@@ -63,9 +71,10 @@ public final class SmallInsert {
                 return Optional.empty();
             }
         }
-        Given given = routed.stream().allMatch(each -> each.route() instanceof Route.Direct) ? null
-                : new Given(block.gather(ColumnShapes.sequence(block.rowCount()), block.rowCount()), omitted);
-        return pieces.isEmpty() ? Optional.empty() : Optional.of(new SmallInsert(writer, pieces, given));
+        Given given = new Given(block.gather(ColumnShapes.sequence(block.rowCount()), block.rowCount()), omitted,
+                hashes,
+                !routed.stream().allMatch(each -> each.route() instanceof Route.Direct));
+        return pieces.isEmpty() ? Optional.empty() : Optional.of(new SmallInsert(writer, pieces, given, Set.of()));
     }
 
     /** The tables that get rows. */
@@ -75,30 +84,23 @@ public final class SmallInsert {
 
     public long memoryBytes() {
         return Stream
-                .concat(pieces.stream().map(piece -> piece.rows().block()), Stream.ofNullable(given).map(Given::rows))
+                .concat(pieces.stream().map(piece -> piece.rows().block()), Stream.of(given.rows()))
                 .mapToLong(block -> block.sizeBytes() + (long) COLUMN_OVERHEAD_BYTES * block.schema().size())
                 .sum();
     }
 
     /** Commits it as a normal INSERT does. Throws as {@link TableWriter#write}. */
     public void commitAlone() {
-        List<InsertPlan.Routed> routed = pieces.stream().map(Piece::rows).toList();
-        Set<String> viewPaths = routed.stream().map(InsertPlan.Routed::viewPath).collect(Collectors.toSet());
-        writer.commitAlone(routed,
-                (viewPath, _) -> pieces.stream()
-                        .filter(piece -> piece.rows().viewPath().equals(viewPath))
-                        .findFirst()
-                        .flatMap(Piece::hash),
-                false, () -> given == null ? routed
-                        : writer.route(given.rows(), given.omitted())
-                                .stream()
-                                .filter(each -> viewPaths.contains(each.viewPath()))
-                                .toList());
+        writer.commitAlone(pieces.stream().map(Piece::rows).toList(), given.hashes(), false,
+                () -> writer.route(given.rows(), given.omitted(), given.hashes())
+                        .stream()
+                        .filter(each -> !leftOut.contains(each.viewPath()))
+                        .toList());
     }
 
     /** Whether its hashes count in all shards. */
     boolean isSpread() {
-        return given != null;
+        return given.isSpread();
     }
 
     /** Whether it has rows that only this shard can take. */
@@ -110,8 +112,11 @@ public final class SmallInsert {
 
     /** Leaves out the rows that have one of these hashes. Empty if none are left. */
     Optional<SmallInsert> without(Set<BlockHash> hashes) {
-        List<Piece> left = pieces.stream().filter(piece -> piece.hash().filter(hashes::contains).isEmpty()).toList();
-        return left.isEmpty() ? Optional.empty() : Optional.of(new SmallInsert(writer, left, given));
+        Set<String> stored = Stream.concat(leftOut.stream(), pieces.stream()
+                .filter(piece -> piece.hash().filter(hashes::contains).isPresent())
+                .map(piece -> piece.rows().viewPath())).collect(Collectors.toSet());
+        List<Piece> left = pieces.stream().filter(piece -> !stored.contains(piece.rows().viewPath())).toList();
+        return left.isEmpty() ? Optional.empty() : Optional.of(new SmallInsert(writer, left, given, stored));
     }
 
     List<BlockHash> hashes() {

@@ -10,6 +10,7 @@ import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.ShardChoice;
 import io.millrace.database.table.engine.MemoryEngine;
+import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.engine.TableWrite;
 import io.millrace.database.table.kafka.KafkaAccess;
 import io.millrace.database.table.outbox.Outbox;
@@ -136,9 +137,18 @@ public final class StagedInsert implements AutoCloseable {
             }
             mayBeLogged = true;
             // The placements after the heads of the logs.
-            return Stream.of(parts.plan(), holders.plan(), placements.freshOps(), keeper.ops())
+            List<ZnodeOp> ops = Stream.of(parts.plan(), holders.plan(), placements.freshOps(), keeper.ops())
                     .flatMap(List::stream)
                     .toList();
+            if (!isSwap) { // also after them
+                plan.tables()
+                        .map(TableEngine::entry)
+                        .filter(table -> table.kind() == TableKind.MERGE_TREE)
+                        .flatMap(table -> shards.logsOf(table).stream())
+                        .distinct()
+                        .forEach(shards.viewsGuard(plan.ddlIndex())::check);
+            }
+            return ops;
         } catch (StaleBlockException e) {
             throw new UserException(ErrorCode.ABORTED, "The rows were not inserted: " + e.getMessage(), e);
         }

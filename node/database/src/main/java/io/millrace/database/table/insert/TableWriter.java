@@ -5,6 +5,7 @@ import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.HashTakenException;
 import io.millrace.coordination.commit.StaleBlockException;
+import io.millrace.coordination.commit.StaleViewsException;
 import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.failure.RequestTooLargeException;
 import io.millrace.coordination.failure.RetriableException;
@@ -52,7 +53,10 @@ public final class TableWriter implements InsertWriter {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
     private static final Duration LAST_PAUSE = Duration.ofSeconds(2);
 
-    private final InsertPlan plan;
+    private final Replanning plans;
+    /** Other threads read it, and the thread of a batch may replace it. */
+    private volatile InsertPlan plan;
+    private final TableDefinition definition;
     private final ShardWrites shards;
     private final Options options;
     private final Ticker ticker;
@@ -87,9 +91,18 @@ public final class TableWriter implements InsertWriter {
         }
     }
 
-    public TableWriter(InsertPlan plan, ShardWrites shards, Options options,
-            Ticker ticker) {
-        this.plan = plan;
+    /** Gives an INSERT a newer plan, so that it does not miss a view which a job has filled meanwhile. */
+    public interface Replanning {
+        InsertPlan newest();
+
+        /** Whether this node knows such a view. */
+        boolean missesFilledView(InsertPlan plan);
+    }
+
+    public TableWriter(Replanning plans, ShardWrites shards, Options options, Ticker ticker) {
+        this.plans = plans;
+        this.plan = plans.newest();
+        this.definition = plan.table().describe();
         this.shards = shards;
         this.options = options;
         this.ticker = ticker;
@@ -114,9 +127,9 @@ public final class TableWriter implements InsertWriter {
         }
         String source = options.token().isEmpty() ? ContentHash.of(block).toString() : "token:" + options.token();
         long number = options.token().isEmpty() ? 0 : blockNumber;
-        List<InsertPlan.Routed> routed = route(block, omitted);
         BiFunction<String, Boolean, Optional<BlockHash>> hashes = (viewPath, isDeduplicating) -> hash(viewPath,
                 isDeduplicating, source, number);
+        List<InsertPlan.Routed> routed = route(block, omitted, hashes);
         try {
             Optional<SmallInsert> small = later == null ? Optional.empty()
                     : SmallInsert.of(this, block, omitted, routed, hashes);
@@ -124,7 +137,7 @@ public final class TableWriter implements InsertWriter {
                 later.accept(small.get());
             } else {
                 beforeCommit.accept(routed.stream().map(each -> each.table().entry().uuid()).toList());
-                commitAlone(routed, hashes, options.optimize(), () -> route(block, omitted));
+                commitAlone(routed, hashes, options.optimize(), () -> route(block, omitted, hashes));
             }
         } catch (UserException e) {
             throw ViewFailure.isOfValue(e) ? shown.apply(traced(e, routed)) : e;
@@ -149,19 +162,25 @@ public final class TableWriter implements InsertWriter {
     }
 
     /** Runs the defaults and views. */
-    List<InsertPlan.Routed> route(Block block, @Nullable OmittedMask omitted) {
+    List<InsertPlan.Routed> route(Block block, @Nullable OmittedMask omitted,
+            BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
+        List<InsertPlan.Routed> routed;
         try {
-            return throughViews(block, omitted);
+            routed = throughViews(block, omitted);
         } catch (UserException e) {
             throw shown.apply(e);
         }
+        return Retry.every(FIRST_PAUSE)
+                .call(Deadline.after(ticker, options.timeout()), List.of(RetriableException.class),
+                        () -> new RepeatedBlocks(shards, hashes).withoutThoseOfFilledViews(plan, routed),
+                        (last, _) -> gaveUp(last));
     }
 
     private List<InsertPlan.Routed> throughViews(Block block, @Nullable OmittedMask omitted) {
         List<InsertPlan.Routed> routed = new ArrayList<>();
         InsertPlan split = shards.route(plan, shardChoice);
         if (plan.table().entry().kind().has(TableKind.Feature.STREAM)) {
-            routed.add(new InsertPlan.Routed(plan.table(), block, "", 0, new Route.Direct()));
+            routed.add(new InsertPlan.Routed(plan.table(), block, "", 0, new Route.Direct(), plan.ddlIndex()));
         } else if (ignoresViewErrors) {
             List<ViewFailure> failures = new ArrayList<>();
             split.insert(block, omitted, each -> routed.add(each.checked(options.optimize())), failures);
@@ -188,12 +207,23 @@ public final class TableWriter implements InsertWriter {
                     throw gaveUp(stale.get());
                 }
                 Allowance.checkCurrent();
+                if (stale.get() instanceof StaleViewsException) {
+                    replan();
+                }
                 stale = tryCommit(again.get(), hashes, options.optimize());
             }
         } catch (ShardAwayException e) {
             throw awayError(e);
         } catch (StaleBlockException e) {
             throw gaveUp(e);
+        }
+    }
+
+    private void replan() {
+        try {
+            plan = plans.newest();
+        } catch (UserException e) {
+            throw shown.apply(e);
         }
     }
 
@@ -233,6 +263,11 @@ public final class TableWriter implements InsertWriter {
                 throw e; // tables without deduplication have their rows
             }
             return Optional.of(e);
+        } catch (UserException e) {
+            if (isCommitted || e.code() != ErrorCode.UNKNOWN_TABLE || !plans.missesFilledView(plan)) {
+                throw e;
+            }
+            return Optional.of(new StaleViewsException(String.valueOf(e.getMessage()))); // the table of a replaced view is gone
         } catch (RequestTooLargeException e) {
             throw new UserException(ErrorCode.LIMIT_EXCEEDED,
                     "The block has too many parts for one ZooKeeper transaction: one for"
@@ -321,7 +356,12 @@ public final class TableWriter implements InsertWriter {
                 return outcome;
             } catch (HashTakenException | StaleBlockException e) {
                 throw e; // the same parts would fail again
-            } catch (RetriableException | UnknownOutcomeException e) {
+            } catch (RetriableException e) {
+                if (plans.missesFilledView(plan)) { // the table of a replaced view may be closed for good
+                    throw new StaleViewsException(String.valueOf(e.getMessage()));
+                }
+                failure = e;
+            } catch (UnknownOutcomeException e) {
                 failure = e;
             } catch (SupersededException e) {
                 throw new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
@@ -369,10 +409,10 @@ public final class TableWriter implements InsertWriter {
                 + failure.getMessage(), failure);
     }
 
-    /** The table as it was when the INSERT began. All its blocks are written so, even after an ALTER. */
+    /** The table as it was when the INSERT began. All its blocks are given so, even after an ALTER. */
     @Override
     public TableDefinition definition() {
-        return plan.table().describe();
+        return definition;
     }
 
     /** {@code keeper_map_strict_mode}: a key that exists fails the block. */

@@ -15,6 +15,7 @@ import io.millrace.sql.table.ScannedPaths;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableProjection;
 import io.millrace.sql.table.TableSource;
+import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.ProjectionRecipe;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
@@ -28,6 +29,7 @@ import io.millrace.values.type.Block;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +106,36 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
             context.allowance().nextBatch();
         }
         return null;
+    }
+
+    /**
+     * Reads the one part of a snapshot from a granule on, for as long as {@code takes} wants more.
+     *
+     * @return the first granule that was not read; empty at the end of the part
+     */
+    public OptionalInt readFrom(PartSnapshot part, int firstGranule, List<String> names, QueryContext context,
+            Predicate<Block> takes) {
+        GranulePruner rest = new GranulePruner() {
+            @Override
+            public boolean mayMatch(VisiblePart any) {
+                return true;
+            }
+
+            @Override
+            public boolean mayMatch(VisiblePart any, int granule) {
+                return granule >= firstGranule;
+            }
+        };
+        PendingDeletes deletes = new PendingDeletes(this, part, context);
+        ScannedColumns columns = new ScannedColumns(meaning.layout(), names);
+        TableScan scan = part.scan(added.readRequest(columns.stored(), part.parts(), rest));
+        for (Block block = next(scan, columns, deletes, context); block != null; block = next(scan, columns, deletes,
+                context)) {
+            if (!takes.test(block) && scan.granule() + 1 < PartLayout.granuleCount(part.rowCount())) {
+                return OptionalInt.of(scan.granule() + 1);
+            }
+        }
+        return OptionalInt.empty();
     }
 
     @Override

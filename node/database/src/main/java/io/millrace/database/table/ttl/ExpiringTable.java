@@ -231,7 +231,9 @@ final class ExpiringTable {
 
     private void drop(TableMerges merges, Set<PartId> parts, Runnable confirmation) {
         if (!parts.isEmpty()) {
-            merges.drop(part -> parts.contains(part.partId()) && !bounds.awaitsUpdate(part), confirmation, "TTL",
+            merges.drop(
+                    part -> parts.contains(part.partId()) && !bounds.awaitsUpdate(part) && !merges.isAwaitedByJob(part),
+                    confirmation, "TTL",
                     COMMIT_TIMEOUT);
         }
     }

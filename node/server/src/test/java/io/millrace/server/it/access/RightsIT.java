@@ -170,6 +170,11 @@ final class RightsIT {
     }
 
     @Test
+    void aJobReadsNoHiddenRowsBehindADistributedTable() throws Exception {
+        new DefinerCases(rig).aJobReadsNoHiddenRowsBehindADistributedTable();
+    }
+
+    @Test
     void aViewThatOnlyReadsATableDoesNotVetoItsChanges() throws Exception {
         new DefinerCases(rig).aViewThatOnlyReadsATableDoesNotVetoItsChanges();
     }

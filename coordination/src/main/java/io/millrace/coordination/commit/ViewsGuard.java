@@ -1,0 +1,79 @@
+package io.millrace.coordination.commit;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.table.JobMarks;
+import io.millrace.coordination.table.LogHead;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.table.Tables;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.znode.Versioned;
+import io.millrace.coordination.znode.ZnodeConflictException;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.coordination.znode.Znodes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a block out of a log that a job has frozen, and out of one whose views have changed since the block went through them. It costs no
+ * request while neither is so. Any thread.
+ *
+ * @param ddlIndex of the catalog whose views the block has gone through
+ */
+public record ViewsGuard(Znodes znodes, Ticker ticker, long ddlIndex) implements CommitGuard {
+    private static final Logger LOG = LoggerFactory.getLogger(ViewsGuard.class);
+
+    /** A head that has changed meanwhile fails the commit, which then reads it and asks again. */
+    @Override
+    public List<ZnodeOp> ops(Map<TablePath, Versioned<LogHead>> heads) {
+        heads.forEach((log, head) -> {
+            if (head.value().jobs().isFrozen() || isStale(head.value().jobs())) {
+                check(log);
+            }
+        });
+        return List.of();
+    }
+
+    /**
+     * Waits while the log is frozen.
+     *
+     * @throws StaleViewsException its views are newer
+     */
+    public void check(TablePath log) {
+        Deadline thawAt = Deadline.after(ticker, JobMarks.LONGEST_FREEZE);
+        Retry retry = Retry.doubling(Duration.ofMillis(2), Duration.ofMillis(50));
+        Optional<Versioned<LogHead>> head = new Tables(znodes).head(log);
+        while (head.isPresent() && head.get().value().jobs().isFrozen()) {
+            if (!retry.pause(thawAt)) {
+                thaw(log, head.get(), thawAt);
+            }
+            head = new Tables(znodes).head(log);
+        }
+        if (head.isPresent() && isStale(head.get().value().jobs())) {
+            throw new StaleViewsException("the table at " + log + " has a new view");
+        }
+    }
+
+    private boolean isStale(JobMarks marks) {
+        return marks.viewsSince() > Math.max(0, ddlIndex);
+    }
+
+    private void thaw(TablePath log, Versioned<LogHead> frozen, Deadline thawAt) {
+        if (!thawAt.isPassed()) {
+            throw new RetriableException("the wait for a job that has frozen " + log + " was interrupted");
+        }
+        try {
+            znodes.multi(List.of(LogHead.mark(log, frozen, frozen.value().jobs().thawed())));
+            LOG.warn("A job has kept inserts out of {} for {} s. They go on, and it will try again", log,
+                    JobMarks.LONGEST_FREEZE.toSeconds());
+        } catch (ZnodeConflictException | UnknownOutcomeException e) {
+            LOG.debug("{} may not be thawed: {}", log, e.getMessage());
+        }
+    }
+}

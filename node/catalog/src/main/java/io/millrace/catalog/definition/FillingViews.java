@@ -1,0 +1,119 @@
+package io.millrace.catalog.definition;
+
+import io.millrace.catalog.definition.CatalogStep.Effect;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** The rules for materialized views that a job is giving their history. Pure. */
+public final class FillingViews {
+    private FillingViews() {}
+
+    /** The table that has the rows which a view's source has got, if that is a MergeTree table. */
+    public static Optional<TableEntry> storedSource(QualifiedName source, Catalog catalog) {
+        Optional<TableEntry> named = catalog.attached(source);
+        return named.filter(table -> table.kind() == TableKind.DISTRIBUTED)
+                .flatMap(front -> front.passesTo()
+                        .flatMap(catalog::attached)
+                        .filter(behind -> hasColumnsOf(behind, front)))
+                .or(() -> named)
+                .filter(table -> table.kind() == TableKind.MERGE_TREE);
+    }
+
+    private static boolean hasColumnsOf(TableEntry table, TableEntry other) {
+        return other.columns()
+                .stream()
+                .allMatch(column -> table.column(column.name())
+                        .filter(own -> own.type().equals(column.type()))
+                        .isPresent());
+    }
+
+    /** The source of the view, and the table behind it. */
+    public static List<QualifiedName> readBy(TableEntry view, Catalog catalog) {
+        QualifiedName source = ViewSources.of(view).orElseThrow();
+        return Stream.concat(Stream.of(source), catalog.entry(source).flatMap(TableEntry::passesTo).stream()).toList();
+    }
+
+    /** The view, its target, and the table behind that. */
+    public static List<QualifiedName> writtenBy(TableEntry view, Catalog catalog) {
+        return ForwardingTables.of(view.name(), catalog);
+    }
+
+    /** The tables and views that still lack rows, each with the view whose job brings them. */
+    public static Map<QualifiedName, TableEntry> incomplete(Catalog catalog) {
+        Map<QualifiedName, TableEntry> found = new HashMap<>();
+        catalog.tables().filter(TableEntry::isFilling).forEach(view -> {
+            for (Deque<TableEntry> open = new ArrayDeque<>(List.of(view)); !open.isEmpty();) {
+                TableEntry table = open.poll();
+                if (found.putIfAbsent(table.name(), view) == null && table.kind() != TableKind.KAFKA) {
+                    table.passesTo().flatMap(catalog::entry).ifPresent(open::add);
+                    catalog.viewsOf(table.name()).forEach(open::add);
+                }
+            }
+        });
+        return found;
+    }
+
+    /** Lets inserts run the view, and gives it this name. A view that has the name is dropped. */
+    public static CatalogStep finish(Catalog catalog, UUID view, QualifiedName name) {
+        TableEntry before = catalog.byUuid(view)
+                .filter(TableEntry::isFilling)
+                .orElseThrow(
+                        () -> new UserException(ErrorCode.UNKNOWN_TABLE, "No view " + view + " is being populated"));
+        TableEntry filled = before.with(TableEntry.History.FILLED);
+        if (before.name().equals(name)) {
+            return new CatalogStep(catalog.with(filled), List.of(new Effect.Altered(before, filled)));
+        }
+        CatalogStep drop = CatalogMachine.apply(catalog.with(filled),
+                new DdlStatement.Drop(DdlStatement.EntityKind.VIEW, false, true, List.of(name), null, true));
+        TableEntry renamed = TableEntries.renamed(filled, name);
+        return new CatalogStep(drop.next().without(before.name()).with(renamed),
+                Stream.concat(drop.effects().stream(), Stream.of(new Effect.Renamed(before.name(), renamed))).toList());
+    }
+
+    /** Refuses a step that takes from a job what it reads or writes, unless it drops the view too. */
+    static void check(Catalog before, CatalogStep step) {
+        for (Effect effect : step.effects()) {
+            if (effect instanceof Effect.Appeared(TableEntry view) && view.isFilling()
+                    && before.earlier(view).isPresent()) {
+                throw new UserException(ErrorCode.UNKNOWN_TABLE,
+                        "View " + view.name() + " was dropped before it had its history. Create it again");
+            }
+        }
+        before.tables()
+                .filter(view -> view.isFilling() && step.next().byUuid(view.uuid()).isPresent())
+                .forEach(view -> {
+                    List<QualifiedName> read = readBy(view, before);
+                    List<QualifiedName> written = writtenBy(view, before);
+                    for (Effect effect : step.effects()) {
+                        Optional<QualifiedName> disturbed = switch (effect) {
+                            case Effect.Appeared _ -> Optional.empty();
+                            case Effect.Detached(TableEntry table) -> Optional.of(table.name());
+                            case Effect.Dropped(TableEntry table) -> before.byUuid(table.uuid()).map(TableEntry::name);
+                            case Effect.Renamed(QualifiedName name, TableEntry _) -> Optional.of(name);
+                            case Effect.Altered(TableEntry old, TableEntry next) ->
+                                Optional.of(old.name()).filter(_ -> old.isFilling() || !next.keepsColumnsOf(old));
+                        };
+                        disturbed.filter(name -> read.contains(name) || written.contains(name)).ifPresent(name -> {
+                            throw refusal(name, view);
+                        });
+                    }
+                });
+    }
+
+    public static UserException refusal(QualifiedName table, TableEntry view) {
+        return new UserException(ErrorCode.HAVE_DEPENDENT_OBJECTS,
+                "This statement cannot run on " + table + " while view " + view.name()
+                        + " is being populated. Wait for its job in system.jobs, or cancel it with DROP VIEW "
+                        + view.name());
+    }
+}

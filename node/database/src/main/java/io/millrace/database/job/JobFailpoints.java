@@ -1,0 +1,23 @@
+package io.millrace.database.job;
+
+/** The failpoints of this package, named after its steps. */
+public final class JobFailpoints {
+    /** The view is about to be checked and logged. */
+    public static final String BEFORE_START = "job.1.before";
+    /** The view and its job are logged. */
+    public static final String AFTER_START = "job.1.after";
+    /** Merges are stopped, and the end of the round is not written yet. */
+    public static final String BEFORE_ROUND = "job.2.before";
+    /** A batch is read. */
+    public static final String BEFORE_BATCH = "job.3.before";
+    /** A batch is committed. */
+    public static final String AFTER_BATCH = "job.3.after";
+    /** Inserts wait. */
+    public static final String AFTER_FREEZE = "job.4.after";
+    /** All rows are read. */
+    public static final String BEFORE_CUT = "job.5.before";
+    /** The cut is committed. */
+    public static final String AFTER_CUT = "job.5.after";
+
+    private JobFailpoints() {}
+}

@@ -1,0 +1,85 @@
+package io.millrace.database.job;
+
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.coordination.table.JobCursor;
+import io.millrace.database.system.Disclosure;
+import io.millrace.database.system.RowSink;
+import io.millrace.database.system.RowTable;
+import io.millrace.database.table.distributed.ShardPaths;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** {@code system.jobs}, read from ZooKeeper, so that each node shows those of the whole cluster. */
+final class JobTable {
+    private static final Disclosure SHOWN = Disclosure.GRANTED.rowsOfTables()
+            .quoting("exception waits_for read_rows total_rows written_rows written_bytes");
+
+    private JobTable() {}
+
+    static RowTable of(JobServices shared, Supplier<Catalog> catalog) {
+        return new RowTable("jobs", SHOWN, """
+                id UUID
+                kind String
+                database String
+                table String
+                status String
+                user String
+                start_time DateTime
+                end_time Nullable(DateTime)
+                progress Float64
+                read_rows UInt64
+                total_rows UInt64
+                written_rows UInt64
+                written_bytes UInt64
+                max_rows_per_second UInt64
+                nodes String
+                waits_for String
+                exception_code Int32
+                exception String
+                cancel_statement String
+                """, (sink, _) -> {
+            if (!shared.storage().rescue().isOn()) {
+                shared.znodes().readAll().forEach(job -> write(job.value(), shared, catalog.get(), sink));
+            }
+        });
+    }
+
+    private static void write(Job job, JobServices shared, Catalog catalog, RowSink sink) {
+        JobCursor.Report report = shared.znodes().reportOf(job);
+        Optional<Job.Outcome> outcome = job.end().map(Job.End::outcome);
+        double progress = outcome.equals(Optional.of(Job.Outcome.DONE)) ? 1
+                : (double) report.readRows() / Math.max(1, report.totalRows());
+        sink.row(job.view(), "populate", job.database(), job.name(),
+                outcome.map(how -> how.name().toLowerCase(Locale.ROOT)).orElse("running"), job.user(),
+                time(job.startedMs()),
+                job.end().map(end -> time(end.atMs())).orElse(null), progress, report.readRows(), report.totalRows(),
+                report.writtenRows(), report.writtenBytes(), job.rowsPerSecond(), report.node(),
+                job.isRunning() ? waitsFor(job, report, shared, catalog) : "",
+                job.end().map(Job.End::errorCode).orElse(0),
+                job.end().map(Job.End::error).orElse(""),
+                catalog.byUuid(job.view())
+                        .filter(TableEntry::isFilling)
+                        .map(view -> "DROP VIEW " + view.name())
+                        .orElse(""));
+    }
+
+    private static String waitsFor(Job job, JobCursor.Report report, JobServices shared, Catalog catalog) {
+        Stream<String> down = catalog.byUuid(job.source())
+                .filter(ShardPaths::isSharded)
+                .stream()
+                .flatMap(_ -> shared.storage().topologies().current().shards().stream())
+                .filter(shard -> shard.liveNodes().isEmpty())
+                .map(shard -> "no node of shard " + shard.name() + " is running");
+        return Stream.concat(down, Stream.of(report.waitsFor()).filter(reason -> !reason.isEmpty()))
+                .collect(Collectors.joining("; "));
+    }
+
+    private static Instant time(long ms) {
+        return Instant.ofEpochSecond(ms / 1000);
+    }
+}

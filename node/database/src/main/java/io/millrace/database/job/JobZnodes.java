@@ -1,0 +1,125 @@
+package io.millrace.database.job;
+
+import io.millrace.coordination.fence.StoredValue;
+import io.millrace.coordination.fence.WriterFence;
+import io.millrace.coordination.table.JobCursor;
+import io.millrace.coordination.table.JobMarks;
+import io.millrace.coordination.table.LogHead;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.table.Tables;
+import io.millrace.coordination.znode.Versioned;
+import io.millrace.coordination.znode.ZnodeConflictException;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.coordination.znode.Znodes;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * The jobs in ZooKeeper. Any thread. Without a connection all calls throw {@link RetriableException}. Writes expect versions, so after an
+ * {@link UnknownOutcomeException} it is enough to read again.
+ */
+record JobZnodes(Znodes znodes, WriterFence fence, InstantSource clock) {
+    private static final String ROOT = "/cluster/jobs";
+    private static final int KEPT_ENDED = 100;
+
+    /** The heads of some logs. Those of dropped tables are missing. */
+    record Heads(String job, SortedMap<TablePath, Versioned<LogHead>> byLog) {
+        Stream<JobMarks> marks() {
+            return byLog.values().stream().map(head -> head.value().jobs());
+        }
+
+        JobCursor.Report report() {
+            return marks().flatMap(marks -> marks.cursorOf(job).stream())
+                    .map(JobCursor::report)
+                    .reduce(JobCursor.Report.NONE, JobCursor.Report::plus);
+        }
+
+        /** The operations that change the marks of all. */
+        Stream<ZnodeOp> marking(UnaryOperator<JobMarks> change) {
+            return byLog.entrySet()
+                    .stream()
+                    .map(head -> LogHead.mark(head.getKey(), head.getValue(),
+                            change.apply(head.getValue().value().jobs())));
+        }
+    }
+
+    Optional<Versioned<Job>> read(UUID view) {
+        return new StoredValue<>(fence, path(view), Job.CODEC).readVersioned();
+    }
+
+    /** Oldest first. */
+    List<Versioned<Job>> readAll() {
+        return znodes
+                .readExisting(znodes.children(ROOT), name -> ROOT + "/" + name)
+                .entrySet()
+                .stream()
+                .map(each -> new Versioned<>(Job.CODEC.parse(each.getValue().text(), each.getKey()),
+                        each.getValue().version()))
+                .sorted(Comparator.comparingLong(job -> job.value().startedMs()))
+                .toList();
+    }
+
+    Heads heads(Job job, Collection<TablePath> logs) {
+        SortedMap<TablePath, Versioned<LogHead>> byLog = new TreeMap<>();
+        for (TablePath log : logs) {
+            new Tables(znodes).head(log).ifPresent(head -> byLog.put(log, head));
+        }
+        return new Heads(job.id(), byLog);
+    }
+
+    JobCursor.Report reportOf(Job job) {
+        return job.end().map(Job.End::report).orElseGet(() -> heads(job, job.paths()).report());
+    }
+
+    /** The operation that creates a job. This call creates the parent znode, and deletes the oldest jobs that have ended. */
+    ZnodeOp creation(Job job) {
+        znodes.ensurePath(ROOT);
+        List<Versioned<Job>> ended = readAll().stream().filter(old -> !old.value().isRunning()).toList();
+        for (Versioned<Job> old : ended.subList(0, Math.max(0, ended.size() - KEPT_ENDED + 1))) {
+            var _ = write(Stream.of(new ZnodeOp.Delete(path(old.value().view()), old.version()))); // or another node has
+        }
+        Optional<Versioned<Job>> earlier = read(job.view());
+        if (earlier.filter(old -> old.value().isRunning()).isPresent()) {
+            throw new UserException(ErrorCode.TABLE_ALREADY_EXISTS,
+                    "A view with the UUID " + job.view() + " is being populated");
+        }
+        return ZnodeOp.put(path(job.view()), Job.CODEC.text(job), earlier.map(Versioned::version));
+    }
+
+    ZnodeOp replacement(Versioned<Job> before, Job after) {
+        return new ZnodeOp.SetData(path(after.view()), Job.CODEC.text(after), before.version());
+    }
+
+    /** Ends a job without a cut, and removes its marks. Returns false if something has changed since it was read. */
+    boolean end(Versioned<Job> running, Job.Outcome outcome, int errorCode, String error) {
+        Job job = running.value();
+        Heads heads = heads(job, job.paths());
+        Job ended = job.with(new Job.End(outcome, clock.millis(), heads.report(), errorCode, error, 0));
+        return write(
+                Stream.concat(Stream.of(replacement(running, ended)), heads.marking(marks -> marks.without(job.id()))));
+    }
+
+    /** @return false if an operation does not fit */
+    boolean write(Stream<? extends ZnodeOp> ops) {
+        try {
+            fence.writeOnce(ops.map(ZnodeOp.class::cast).toList());
+            return true;
+        } catch (ZnodeConflictException _) {
+            return false;
+        }
+    }
+
+    private static String path(UUID view) {
+        return ROOT + "/" + view;
+    }
+}

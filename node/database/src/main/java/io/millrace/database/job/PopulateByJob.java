@@ -1,0 +1,193 @@
+package io.millrace.database.job;
+
+import io.millrace.catalog.ddl.DdlGuard;
+import io.millrace.catalog.definer.DefinerNeeds;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.EngineName;
+import io.millrace.catalog.definition.FillingViews;
+import io.millrace.catalog.definition.ForwardingTables;
+import io.millrace.catalog.definition.NameQualifier;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.definition.ViewSources;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.statement.StatementCall;
+import io.millrace.database.statement.StatementSettings;
+import io.millrace.database.statement.StatementTask;
+import io.millrace.database.statement.define.LoggedDdl;
+import io.millrace.database.statement.define.TableReplacement;
+import io.millrace.database.statement.insert.BackgroundInsert;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.execution.SelectResult;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * CREATE MATERIALIZED VIEW … POPULATE: step 1 of a job, and the wait for its end. Any thread.
+ *
+ * @param join    makes this node take part in a job, also in one that has got no view
+ * @param inexact for the statements that this task does not {@linkplain #takes take}
+ */
+record PopulateByJob(JobServices shared, LoggedDdl logged, Consumer<UUID> join,
+        StatementTask<DdlStatement.CreateMaterializedView> inexact)
+        implements
+            StatementTask<DdlStatement.CreateMaterializedView> {
+    /** Their rows are committed in ZooKeeper, and any node can write them. */
+    private static final Set<TableKind> TARGETS = EnumSet.of(TableKind.MERGE_TREE, TableKind.DISTRIBUTED,
+            TableKind.NULL, TableKind.KAFKA,
+            TableKind.ICEBERG);
+
+    @Override
+    public boolean takes(DdlStatement.CreateMaterializedView view, QueryContext context) {
+        return view.populate() && sourceOf(view, context).isPresent() && TARGETS.contains(kindOfTarget(view, context))
+                && !logged.ddl().hasNodesBehind();
+    }
+
+    private Catalog catalog() {
+        return logged.catalog().catalog();
+    }
+
+    private Optional<TableEntry> sourceOf(DdlStatement.CreateMaterializedView view, QueryContext context) {
+        return Optional.of(view.query())
+                .filter(Query.Select.class::isInstance)
+                .flatMap(query -> ViewSources.of(NameQualifier.qualify(query, context.currentDatabase(), Set.of())))
+                .flatMap(name -> FillingViews.storedSource(name, catalog())
+                        .filter(stored -> stored.name().equals(name) || mayReadParts(context.principal(), stored)));
+    }
+
+    /** What {@link DefinerNeeds} asks for the table behind a Distributed source. A query can do with less. */
+    private static boolean mayReadParts(Principal author, TableEntry table) {
+        return author.may(DefinerNeeds.toFeed(table.name())) && author.seesWhole(table.database(), table.name().name());
+    }
+
+    /** A target that is missing counts as a MergeTree table, so that the statement fails as it would without POPULATE. */
+    private TableKind kindOfTarget(DdlStatement.CreateMaterializedView view, QueryContext context) {
+        QualifiedName target = view.target();
+        DdlStatement.Engine engine = view.storage().engine();
+        if (target == null) {
+            return engine == null ? TableKind.MERGE_TREE : EngineName.require(engine.name()).kind();
+        }
+        QualifiedName last = ForwardingTables.of(target.inDatabase(context.currentDatabase()), catalog()).getLast();
+        return catalog().entry(last).map(TableEntry::kind).orElse(TableKind.MERGE_TREE);
+    }
+
+    @Override
+    public QueryResult run(DdlStatement.CreateMaterializedView written, StatementCall call) {
+        QueryContext context = call.context();
+        Optional<TableEntry> source = sourceOf(written, context);
+        if (source.isEmpty() || !takes(written, context)) {
+            return inexact.run(written, call);
+        }
+        SettingValues settings = context.settings().with(StatementSettings.clauseOf(written.query()));
+        QualifiedName name = call.fullName(written.name());
+        Optional<TableEntry> old = catalog().entry(name);
+        if (old.isPresent() && !written.orReplace()) {
+            return logged.run(named(written, name, written.uuid(), false), call); // fails, or does nothing with IF NOT EXISTS
+        }
+        Optional<UUID> replaces = old.filter(view -> canRunBeside(view, written, source.get())).map(TableEntry::uuid);
+        UUID id = Objects.requireNonNullElseGet(written.uuid(), UUID::randomUUID);
+        Job job = new Job(id, Objects.requireNonNull(name.database()), name.name(), replaces, source.get().uuid(),
+                context.principal().user(),
+                shared.node().clock().millis(), settings.get(QuerySettings.MAX_JOB_ROWS_PER_SECOND),
+                catalog().ddlIndex(), List.of(), Optional.empty());
+        QualifiedName first = replaces.isEmpty() ? name : QualifiedName.of(job.database(), "_tmp_replace_" + id);
+        shared.reach(JobFailpoints.BEFORE_START);
+        logged.runAs(named(written, name, id, true),
+                view -> named((DdlStatement.CreateMaterializedView) view, first, id, true),
+                new DdlGuard((before, step) -> checkTarget(id, old, step.next(), settings), _ -> true,
+                        List.of(creation(job))),
+                call);
+        shared.reach(JobFailpoints.AFTER_START);
+        join.accept(id);
+        boolean wasOvertaken = written.ifNotExists()
+                && catalog().entry(name).filter(now -> !now.uuid().equals(id)).isPresent();
+        if (settings.get(QuerySettings.WAIT_FOR_JOB) && !wasOvertaken) {
+            new JobWait(shared, logged, job, context).run();
+        }
+        return call.done();
+    }
+
+    private ZnodeOp creation(Job job) {
+        try {
+            return shared.znodes().creation(job);
+        } catch (RetriableException | UnknownOutcomeException e) {
+            throw new UserException(ErrorCode.KEEPER_EXCEPTION,
+                    "The statement was not run, and may be sent again. Cause: " + e.getMessage(), e);
+        }
+    }
+
+    private static DdlStatement.CreateMaterializedView named(DdlStatement.CreateMaterializedView view,
+            QualifiedName name,
+            @Nullable UUID id, boolean populates) {
+        return new DdlStatement.CreateMaterializedView(view.orReplace(), view.ifNotExists(), name, id, view.cluster(),
+                view.target(),
+                view.definition(), view.storage(), populates, null, view.query(), view.comment(), view.security());
+    }
+
+    /** Whether a view can go on until the one that replaces it is filled. */
+    private boolean canRunBeside(TableEntry old, DdlStatement.CreateMaterializedView view, TableEntry source) {
+        return !old.isFilling() && !view.ifNotExists() && !TableReplacement.namesPlace(view.storage())
+                && ViewSources.of(old)
+                        .flatMap(name -> FillingViews.storedSource(name, catalog()))
+                        .equals(Optional.of(source));
+    }
+
+    /** Runs after the author's rights were checked. */
+    private void checkTarget(UUID id, Optional<TableEntry> replaced, Catalog after, SettingValues settings) {
+        TableEntry view = after.byUuid(id).orElse(null);
+        if (view == null || view.innerTable().isPresent()) {
+            return;
+        }
+        QualifiedName target = FillingViews.writtenBy(view, after).getLast();
+        if (replaced
+                .filter(old -> old.target().isPresent() && ForwardingTables.of(old.name(), catalog()).contains(target))
+                .isPresent()) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Table " + target + " already has the rows of view "
+                    + replaced.get().name()
+                    + ", and POPULATE would add them again. Give the new view another target, or drop the view and empty the table first");
+        }
+        Optional<TableEntry> stored = after.attached(target).filter(table -> table.kind() == TableKind.MERGE_TREE);
+        if (stored.isPresent() && !settings.get(QuerySettings.ALLOW_POPULATE_INTO_NON_EMPTY_TABLE)
+                && hasRows(stored.get())) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Table " + target + " has rows, and POPULATE would add again those that came from "
+                            + ViewSources.of(view).orElseThrow() + ". Empty it first. If it has none of them, set "
+                            + QuerySettings.ALLOW_POPULATE_INTO_NON_EMPTY_TABLE + " = 1");
+        }
+    }
+
+    private boolean hasRows(TableEntry table) {
+        shared.tables().catchUp(table);
+        String from = shared.storage().isOneShard() ? table.name().toString()
+                : "cluster(default, " + table.name() + ")";
+        Query query = ((Statement.SelectStatement) SqlParser.parse("SELECT 1 FROM " + from + " LIMIT 1").statement())
+                .query();
+        QueryContext node = BackgroundInsert.context(query, shared.tables().services(), table.database(),
+                shared.resources());
+        try (Allowance _ = node.allowance(); SelectResult rows = SelectExecutor.execute(query, node, shared.tables())) {
+            return Stream.generate(rows::next).takeWhile(Objects::nonNull).anyMatch(block -> block.rowCount() > 0);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.millrace.database.table.insert;
+
+import io.millrace.coordination.commit.CommitGuard;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.database.table.distributed.ShardChoice;
+import io.millrace.database.table.mergetree.InsertLimits;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Writes stored rows of a view's source through that view, for a job. Any thread.
+ *
+ * @param plan see {@link InsertPlanner#planHistory}
+ */
+public record HistoryWriter(InsertPlan plan, ShardWrites shards, QueryContext profile) {
+    /** What a commit gives the view's own target. */
+    public record Written(long rowCount, long sizeBytes) {}
+
+    public List<String> sourceColumns() {
+        return List.copyOf(plan.columnsOfViews());
+    }
+
+    /** Whether the same rows would fail again. */
+    public static boolean isOfValue(UserException e) {
+        return ViewFailure.isOfValue(e);
+    }
+
+    /**
+     * Tries one commit.
+     *
+     * @param progress its operations are in the transaction, if there are parts. They must let the rows in only once
+     * @throws RetriableException      not committed, or the rows have not reached their quorum
+     * @throws UnknownOutcomeException perhaps committed
+     */
+    public Written write(Block rows, Function<Written, CommitGuard> progress) {
+        List<InsertPlan.Routed> routed = new ArrayList<>();
+        shards.route(plan, ShardChoice.BY_KEY_OR_OWN).pass(rows, routed::add);
+        List<Block> own = routed.stream().filter(each -> each.viewCount() == 1).map(InsertPlan.Routed::block).toList();
+        Written written = new Written(own.stream().mapToLong(Block::rowCount).sum(),
+                own.stream().mapToLong(Block::sizeBytes).sum());
+        // No limit of table partitions: a batch is cut smaller if its transaction is too large.
+        PreparedWrites.Rules rules = new PreparedWrites.Rules(0,
+                profile.settings().get(QuerySettings.OPTIMIZE_ON_INSERT),
+                () -> InsertLimits.of(profile.settings()), Stream::empty);
+        try (PreparedWrites writes = new PreparedWrites(UUID.randomUUID().toString(), routed, List.of(),
+                (_, _) -> Optional.empty(),
+                rules, shards)) {
+            writes.alsoGuardBy(progress.apply(written));
+            var _ = writes.commit(List.of());
+            writes.awaitCopies();
+        }
+        return written;
+    }
+}

@@ -1,0 +1,95 @@
+package io.millrace.database.table.insert;
+
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.coordination.commit.BlockRecord;
+import io.millrace.coordination.commit.CommitGuard;
+import io.millrace.coordination.commit.StaleBlockException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.BlockHash;
+import io.millrace.coordination.table.LogHead;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.znode.Versioned;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.database.table.distributed.Route;
+import io.millrace.database.table.engine.TableWrite;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/**
+ * A view that a job has filled got the older blocks of its source without their hashes. So if the source drops a block as a repeat, the
+ * view must go without it too. Any thread.
+ */
+record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
+    /**
+     * Asks ZooKeeper only for a deduplicated block that reaches such a view. If the first insert of the block commits after that, it has
+     * run the view, whose target then finds the repeat by itself.
+     *
+     * @throws RetriableException ZooKeeper cannot be asked
+     */
+    List<InsertPlan.Routed> withoutThoseOfFilledViews(InsertPlan plan, List<InsertPlan.Routed> routed) {
+        List<InsertPlan.Routed> left = new ArrayList<>(routed);
+        remove(plan, "", left);
+        return left;
+    }
+
+    private void remove(InsertPlan plan, String path, List<InsertPlan.Routed> routed) {
+        TableEntry source = plan.table().entry();
+        String storedPath = source.kind() == TableKind.DISTRIBUTED ? below(path, source.uuid().toString()) : path;
+        Optional<ZnodeOp> witness = plan.views().stream().noneMatch(InsertPlan.View::isFilled) ? Optional.empty()
+                : routed.stream()
+                        .filter(rows -> rows.viewPath().equals(storedPath))
+                        .findFirst()
+                        .flatMap(this::witnessOf);
+        witness.ifPresent(check -> routed
+                .replaceAll(rows -> rows.viewPath().equals(storedPath) ? rows.witnessedBy(check) : rows));
+        for (InsertPlan.View view : plan.views()) {
+            String own = below(path, view.id());
+            if (witness.isPresent() && view.isFilled()) {
+                routed.removeIf(rows -> (rows.viewPath() + "/").startsWith(own + "/"));
+            } else {
+                remove(view.target(), own, routed);
+            }
+        }
+    }
+
+    private static String below(String path, String view) {
+        return path.isEmpty() ? view : path + "/" + view;
+    }
+
+    private Optional<ZnodeOp> witnessOf(InsertPlan.Routed rows) {
+        if (!(rows.table().write(rows.block().slice(0, 1), List.of(), 0) instanceof TableWrite.Parts write)) {
+            return Optional.empty();
+        }
+        List<TablePath> logs = rows.route() instanceof Route.Direct ? List.of(write.replica().path())
+                : shards.logsOf(rows.table().entry());
+        return hashes.apply(rows.viewPath(), write.isDeduplicating())
+                .flatMap(hash -> logs.stream()
+                        .flatMap(log -> BlockRecord.witness(shards.storage().context().znodes(), log, hash).stream())
+                        .findFirst());
+    }
+
+    /** Keeps the source from taking a block without those views, should it forget the hash before the commit. */
+    static CommitGuard guardOf(List<InsertPlan.Routed> routed) {
+        List<ZnodeOp> checks = routed.stream().flatMap(rows -> rows.witness().stream()).distinct().toList();
+        return checks.isEmpty() ? CommitGuard.NONE : new CommitGuard() {
+            private boolean isForgotten;
+
+            @Override
+            public List<ZnodeOp> ops(Map<TablePath, Versioned<LogHead>> heads) {
+                if (isForgotten) {
+                    throw new StaleBlockException("the block is no longer a repeat");
+                }
+                return checks;
+            }
+
+            @Override
+            public void failed(String path) {
+                isForgotten |= checks.stream().anyMatch(check -> check.path().equals(path));
+            }
+        };
+    }
+}

@@ -1,0 +1,123 @@
+package io.millrace.database.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.coordination.log.ContentChecksum;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.table.JobCursor;
+import io.millrace.coordination.table.JobMarks;
+import io.millrace.values.text.Utf8;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class JobTest {
+    private static final String JOB = "j";
+    private static final JobCursor NEAR = JobCursor.start(JOB, "n1").roundUpTo(9, "").afterRound(true);
+
+    private static PartFact part(String partition, long minBlock, long maxBlock) {
+        return new PartFact(new PartId(partition.hashCode(), minBlock), partition, 1, 1, new ContentChecksum(0, 0), "",
+                0, minBlock,
+                maxBlock, 0, List.of());
+    }
+
+    private static JobMarks afterLastRound(JobMarks frozen) {
+        JobCursor cursor = frozen.cursorOf(JOB).orElseThrow();
+        return frozen.with(cursor.roundUpTo(12, frozen.freezeOf(JOB)).afterRound(true));
+    }
+
+    @Test
+    void theCutNeedsARoundUnderTheSameFreezeInEveryLog() {
+        JobMarks near = JobMarks.NONE.with(NEAR);
+        JobMarks frozen = near.frozen(NEAR, "first");
+        JobMarks read = afterLastRound(frozen);
+        JobMarks again = read.thawed().frozen(read.cursorOf(JOB).orElseThrow(), "second");
+
+        assertThat(JobCut.Step.of(JOB, List.of(near, JobMarks.NONE))).isEqualTo(JobCut.Step.WAIT);
+        assertThat(JobCut.Step.of(JOB, List.of(near, near))).isEqualTo(JobCut.Step.FREEZE);
+        assertThat(JobCut.Step.of(JOB, List.of(read, frozen))).isEqualTo(JobCut.Step.WAIT);
+        assertThat(JobCut.Step.of(JOB, List.of(read, read))).isEqualTo(JobCut.Step.CUT);
+        assertThat(JobCut.Step.of(JOB, List.of(read, read.thawed()))).isEqualTo(JobCut.Step.THAW);
+        assertThat(JobCut.Step.of(JOB, List.of(again, again))).as("rows may have come between")
+                .isEqualTo(JobCut.Step.WAIT);
+        assertThat(JobCut.Step.of(JOB, List.of(near, frozen.thawed()))).as("one is down").isEqualTo(JobCut.Step.WAIT);
+        assertThat(JobCut.Step.of(JOB, List.of(near.frozen(JobCursor.start("other", "n1"), "x"))))
+                .isEqualTo(JobCut.Step.WAIT);
+    }
+
+    /** A model of one log: the job reads a part at a time, and inserts and all merges that its cursor allows go on meanwhile. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5})
+    void eachBlockIsReadOnceWhateverIsMerged(int seed) {
+        Random random = new Random(seed);
+        Map<PartFact, List<Long>> parts = new HashMap<>();
+        List<Long> read = new ArrayList<>();
+        JobCursor cursor = JobCursor.start(JOB, "n1");
+        long end = -1;
+        int mergeCount = 0;
+        for (int step = 0; step < 2000 || !cursor.isBetweenRounds() || cursor.doneUpTo() < end; step++) {
+            String partition = "p" + random.nextInt(3);
+            List<PartFact> neighbours = parts.keySet()
+                    .stream()
+                    .filter(part -> part.tablePartition().equals(partition))
+                    .sorted(Comparator.comparingLong(PartFact::minBlock))
+                    .toList();
+            int action = step < 2000 ? random.nextInt(4) : 3;
+            if (action == 0) {
+                end++;
+                parts.put(part(partition, end, end), List.of(end));
+            } else if (action == 1 && neighbours.size() > 1) {
+                int at = Math.max(0, neighbours.size() - 2 - random.nextInt(3));
+                PartFact first = neighbours.get(at);
+                PartFact second = neighbours.get(at + 1);
+                if (cursor.allowsMerge(first.minBlock(), second.maxBlock())) {
+                    List<Long> both = Stream.concat(parts.remove(first).stream(), parts.remove(second).stream())
+                            .toList();
+                    parts.put(part(partition, first.minBlock(), second.maxBlock()), both);
+                    mergeCount++;
+                }
+            } else if (cursor.isBetweenRounds() || cursor.upTo() == JobCursor.OPEN) {
+                cursor = cursor.roundUpTo(cursor.isBetweenRounds() ? JobCursor.OPEN : end, "");
+            } else {
+                List<PartFact> unread = JobBatch.unread(List.copyOf(parts.keySet()), cursor);
+                unread.stream().limit(1).forEach(part -> read.addAll(parts.get(part)));
+                cursor = unread.size() < 2 ? cursor.afterRound(false)
+                        : cursor.at(new JobCursor.Place(unread.get(1).minBlock(), unread.get(1).tablePartition(), 0));
+            }
+        }
+
+        assertThat(read).as("seed %d", seed)
+                .containsExactlyInAnyOrderElementsOf(LongStream.rangeClosed(0, end).boxed().toList());
+        assertThat(mergeCount).isGreaterThan(50);
+    }
+
+    @Test
+    void aPartThatSpansTheCursorIsNotRead() {
+        assertThatThrownBy(() -> JobBatch.unread(List.of(part("all", 8, 11)), NEAR.roundUpTo(20, "")))
+                .hasMessageContaining("all_8_11_0 has rows of two rounds");
+    }
+
+    @Test
+    void storedJobsStayReadable() {
+        Job job = new Job(new UUID(0, 1), "db", "v", Optional.of(new UUID(0, 2)), new UUID(0, 3), "ann", 4, 5, 11,
+                List.of("/tables/t/01"),
+                Optional.of(new Job.End(Job.Outcome.FAILED, 6, new JobCursor.Report("n1", 7, 8, 9, 10, ""), 153,
+                        "Division by zero", 0)));
+        String golden = Utf8.resource(JobTest.class, "job-v1.txt").strip();
+
+        assertThat(Job.CODEC.text(job)).isEqualTo(golden);
+        assertThat(Job.CODEC.parse(golden, "golden")).isEqualTo(job);
+    }
+}
