@@ -44,7 +44,7 @@ final class KafkaSettingsParser {
             "kafka_map_virtual_columns_on_write", "kafka_view_delivery", "kafka_consumer_acquire_timeout_ms",
             "kafka_keeper_path", "kafka_replica_name", "kafka_read_tombstones", "kafka_max_failed_poll_attempts",
             "kafka_partition_shard_num", "kafka_shard_count", "kafka_new_fields", "kafka_new_fields_column",
-            "kafka_new_fields_in", "kafka_max_added_columns");
+            "kafka_new_fields_in", "kafka_max_added_columns", ReadSettings.PAUSED);
 
     private static final Set<String> CODECS = Set.of("", "none", "gzip", "snappy", "lz4", "zstd");
     private static final Set<String> PROTOCOLS = Set.of("", "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
@@ -155,6 +155,7 @@ final class KafkaSettingsParser {
             throw bad("kafka_commit_on_select needs a kafka_group_name");
         }
         return new ReadSettings(bool("kafka_commit_on_select"), !rack.isEmpty(), bool("kafka_read_tombstones"),
+                bool(ReadSettings.PAUSED),
                 ShardShare.parse(text("kafka_partition_shard_num"), unsigned("kafka_shard_count", 0)),
                 NewFieldSettings.parse(text("kafka_new_fields"), text("kafka_new_fields_column"),
                         text("kafka_new_fields_in"),

@@ -31,6 +31,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,6 +44,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,6 +69,8 @@ public final class Consumption implements AutoCloseable {
     private final Supplier<Catalog> planned;
     private volatile KeyedTables keyed = new KeyedTables(Catalog.EMPTY);
     private final DdlState ddl;
+    /** Tables whose definition pauses them. Guarded by this. */
+    private Set<UUID> pausedByDefinition = Set.of();
     private volatile boolean isDraining;
     private volatile boolean isDrained;
 
@@ -117,6 +121,7 @@ public final class Consumption implements AutoCloseable {
     void follow(Catalog next, Map<UUID, TableEngine> tables) {
         catalog = next;
         newFields.follow(tables.values());
+        followPauses(tables.values());
         if (isDraining) {
             running.forEach((table, r) -> replaced.put(table, r.consumer())); // their successors inherit their pauses
             stopAll(Departure.LEAVE);
@@ -148,6 +153,19 @@ public final class Consumption implements AutoCloseable {
         synchronized (this) {
             halted.retainAll(tables.keySet());
         }
+    }
+
+    /** The end of a permanent pause is a START on this node. */
+    private synchronized void followPauses(Collection<TableEngine> tables) {
+        Set<UUID> before = pausedByDefinition;
+        pausedByDefinition = tables.stream()
+                .filter(table -> table instanceof KafkaEngine kafka && kafka.settings().reading().isPaused())
+                .map(table -> table.entry().uuid())
+                .collect(Collectors.toSet());
+        before.stream().filter(id -> !pausedByDefinition.contains(id)).forEach(id -> {
+            halted.remove(id);
+            Optional.ofNullable(replaced.get(id)).ifPresent(KafkaTableConsumer::resume); // its successor inherits that
+        });
     }
 
     /** What was stopped or paused before a RESTORE stays so after it, also in a table that it puts in the place of the held one. */
@@ -197,7 +215,7 @@ public final class Consumption implements AutoCloseable {
             UUID id = table.entry().uuid();
             running.put(id, new Running(table.entry(), table.settings().group(), consumer));
             Optional.ofNullable(replaced.get(id)).ifPresent(consumer::pauseLike);
-            if (halted.contains(id)) {
+            if (pausedByDefinition.contains(id) || halted.contains(id)) {
                 consumer.pause();
             }
         }
@@ -284,6 +302,12 @@ public final class Consumption implements AutoCloseable {
     /** Applies a command. A stop also holds for later consumers of the table, until it is detached or the node restarts. */
     public synchronized void give(TableEntry table, ConsumerCommand command) {
         services.storage().rescue().requireOff();
+        if (pausedByDefinition.contains(table.uuid())
+                && (command == ConsumerCommand.START || command == ConsumerCommand.REFRESH)) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Table " + table.name() + " is paused permanently. SYSTEM START " + table.name()
+                            + " ends that on all nodes");
+        }
         if (command.halts()) {
             halted.add(table.uuid());
         } else if (command == ConsumerCommand.START) {

@@ -48,6 +48,7 @@ import io.millrace.database.statement.system.DropReplica;
 import io.millrace.database.statement.system.FlushAsyncInserts;
 import io.millrace.database.statement.system.FlushDistributed;
 import io.millrace.database.statement.system.FlushOutbox;
+import io.millrace.database.statement.system.PermanentPause;
 import io.millrace.database.statement.system.ReloadDictionaries;
 import io.millrace.database.statement.system.ReplayDeadLetters;
 import io.millrace.database.statement.system.SyncReplica;
@@ -142,7 +143,8 @@ final class NodeStatements {
         tasks.add(DdlStatement.class, logged);
     }
 
-    void addTableCommands(Merges merges, Retention retention, AsyncInserts asyncInserts, RefreshCommands refreshes) {
+    void addTableCommands(Merges merges, Retention retention, AsyncInserts asyncInserts, RefreshCommands refreshes,
+            LoggedDdl logged) {
         tasks.add(Set.of(SystemAction.STOP_MERGES, SystemAction.START_MERGES),
                 new ControlMerges(catalog, merges));
         tasks.add(Set.of(SystemAction.STOP_TTL_MERGES, SystemAction.START_TTL_MERGES),
@@ -150,7 +152,7 @@ final class NodeStatements {
         tasks.add(Set.of(SystemAction.STOP_MOVES, SystemAction.START_MOVES),
                 new ControlWork(catalog, SystemAction.STOP_MOVES, retention.tiers()::setStopped));
         ControlConsumers consumers = new ControlConsumers(catalog::catalog, tables, ticker);
-        tasks.add(RefreshCommands.actions(), refreshes.task(consumers));
+        tasks.add(RefreshCommands.actions(), refreshes.task(new PermanentPause(logged, consumers)));
         tasks.add(Set.of(SystemAction.SEEK), consumers);
         tasks.add(Set.of(SystemAction.REPLAY_DEAD_LETTERS), new ReplayDeadLetters(tables));
         tasks.add(Set.of(SystemAction.RELOAD_DICTIONARY, SystemAction.RELOAD_DICTIONARIES),

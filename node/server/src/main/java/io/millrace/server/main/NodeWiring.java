@@ -197,7 +197,8 @@ final class NodeWiring {
         kinds.addQueries(parts.activity, parts.listing);
         kinds.addChanges(changes, new TemporaryTableDdl(catalog, tables, parts.lifecycle, inserts, storage.memory()),
                 parts.orders);
-        kinds.addTableCommands(storage.merges(), parts.retention, opened.asyncInserts(), parts.refreshes.commands());
+        kinds.addTableCommands(storage.merges(), parts.retention, opened.asyncInserts(), parts.refreshes.commands(),
+                changes.logged());
         kinds.addNodeCommands(start.inForce(), schemas, storage.replicas());
         parts.registry.opened(new OpenNode(kinds.tasks(), changes.logged(), opened.staging(), self));
         return new StatementRunner(inForce, kinds.tasks(), catalog, tables, parts.services.storage().rescue(),

@@ -92,6 +92,8 @@ final class SystemReader {
                 argument = LiteralReader.text(token);
                 next++;
             } else if (isModifier(upper, action, target)
+                    || upper.equals("PERMANENTLY") && action == SystemAction.PAUSE && target != null
+                            && modifiers.isEmpty()
                     || upper.equals("FORCE") && action == SystemAction.DROP_REPLICA && modifiers.isEmpty()) {
                 modifiers.add(upper);
                 next++;

@@ -2,6 +2,7 @@
 import { Fragment, h } from 'preact';
 import { useState } from 'preact/hooks';
 import { link, sqlLink } from '../../app/address.js';
+import { QueryError } from '../../node/errors.js';
 import { query } from '../../node/query.js';
 import { quoteTable } from '../../node/quote.js';
 import { onCluster, useGrant } from '../../node/reach.js';
@@ -15,6 +16,29 @@ import { SeekDialog } from './seek.js';
 
 /** @typedef {{pipeline: import('./pipeline.js').Pipeline, onChange: () => void}} ControlProps */
 
+const SUPPORT_IS_DISABLED = 344;
+
+/**
+ * @param {string} command
+ * @param {string} table quoted
+ */
+const onAllNodes = async (command, table) => query(`SYSTEM ${command}${await onCluster()} ${table}`);
+
+/**
+ * Until all nodes are upgraded, a restart ends the pause.
+ * @param {string} table quoted
+ */
+async function pause(table) {
+  try {
+    return await query(`SYSTEM PAUSE ${table} PERMANENTLY`);
+  } catch (error) {
+    if (error instanceof QueryError && error.code === SUPPORT_IS_DISABLED) {
+      return onAllNodes('PAUSE', table);
+    }
+    throw error;
+  }
+}
+
 /** @param {ControlProps} props */
 export function Controls({ pipeline, onChange }) {
   const [isSeeking, setSeeking] = useState(false);
@@ -23,7 +47,7 @@ export function Controls({ pipeline, onChange }) {
   const maySeek = useGrant(`SYSTEM SEEK CONSUMERS ON ${name}`);
   const isPaused = pipeline.state === 'paused';
   const { run, isBusy, error } = useAction(async () => {
-    const nodes = await query(`SYSTEM ${isPaused ? 'START' : 'PAUSE'}${await onCluster()} ${name}`);
+    const nodes = await (isPaused ? onAllNodes('START', name) : pause(name));
     onChange();
     const missed = nodes.filter((node) => node.error);
     if (missed.length > 0) {

@@ -98,7 +98,9 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
                 .filter(_ -> !logged.storage().rescue().isOn())
                 .map(topology -> topology.withEmptied().toList())
                 .orElse(List.of());
-        if (shards.stream().mapToInt(shard -> shard.nodes().size()).sum() <= 1 || isOneOf(OF_CLUSTER, statement)) {
+        if (shards.stream().mapToInt(shard -> shard.nodes().size()).sum() <= 1 || isOneOf(OF_CLUSTER, statement)
+                || (statement instanceof Statement.SystemCommand command
+                        && command.modifiers().contains("PERMANENTLY"))) {
             return tasks.run(statement, call);
         }
         boolean isOfShard = isOneOf(OF_SHARD, statement)

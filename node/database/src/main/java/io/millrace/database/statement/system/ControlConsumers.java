@@ -43,7 +43,11 @@ public record ControlConsumers(Supplier<Catalog> catalog, LiveTables tables,
                     "Syntax error: expected either one table or ALL BACKGROUND in " + command.title());
         }
         List<TableEntry> chosen = name == null
-                ? catalog.get().tables().filter(table -> kafka(table).isPresent()).toList()
+                ? catalog.get()
+                        .tables()
+                        .filter(table -> kafka(table).filter(queue -> !queue.settings().reading().isPaused())
+                                .isPresent())
+                        .toList()
                 : List.of(require(name.inDatabase(context.currentDatabase())).entry());
         if (command.seek() != null) {
             return answer(call, seek(chosen.getFirst().name(), order(command.seek())));

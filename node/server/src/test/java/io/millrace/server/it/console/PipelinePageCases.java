@@ -32,6 +32,9 @@ final class PipelinePageCases {
         browser.see("Paused");
         send("flow", "{\"id\":4}");
         node.await("SELECT state FROM system.kafka_consumers WHERE database = 'flow'", "PAUSED");
+        assertThat(node.ask(
+                "SELECT count() FROM system.tables WHERE database = 'flow' AND create_table_query LIKE '%kafka_paused = 1%'"))
+                .isEqualTo("1");
         browser.inspect("pipelines-paused");
         assertThat(node.ask("SELECT count() FROM flow.orders")).isEqualTo("3");
 

@@ -323,6 +323,44 @@ final class KafkaPipelinesIT {
         await("SELECT groupArray(n) FROM q" + DIRECT, "[0,1,2,3,0,1,2,3]"); // refused while a view consumes the table
     }
 
+    @Test
+    void aPermanentPauseOutlastsARestart() throws Exception {
+        broker.createTopic("paused", 1);
+        send("paused", "\t1");
+        String state = "SELECT state FROM system.kafka_consumers";
+        try (TestNode first = TestNode.alone(dir.resolve("paused"), keys("CSV"))) {
+            first.run("CREATE TABLE q (n UInt8) ENGINE = Kafka(local, kafka_topic_list = 'paused')",
+                    "CREATE MATERIALIZED VIEW v ENGINE = MergeTree ORDER BY n AS SELECT n FROM q");
+            first.await("SELECT count() FROM v", "1");
+            first.run("SYSTEM PAUSE q PERMANENTLY");
+            send("paused", "\t2");
+            first.await(state, "PAUSED");
+        }
+        try (TestNode again = TestNode.alone(dir.resolve("paused"), keys("CSV"))) {
+            again.run("SYSTEM START ALL BACKGROUND");
+            again.await(state, "PAUSED");
+            assertThat(again.ask("SYSTEM REFRESH q")).contains("Code: 36", "paused permanently");
+            assertThat(again.ask("SYSTEM PAUSE v PERMANENTLY")).contains("Code: 36", "not a Kafka table");
+            assertThat(again.ask("SELECT count() FROM v")).isEqualTo("1");
+
+            again.run("SYSTEM START q");
+            again.await("SELECT groupArraySorted(9)(n) FROM v", "[1,2]");
+            again.run("SYSTEM PAUSE q PERMANENTLY", "DROP VIEW v", "SYSTEM START q");
+            assertThat(again.ask("SHOW CREATE q")).doesNotContain("kafka_paused");
+        }
+    }
+
+    @Test
+    void aTopicGetsTheHistoryBeforeTheLiveRows() throws Exception {
+        broker.createTopic("history", 1);
+        run("CREATE TABLE t (n UInt8) ENGINE = MergeTree ORDER BY n", "INSERT INTO t VALUES (2), (3)",
+                "CREATE TABLE q (n UInt8) ENGINE = Kafka(local, kafka_topic_list = 'history')",
+                "CREATE MATERIALIZED VIEW back ENGINE = MergeTree ORDER BY at AS SELECT n, _offset AS at FROM q",
+                "CREATE MATERIALIZED VIEW out TO q POPULATE AS SELECT n FROM t", "INSERT INTO t VALUES (1)");
+
+        await("SELECT n FROM back ORDER BY at", "2\n3\n1");
+    }
+
     private static String[] statements(String section) throws IOException {
         String page = Files.readString(Path.of("../../docs/kafka/change-data-capture.md"));
         int from = page.indexOf("```sql", page.indexOf("## " + section)) + "```sql".length();
