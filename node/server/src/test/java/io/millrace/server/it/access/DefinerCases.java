@@ -256,18 +256,18 @@ record DefinerCases(RightsRig rig) {
     }
 
     void aJobReadsNoHiddenRowsBehindADistributedTable() throws Exception {
-        rig.admin("CREATE DATABASE front", "CREATE DATABASE behind",
-                "CREATE TABLE behind.t (k UInt8) ENGINE = MergeTree ORDER BY k",
-                "INSERT INTO behind.t VALUES (1), (2)",
-                "CREATE TABLE front.d AS behind.t ENGINE = Distributed(default, behind, t)");
-        String user = rig.newUser("ALL ON front.*", "SELECT, FEED VIEW ON behind.t", "TABLE ENGINE ON MergeTree");
-        rig.admin("CREATE ROW POLICY p ON behind.t USING k = 1 TO " + user,
-                "CREATE ROW POLICY q ON behind.t USING 1 TO ALL EXCEPT " + user,
-                "CREATE ROW POLICY p ON front.d USING 1 TO ALL");
-        String view = "CREATE MATERIALIZED VIEW front.%s ENGINE = MergeTree ORDER BY k POPULATE %s AS SELECT k FROM %s";
-        run(user, view.formatted("spread", "", "front.d"), view.formatted("own", "", "behind.t"));
-        assertThat(admin("SELECT k FROM front.spread UNION ALL SELECT k FROM front.own")).isEqualTo("1\n1");
-        assertThat(admin(view.formatted("lent", "DEFINER = " + user, "front.d"))).contains("Code: 497");
+        rig.admin("CREATE DATABASE rolls", "CREATE DATABASE parts",
+                "CREATE TABLE parts.t (k UInt8) ENGINE = MergeTree ORDER BY k",
+                "INSERT INTO parts.t VALUES (1), (2)",
+                "CREATE TABLE rolls.d AS parts.t ENGINE = Distributed(default, parts, t)");
+        String user = rig.newUser("ALL ON rolls.*", "SELECT, FEED VIEW ON parts.t", "TABLE ENGINE ON MergeTree");
+        rig.admin("CREATE ROW POLICY p ON parts.t USING k = 1 TO " + user,
+                "CREATE ROW POLICY q ON parts.t USING 1 TO ALL EXCEPT " + user,
+                "CREATE ROW POLICY p ON rolls.d USING 1 TO ALL");
+        String view = "CREATE MATERIALIZED VIEW rolls.%s ENGINE = MergeTree ORDER BY k POPULATE %s AS SELECT k FROM %s";
+        run(user, view.formatted("spread", "", "rolls.d"), view.formatted("own", "", "parts.t"));
+        assertThat(admin("SELECT k FROM rolls.spread UNION ALL SELECT k FROM rolls.own")).isEqualTo("1\n1");
+        assertThat(admin(view.formatted("lent", "DEFINER = " + user, "rolls.d"))).contains("Code: 497");
     }
 
     void aViewThatOnlyReadsATableDoesNotVetoItsChanges() throws Exception {
