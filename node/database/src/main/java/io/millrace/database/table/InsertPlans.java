@@ -6,6 +6,8 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.ViewSources;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.TableEngine;
@@ -17,8 +19,10 @@ import io.millrace.database.table.insert.TableWriter;
 import io.millrace.sql.access.Principal;
 import io.millrace.storage.partrepair.BlockReplay;
 import io.millrace.storage.shardcommit.ParticipantCall;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -26,11 +30,15 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The insert plans of this node: how rows get into its tables and through their views. Any thread. */
 public final class InsertPlans {
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(15);
+
     private final LiveTables tables;
     private final TableServices services;
     private final ShardWrites shards;
     /** Of the present catalog, made when first wanted. */
     private volatile Map<UUID, Planned> plans = new ConcurrentHashMap<>();
+    /** While a statement is being applied, the catalog may name tables that are closed already. */
+    private volatile boolean isChanging;
 
     /** @param definers by name, with the rights that the plan was checked against */
     private record Planned(InsertPlan plan, Map<String, Principal> definers) {}
@@ -44,6 +52,17 @@ public final class InsertPlans {
     void forget() {
         plans = new ConcurrentHashMap<>();
         shards.forget();
+    }
+
+    void setChanging(boolean changing) {
+        isChanging = changing;
+    }
+
+    /** Not for consumers: a change waits for them to stop. */
+    private void awaitChange() {
+        var _ = Retry.every(Duration.ofMillis(5))
+                .await(Deadline.after(services.storage().ticker(), CHANGE_TIMEOUT), () -> !isChanging,
+                        Allowance::checkCurrent);
     }
 
     public ShardWrites shards() {
@@ -141,11 +160,20 @@ public final class InsertPlans {
 
         @Override
         public InsertPlan newest() {
-            return planOf(table);
+            try {
+                return planOf(table);
+            } catch (UserException e) {
+                if (e.code() != ErrorCode.UNKNOWN_TABLE) {
+                    throw e;
+                }
+                awaitChange(); // a view may be giving way to another
+                return planOf(table);
+            }
         }
 
         @Override
         public boolean missesFilledView(InsertPlan plan) {
+            awaitChange();
             return tables.catalog()
                     .tables()
                     .filter(view -> view.history() == TableEntry.History.FILLED && !view.isDetached()

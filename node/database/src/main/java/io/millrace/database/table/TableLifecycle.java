@@ -153,14 +153,19 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
     @Override
     public void follow(CatalogStep step) {
         UserException failure = null;
-        for (Effect effect : step.effects()) {
-            try {
-                follow(effect);
-            } catch (UserException e) {
-                failure = e;
+        tables.inserts().setChanging(true);
+        try {
+            for (Effect effect : step.effects()) {
+                try {
+                    follow(effect);
+                } catch (UserException e) {
+                    failure = e;
+                }
             }
+            tables.follow(step.next());
+        } finally {
+            tables.inserts().setChanging(false);
         }
-        tables.follow(step.next());
         followStaged(step.next());
         KafkaEngine.startOutboxes(tables.catalog(), engines);
         consumption.follow(tables.catalog(), engines);

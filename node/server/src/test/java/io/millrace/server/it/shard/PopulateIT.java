@@ -150,6 +150,30 @@ final class PopulateIT {
     }
 
     @Test
+    void noInsertFailsWhileAViewIsReplaced() throws Exception {
+        createSource("swapped");
+        AtomicBoolean isOver = new AtomicBoolean();
+        FutureTask<Long> writer = inBackground(() -> {
+            long count = 0;
+            for (; !isOver.get(); count++) {
+                two().run("INSERT INTO swapped VALUES (" + count + ")");
+            }
+            return count;
+        });
+        try {
+            for (int i = 0; i < 4; i++) {
+                one().run(
+                        "CREATE OR REPLACE MATERIALIZED VIEW swapped_mv ENGINE = MergeTree ORDER BY n POPULATE AS SELECT n FROM swapped");
+            }
+        } finally {
+            isOver.set(true);
+        }
+
+        long count = writer.get();
+        assertThat(ask("count(), uniqExact(n)", "swapped_mv")).isEqualTo(count + "\t" + count);
+    }
+
+    @Test
     void aRepeatedInsertDoesNotReachTheViewAgain() throws Exception {
         one().run("CREATE TABLE once (n UInt64) ENGINE = ReplicatedMergeTree ORDER BY n",
                 "CREATE TABLE once_all AS once ENGINE = Distributed(default, default, once, n)");
