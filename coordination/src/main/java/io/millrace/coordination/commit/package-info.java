@@ -22,7 +22,7 @@
  * <pre>
  * check   /writers/&lt;node&gt;          the fence
  * setData ledger                   for each topic partition: next state, expecting the version of the caller's last
- * check   &lt;table&gt;/log              for each target: the head; fails after a drop or a roll
+ * check   &lt;table&gt;/log              for each target: the head; fails after a drop, a roll or a write by a job
  * create  &lt;table&gt;/blocks/&lt;hash&gt;    if the target has one
  * create  &lt;table&gt;/log/&lt;g&gt;/log-     parts-added, with the new positions of the ledgers and the number of logs
  * check   &lt;table&gt;/blocks/&lt;hash&gt;    instead of these three, for a target that was found to have the block
@@ -37,7 +37,8 @@
  * <li>block hash: this target has the block already. It is left out and the others, and the ledgers, are sent again:
  * each target deduplicates by itself. If its hash is gone by then, it gets the block like the others.</li>
  * <li>one of {@link GatheredHashes}, which come last in the multi: nothing is written. The caller makes new parts without that insert.</li>
- * <li>log head: the table is gone: {@code TableGone}, nothing is written; or it rolled: sent again.</li>
+ * <li>log head: the table is gone: {@code TableGone}, nothing is written; or it has changed: sent again. If a job
+ * has frozen the table or given it a view, {@link ViewsGuard} first waits, or ends the commit as stale.</li>
  * </ul>
  *
  * <h2>Guarantees</h2>
