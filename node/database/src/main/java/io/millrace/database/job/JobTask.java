@@ -45,7 +45,8 @@ final class JobTask implements Loop.Step {
     static final Duration INTERVAL = Duration.ofMillis(250);
     /** While a statement or inserts may be waiting. */
     private static final Duration SOON = Duration.ofMillis(10);
-    private static final Duration YOUTH = Duration.ofSeconds(1);
+    /** For so long after its start, a node that lacks the lease looks for it often, so that a small job ends quickly. */
+    private static final Duration QUICK_START = Duration.ofSeconds(1);
     private static final Duration DDL_TIMEOUT = Duration.ofSeconds(30);
     private static final int MOST_ERROR_CHARS = 2000;
     /** Besides the errors of values, these do not go away by waiting. */
@@ -58,7 +59,7 @@ final class JobTask implements Loop.Step {
     private final UUID id;
     private final Supplier<Catalog> followed;
     private final LogReading reading;
-    private final Deadline youngUntil;
+    private final Deadline quickUntil;
     private Deadline nextRound;
     /** When this node gives up on a freeze that others do not answer. */
     private Deadline thawAt;
@@ -73,7 +74,7 @@ final class JobTask implements Loop.Step {
         this.id = id;
         this.followed = followed;
         this.reading = new LogReading(shared, id.toString());
-        this.youngUntil = shared.deadline(YOUTH);
+        this.quickUntil = shared.deadline(QUICK_START);
         this.nextRound = shared.deadline(Duration.ZERO);
         this.thawAt = nextRound;
     }
@@ -162,7 +163,7 @@ final class JobTask implements Loop.Step {
         tellMerges(seen.marks().cursorOf(id.toString()));
         Leases leases = new Leases(shared.node().znodes(), shared.node().ephemerals());
         if (!loop.holdsLease(() -> leases.contend("job-" + id + "-" + log, shared.storage().nodeName()))) {
-            loop.pauseFor(youngUntil.isPassed() ? INTERVAL : SOON);
+            loop.pauseFor(quickUntil.isPassed() ? INTERVAL : SOON);
             return;
         }
         try {
@@ -224,7 +225,7 @@ final class JobTask implements Loop.Step {
         return INTERVAL; // the node that finishes last goes on for all, and that changes this head
     }
 
-    /** Another replica may be better off. */
+    /** Gives up the lease, since another replica may have the part or the room, and shows the reason in {@code system.jobs}. */
     private RetriableException waiting(Loop loop, MergeTreeSource source, RetriableException cause) {
         loop.releaseLease();
         reading.report(reading.look(source.replica()), shortened(cause));

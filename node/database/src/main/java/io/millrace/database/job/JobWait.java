@@ -49,7 +49,7 @@ final class JobWait {
                             + (end.outcome() == Job.Outcome.FAILED ? end.error() : "Its job was cancelled")
                             + (end.report().writtenRows() == 0 ? ""
                                     : ". " + end.report().writtenRows()
-                                            + " rows were written, which a target after TO keeps"));
+                                            + " rows were written. A target that was named with TO keeps them"));
         }
         logged.ddl().awaitAfter(end.cutAfter(), logged.timeout(context));
         Catalog catalog = logged.catalog().catalog();

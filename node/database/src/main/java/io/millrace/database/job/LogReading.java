@@ -69,7 +69,10 @@ final class LogReading {
                 .orElseThrow(() -> new RetriableException("there is no log at " + log));
     }
 
-    /** Gives the log its cursor, unless the job has ended. An INSERT that still runs a dropped view with the same target must stop that. */
+    /**
+     * Gives the log its cursor, unless the job has ended. It also makes running INSERTs plan again. One of them could else go on feeding the
+     * target through a view that was dropped, and the job would add the same rows.
+     */
     void begin(Versioned<Job> running, Seen seen) {
         shortUntil = shared.deadline(SHORT_ROUND);
         JobMarks marks = seen.marks()
@@ -167,7 +170,7 @@ final class LogReading {
             JobMarks marks = head.value().jobs();
             return marks.cursorOf(job)
                     .filter(cursor::isAtPlaceOf)
-                    .filter(_ -> shared.catalog().applied().get().byUuid(view.uuid()).isPresent()) // no rows follow a DROP
+                    .filter(_ -> shared.catalog().applied().get().byUuid(view.uuid()).isPresent()) // the view may be dropped
                     .map(now -> batch.advanced(now, written, shared.storage().nodeName(), !shortUntil.isPassed()))
                     .map(next -> LogHead.mark(log, head, marks.with(next)));
         };

@@ -140,7 +140,7 @@ public final class StagedInsert implements AutoCloseable {
             List<ZnodeOp> ops = Stream.of(parts.plan(), holders.plan(), placements.freshOps(), keeper.ops())
                     .flatMap(List::stream)
                     .toList();
-            if (!isSwap) { // also after them
+            if (!isSwap) { // after the heads too, so that a later cut fails the transaction
                 plan.tables()
                         .map(TableEngine::entry)
                         .filter(table -> table.kind() == TableKind.MERGE_TREE)

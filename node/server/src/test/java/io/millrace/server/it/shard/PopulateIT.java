@@ -86,7 +86,7 @@ final class PopulateIT {
                             .collect(Collectors.joining(", "));
                     assertThat(node.ask(writer == 1 ? "async_insert=1&async_insert_busy_timeout_max_ms=100" : "",
                             "INSERT INTO busy VALUES " + rows.replace("#", Long.toString(step)))).isEmpty();
-                    Thread.sleep(30);
+                    Thread.sleep(30); // paces the writer; no check depends on it
                 }
                 return step;
             }));
