@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Gatherers;
 
 /**
  * The dedup window of one table: forgets its oldest block hashes. Owned by one thread at a time, the one that runs the table's log
@@ -30,6 +31,7 @@ public final class BlockWindow {
 
     private static final int READ_BATCH = 500;
     private static final int DELETE_BATCH = 500;
+    private static final int COPY_BATCH = 100;
 
     private final Znodes znodes;
     private final Tables tables;
@@ -111,6 +113,37 @@ public final class BlockWindow {
         return znodes.read(table.blocks())
                 .map(written -> Math.min(nowMs, written.writtenAtMs()) - maxAge.toMillis())
                 .orElse(Long.MIN_VALUE);
+    }
+
+    /**
+     * Adds the hashes of another table that this one lacks, oldest first, for a table that takes the other's place. Harmless to repeat.
+     *
+     * @param hasSamePartitions if not, what is known of a block's table partitions is left out
+     * @throws RetriableException not done, or only in part
+     */
+    public void copyFrom(TablePath other, boolean hasSamePartitions) {
+        Set<String> missing = new HashSet<>(znodes.children(other.blocks()));
+        znodes.children(table.blocks()).forEach(missing::remove);
+        List<Map.Entry<String, Znode>> found = missing.stream()
+                .gather(Gatherers.windowFixed(READ_BATCH))
+                .flatMap(names -> znodes.readExisting(names, name -> other.blocks() + "/" + name).entrySet().stream())
+                .sorted(Comparator.comparingLong(each -> BlockRecord.insertedTxn(each.getValue(), each.getKey())))
+                .toList();
+        for (List<Map.Entry<String, Znode>> some : found.stream().gather(Gatherers.windowFixed(COPY_BATCH)).toList()) {
+            List<ZnodeOp> ops = new ArrayList<>();
+            for (Map.Entry<String, Znode> each : some) {
+                BlockRecord block = BlockRecord.decode(each.getValue().text(), each.getKey());
+                ops.add(new ZnodeOp.Create(path(each.getKey()),
+                        (hasSamePartitions ? block : new BlockRecord(block.token(), List.of(), List.of(), 0, ""))
+                                .encode(),
+                        ZnodeOp.CreateMode.PERSISTENT));
+            }
+            try {
+                znodes.multi(ops);
+            } catch (ZnodeConflictException | UnknownOutcomeException e) {
+                throw new RetriableException("the block hashes of " + other + " are not all copied", e);
+            }
+        }
     }
 
     private void learnAges(List<String> names) {

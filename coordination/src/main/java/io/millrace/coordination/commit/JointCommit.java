@@ -53,17 +53,29 @@ public record JointCommit(Znodes znodes, WriterFence fence, TablePath home, Stri
          * @throws RetriableException a job is in the way
          */
         public List<ZnodeOp> plan(Znodes znodes) {
+            return plan(znodes, false);
+        }
+
+        /** @param isInsert added rows have gone through the views of the table */
+        public List<ZnodeOp> plan(Znodes znodes, boolean isInsert) {
             Versioned<LogHead> head = new Tables(znodes).head(table)
                     .filter(found -> found.value().incarnation().equals(tableId.toString()))
                     .orElseThrow(() -> new TableGoneException(table));
             JobMarks jobs = head.value().jobs();
             // Rows that leave could come back, here or in another shard, and be read a second time.
-            if (jobs.isFrozen() || (!jobs.cursors().isEmpty()
-                    && !entries.stream().allMatch(LogEntry.PartsAdded.class::isInstance))) {
-                throw new RetriableException("a job is reading the table at " + table + "; see system.jobs");
+            boolean onlyAdds = entries.stream().allMatch(LogEntry.PartsAdded.class::isInstance);
+            if (jobs.isFrozen()
+                    || jobs.cursors().stream().anyMatch(cursor -> !onlyAdds || (cursor.isMirroring() && !isInsert))) {
+                throw new RetriableException("a job is using the table at " + table + "; see system.jobs");
             }
+            return plan(head, jobs.withOnlyWriter(""));
+        }
+
+        /** For a job, whatever marks the head has. It gets these marks in the same transaction. */
+        public List<ZnodeOp> plan(Versioned<LogHead> head, JobMarks marks) {
             List<ZnodeOp> ops = new ArrayList<>();
-            ops.add(new ZnodeOp.Check(table.log(), head.version()));
+            ops.add(marks.equals(head.value().jobs()) ? new ZnodeOp.Check(table.log(), head.version())
+                    : LogHead.mark(table, head, marks));
             structureVersions.forEach(
                     (partition, version) -> ops.add(new ZnodeOp.SetData(table.structure(partition), "", version)));
             for (LogEntry entry : entries) {

@@ -25,8 +25,9 @@ import org.slf4j.LoggerFactory;
  * request while neither is so. Any thread.
  *
  * @param ddlIndex of the catalog whose views the block has gone through
+ * @param job      that writes the block; empty for other writers
  */
-public record ViewsGuard(Znodes znodes, Ticker ticker, long ddlIndex) implements CommitGuard {
+public record ViewsGuard(Znodes znodes, Ticker ticker, long ddlIndex, String job) implements CommitGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ViewsGuard.class);
 
     /** A head that has changed meanwhile fails the commit, which then reads it and asks again. */
@@ -35,6 +36,10 @@ public record ViewsGuard(Znodes znodes, Ticker ticker, long ddlIndex) implements
         heads.forEach((log, head) -> {
             if (head.value().jobs().isFrozen() || isStale(head.value().jobs())) {
                 check(log);
+            }
+            String onlyWriter = head.value().jobs().onlyWriter();
+            if (!onlyWriter.isEmpty() && !onlyWriter.equals(job)) {
+                removeOnlyWriter(log, head);
             }
         });
         return List.of();
@@ -57,6 +62,17 @@ public record ViewsGuard(Znodes znodes, Ticker ticker, long ddlIndex) implements
         }
         if (head.isPresent() && isStale(head.get().value().jobs())) {
             throw new StaleViewsException("the table at " + log + " has a new view");
+        }
+    }
+
+    /** The commit checks the version before this write. So it fails once, and never succeeds while the mark is there. */
+    private void removeOnlyWriter(TablePath log, Versioned<LogHead> head) {
+        try {
+            znodes.multi(List.of(LogHead.mark(log, head, head.value().jobs().withOnlyWriter(""))));
+        } catch (ZnodeConflictException e) {
+            LOG.debug("The head of {} has changed: {}", log, e.getMessage());
+        } catch (UnknownOutcomeException e) {
+            throw new RetriableException("the head of " + log + " may not be written", e);
         }
     }
 

@@ -192,6 +192,14 @@ public final class LedgerRestores {
         return znodes.read(path).flatMap(znode -> RestoredTopics.decode(znode.text(), path).cutOf(coversTopic));
     }
 
+    /**
+     * The operations that count as a restore of a group, and move no position. Its consumers then look at their ledgers, and take none
+     * before their node has applied the whole DDL log.
+     */
+    public List<ZnodeOp> announce(String group) {
+        return writes(List.of(new GroupRestore(group, List.of(), Instant.EPOCH, Map.of())));
+    }
+
     /** 0 for a group that was never restored. It rises with each transaction that restores any of its ledgers. */
     public int countOf(String group) {
         return znodes.read(RestoredTopics.path(group)).map(znode -> znode.version() + 1).orElse(0);

@@ -125,6 +125,12 @@ public final class TableLog {
         return OptionalLong.empty();
     }
 
+    /** An index that every entry so far is at or below, be it there or truncated. */
+    public long end() {
+        long last = lastIndex().orElse(START);
+        return Math.max(last, firstKeptIndex() - 1);
+    }
+
     /** Whether no entry is above this index, by two requests and without a listing. It may say no although there is none. */
     public boolean hasNothingAbove(long index) {
         LogHead head = requireHead();

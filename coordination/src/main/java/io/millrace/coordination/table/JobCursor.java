@@ -67,6 +67,15 @@ public record JobCursor(String job, long doneUpTo, long upTo, Place next, String
         return new JobCursor(job, NOTHING, OPEN, Place.FIRST, "", false, Report.NONE.waiting(node, ""));
     }
 
+    /** For a table and its former table, which get the same inserts. It holds up no merge, and keeps out all other changes of rows. */
+    public static JobCursor mirroring(String job) {
+        return new JobCursor(job, OPEN, OPEN, Place.FIRST, "", false, Report.NONE);
+    }
+
+    public boolean isMirroring() {
+        return doneUpTo == OPEN;
+    }
+
     public boolean isInFirstRound() {
         return doneUpTo == NOTHING;
     }
@@ -98,7 +107,7 @@ public record JobCursor(String job, long doneUpTo, long upTo, Place next, String
         return new JobCursor(job, upTo, upTo, Place.FIRST, freeze, isNear || wasShort, report);
     }
 
-    JobCursor notNear() {
+    public JobCursor notNear() {
         return new JobCursor(job, doneUpTo, upTo, next, freeze, false, report);
     }
 

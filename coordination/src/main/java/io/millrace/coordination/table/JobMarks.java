@@ -12,11 +12,13 @@ import java.util.stream.Stream;
  *
  * @param viewsSince a block must have gone through the views of a catalog with at least this index of the DDL log
  * @param freeze     while it is not empty, no rows are added. It begins with the id of its job, and is never used again
+ * @param onlyWriter a job that has written all rows of the log, and may take them back. Any other writer removes this first
  */
 public record JobMarks(@Stored(orElse = "0", omitDefault = true) long viewsSince,
         @Stored(orElse = "[]", omitDefault = true) List<JobCursor> cursors,
-        @Stored(orElse = "\"\"", omitDefault = true) String freeze) {
-    public static final JobMarks NONE = new JobMarks(0, List.of(), "");
+        @Stored(orElse = "\"\"", omitDefault = true) String freeze,
+        @Stored(orElse = "\"\"", omitDefault = true) String onlyWriter) {
+    public static final JobMarks NONE = new JobMarks(0, List.of(), "", "");
     /** After this time anybody may end a freeze. */
     public static final Duration LONGEST_FREEZE = Duration.ofSeconds(5);
 
@@ -29,12 +31,19 @@ public record JobMarks(@Stored(orElse = "0", omitDefault = true) long viewsSince
     }
 
     public JobMarks with(JobCursor cursor) {
-        return new JobMarks(viewsSince, Stream.concat(others(cursor.job()), Stream.of(cursor)).toList(), freeze);
+        return new JobMarks(viewsSince, Stream.concat(others(cursor.job()), Stream.of(cursor)).toList(), freeze,
+                onlyWriter);
     }
 
-    /** Without its cursor and its freeze. */
+    /** Without any mark of this job. */
     public JobMarks without(String job) {
-        return new JobMarks(viewsSince, others(job).toList(), freezeOf(job).isEmpty() ? freeze : "");
+        return new JobMarks(viewsSince, others(job).toList(), freezeOf(job).isEmpty() ? freeze : "",
+                onlyWriter.equals(job) ? "" : onlyWriter);
+    }
+
+    /** @param job empty for none */
+    public JobMarks withOnlyWriter(String job) {
+        return new JobMarks(viewsSince, cursors, freeze, job);
     }
 
     private Stream<JobCursor> others(String job) {
@@ -42,7 +51,7 @@ public record JobMarks(@Stored(orElse = "0", omitDefault = true) long viewsSince
     }
 
     public JobMarks withViewsSince(long ddlIndex) {
-        return new JobMarks(Math.max(viewsSince, ddlIndex), cursors, freeze);
+        return new JobMarks(Math.max(viewsSince, ddlIndex), cursors, freeze, onlyWriter);
     }
 
     public boolean isFrozen() {
@@ -56,11 +65,11 @@ public record JobMarks(@Stored(orElse = "0", omitDefault = true) long viewsSince
 
     /** The job must have a short round again before its next freeze, so a shard that is down stops the others only once. */
     public JobMarks frozen(JobCursor by, String token) {
-        return new JobMarks(viewsSince, cursors, by.job() + "/" + token).with(by.notNear());
+        return new JobMarks(viewsSince, cursors, by.job() + "/" + token, onlyWriter).with(by.notNear());
     }
 
     public JobMarks thawed() {
-        return new JobMarks(viewsSince, cursors, "");
+        return new JobMarks(viewsSince, cursors, "", onlyWriter);
     }
 
     /** Whether the job has read all rows of the log, and none can follow. */

@@ -94,7 +94,7 @@ final class ConsumerControl implements AutoCloseable {
     }
 
     boolean forbidsFetching() {
-        return seen.isHalted() && !isRefreshing || !pendingSeeks().isEmpty();
+        return seen.isHalted() && !isRefreshing || !pendingSeeks().isEmpty() || pauses.isHeld();
     }
 
     /** Whether the open block is to be committed before it is full or due. */

@@ -7,6 +7,7 @@ import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.formats.input.RowDecoder;
 import io.millrace.ingest.block.BlockLimits;
@@ -275,6 +276,12 @@ public final class KafkaTableConsumer implements AutoCloseable {
     /** Returns at once; each consumer follows after its present poll. */
     public void give(ConsumerCommand command) {
         setup.pauses().give(command);
+        rouse();
+    }
+
+    /** The consumers commit what they have read, and fetch nothing until then. Empty ends that. Returns at once. */
+    public void hold(Optional<Deadline> until) {
+        setup.pauses().hold(until);
         rouse();
     }
 

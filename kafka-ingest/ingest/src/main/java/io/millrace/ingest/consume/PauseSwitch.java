@@ -1,5 +1,7 @@
 package io.millrace.ingest.consume;
 
+import io.millrace.coordination.time.Deadline;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
@@ -8,6 +10,8 @@ import org.apache.kafka.common.TopicPartition;
 final class PauseSwitch {
     private final Set<TopicPartition> partitions = ConcurrentHashMap.newKeySet();
     private final Set<ConsumerControl> consumers = ConcurrentHashMap.newKeySet();
+    /** A job wants the ledgers to stand still until then. */
+    private volatile Optional<Deadline> hold = Optional.empty();
     private volatile Commands commands = new Commands(0, 0, false, false);
 
     /**
@@ -28,6 +32,14 @@ final class PauseSwitch {
             case CANCEL -> new Commands(number, number, old.isHalted(), false);
             case REFRESH -> new Commands(number, old.lastDrop(), old.isHalted(), true);
         };
+    }
+
+    void hold(Optional<Deadline> until) {
+        hold = until;
+    }
+
+    boolean isHeld() {
+        return hold.filter(until -> !until.isPassed()).isPresent();
     }
 
     Commands commands() {

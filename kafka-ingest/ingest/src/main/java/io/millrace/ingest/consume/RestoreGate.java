@@ -7,7 +7,7 @@ import java.time.Duration;
 /**
  * Keeps a consumer from using restored positions while its node may still have the tables from before the restore. The tables are published
  * in the DDL log no later than the ledgers are set. So a node that sees the group's count of restores, and then finds that it has applied
- * the whole log, has them. Owned by the consumer's thread.
+ * the whole log, has them. A job that has given a view its history counts as a restore too. Owned by the consumer's thread.
  */
 final class RestoreGate {
     /** The restore itself starts consumers a moment before its statement counts as applied. That is not worth a message. */
@@ -44,7 +44,7 @@ final class RestoreGate {
         }
         if (timing.nowNs() - waitingSinceNs > QUIET.toNanos()) {
             throw new RetriableException("group " + subscription.group()
-                    + " was restored, and this node has not reached the end of the DDL log since");
+                    + " was restored or has got a view, and this node has not reached the end of the DDL log since");
         }
         return false;
     }
@@ -53,7 +53,8 @@ final class RestoreGate {
     void requireNoRestoreSince() {
         if (subscription.ledgers().restores().countOf(subscription.group()) != passed) {
             throw new RetriableException(
-                    "group " + subscription.group() + " was restored while a ledger was taken; retrying");
+                    "group " + subscription.group()
+                            + " was restored or has got a view while a ledger was taken; retrying");
         }
     }
 }

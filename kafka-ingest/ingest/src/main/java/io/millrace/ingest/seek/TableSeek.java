@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
 /** Seeks in the topics of one table. Owned by one thread. */
 public final class TableSeek {
     private static final Logger LOG = LoggerFactory.getLogger(TableSeek.class);
-    private static final String OWNER = "seek";
+    /** The owner of a ledger that its consumer must take again. */
+    public static final String OWNER = "seek";
 
     private final Ledgers ledgers;
     private final String group;

@@ -40,7 +40,7 @@ final class RestoredPaths {
         this.request = request;
         this.macros = macros;
         this.lines = lines;
-        Stream.concat(present.tables(), present.stagedTables()).forEach(table -> {
+        Stream.of(present.tables(), present.stagedTables(), present.shadows()).flatMap(each -> each).forEach(table -> {
             log(table).ifPresent(path -> logs.put(path, table));
             if (table.kind() == TableKind.KEEPER_MAP && !replaced.contains(table.uuid())) {
                 maps.put(KeeperMapDefinition.of(table).path(), table);

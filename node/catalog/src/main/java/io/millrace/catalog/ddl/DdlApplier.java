@@ -3,6 +3,7 @@ package io.millrace.catalog.ddl;
 import io.millrace.catalog.definition.AccessStep;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.CatalogStep;
+import io.millrace.catalog.definition.ShadowRules;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.DdlProgress;
 import io.millrace.coordination.ddl.DdlResult;
@@ -231,7 +232,7 @@ public final class DdlApplier implements Runnable {
         Catalog before = holder.catalog();
         CatalogStep step;
         try {
-            step = stepOf(indexed.statement(), before.at(indexed.index()));
+            step = ShadowRules.withShadows(stepOf(indexed.statement(), before.at(indexed.index())));
         } catch (UserException e) {
             // Refused by every node alike; only the index moves.
             Catalog moved = before.at(indexed.index());
@@ -266,6 +267,7 @@ public final class DdlApplier implements Runnable {
     private static CatalogStep stepOf(LoggedStatement entry, Catalog catalog) {
         return StagingEntries.decode(entry)
                 .map(staging -> staging.apply(catalog))
+                .or(() -> ShadowEntries.decode(entry).map(step -> step.apply(catalog)))
                 .or(() -> AccessEntries.decode(entry).map(change -> AccessStep.apply(catalog, change)))
                 .orElseGet(() -> new StatementTerms(entry.attributes()).apply(catalog,
                         (DdlStatement) SqlParser.parse(entry.statement()).statement()));

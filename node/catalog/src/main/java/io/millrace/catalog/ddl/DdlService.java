@@ -8,12 +8,12 @@ import io.millrace.catalog.definition.CatalogStep;
 import io.millrace.catalog.definition.ColumnTypes;
 import io.millrace.catalog.definition.Completion;
 import io.millrace.catalog.definition.DroppedTable;
+import io.millrace.catalog.definition.ShadowStep;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.DdlResult;
-import io.millrace.coordination.ddl.IndexedStatement;
 import io.millrace.coordination.ddl.LoggedStatement;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.FaultHandler;
@@ -243,17 +243,41 @@ public final class DdlService {
                 null);
         StatementTerms terms = StatementTerms.filling(view);
         var _ = terms.apply(checked, statement);
-        boolean isLogged = log
-                .appendInPlace(checked.ddlIndex(), entry(statement, terms, FormatLevel.CURRENT), alongside, deadline)
-                .isPresent();
+        return tryInPlace(checked, entry(statement, terms, FormatLevel.CURRENT), alongside, deadline);
+    }
+
+    /** The same for a step of a job that has shadows. */
+    public boolean log(Catalog checked, ShadowStep step, List<ZnodeOp> alongside, Deadline deadline) {
+        var _ = step.apply(checked);
+        return tryInPlace(checked, ShadowEntries.encode(step, UUID.randomUUID().toString(), node), alongside, deadline);
+    }
+
+    private boolean tryInPlace(Catalog checked, LoggedStatement entry, List<ZnodeOp> alongside, Deadline deadline) {
+        boolean isLogged = log.appendInPlace(checked.ddlIndex(), entry, alongside, deadline).isPresent();
         applier.wake();
         return isLogged;
     }
 
-    /** Waits until all live nodes have applied the statement that follows this index. */
-    public void awaitAfter(long index, Duration timeout) {
-        for (IndexedStatement next : log.read(index, 1)) {
-            await(next.index(), Deadline.after(ticker, timeout), timeout, "The statement is done, but ");
+    /** Refuses a step after which a table could not run. Logs nothing. */
+    public void check(Catalog before, CatalogStep step) {
+        host.check(before, step);
+    }
+
+    /** Waits until all live nodes have applied what the log has now. The errors of statements are left to their authors. */
+    public void awaitAll(Duration timeout) {
+        try {
+            log.lastIndex()
+                    .ifPresent(last -> await(last, Deadline.after(ticker, timeout), timeout,
+                            "The statement is done, but "));
+        } catch (RetriableException e) {
+            throw new UserException(ErrorCode.TIMEOUT_EXCEEDED,
+                    "The statement is done, but ZooKeeper does not tell whether all nodes have it: " + e.getMessage(),
+                    e);
+        } catch (UserException e) {
+            if (e.code() == ErrorCode.TIMEOUT_EXCEEDED) {
+                throw e;
+            }
+            LOG.debug("The last statement of the log has failed: {}", e.getMessage());
         }
     }
 

@@ -7,7 +7,10 @@ import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.UserFunctions;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,11 +31,12 @@ import org.jspecify.annotations.Nullable;
  * @param dropped tables that still have their data, oldest first
  * @param collections those made by SQL
  * @param directory users, roles and their rights
+ * @param jobs those that have hidden tables, which are in none of the others
  * @param staged what RESTOREs have not published yet; it is in none of the others
  */
 public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int formatLevel,
         List<DroppedTable> dropped, Map<String, NamedCollection> collections, UserFunctions functions,
-        List<StagedRestore> staged, Directory directory) {
+        List<StagedRestore> staged, Directory directory, List<ShadowJob> jobs) {
     /** The database that is there from the start and cannot be dropped away for good. */
     public static final String DEFAULT_DATABASE = "default";
 
@@ -49,6 +53,7 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
 
     public Catalog {
         staged = List.copyOf(staged);
+        jobs = List.copyOf(jobs);
         databases = Collections.unmodifiableMap(new TreeMap<>(databases));
         dropped = List.copyOf(dropped);
         collections = Collections.unmodifiableMap(new TreeMap<>(collections));
@@ -61,7 +66,7 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
     /** With nothing staged, and without users. */
     public Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int formatLevel, List<DroppedTable> dropped,
             Map<String, NamedCollection> collections, UserFunctions functions) {
-        this(databases, ddlIndex, formatLevel, dropped, collections, functions, List.of(), Directory.EMPTY);
+        this(databases, ddlIndex, formatLevel, dropped, collections, functions, List.of(), Directory.EMPTY, List.of());
     }
 
     public Optional<DatabaseEntry> database(String name) {
@@ -117,6 +122,19 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
                 .filter(t -> ViewSources.of(t).filter(source::equals).isPresent());
     }
 
+    /** The table or view, and all that its inserted rows reach in any shard, nearest first. The rows of a Kafka table leave the cluster. */
+    public List<TableEntry> reachedFrom(TableEntry start) {
+        Map<UUID, TableEntry> found = new LinkedHashMap<>();
+        for (Deque<TableEntry> open = new ArrayDeque<>(List.of(start)); !open.isEmpty();) {
+            TableEntry table = open.poll();
+            if (found.putIfAbsent(table.uuid(), table) == null && table.kind() != TableKind.KAFKA) {
+                table.passesTo().flatMap(this::entry).ifPresent(open::add);
+                viewsOf(table.name()).forEach(open::add);
+            }
+        }
+        return List.copyOf(found.values());
+    }
+
     /** An attached materialized view that cannot be read, and may be one of {@code source}: it names it. */
     public Optional<TableEntry> unreadableViewOf(QualifiedName source) {
         return tables().filter(t -> !t.isDetached())
@@ -127,13 +145,13 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
     Catalog with(DatabaseEntry database) {
         Map<String, DatabaseEntry> more = new TreeMap<>(databases);
         more.put(database.name(), database);
-        return new Catalog(more, ddlIndex, formatLevel, dropped, collections, functions, staged, directory);
+        return new Catalog(more, ddlIndex, formatLevel, dropped, collections, functions, staged, directory, jobs);
     }
 
     Catalog withoutDatabase(String name) {
         Map<String, DatabaseEntry> fewer = new TreeMap<>(databases);
         fewer.remove(name);
-        return new Catalog(fewer, ddlIndex, formatLevel, dropped, collections, functions, staged, directory);
+        return new Catalog(fewer, ddlIndex, formatLevel, dropped, collections, functions, staged, directory, jobs);
     }
 
     Catalog with(TableEntry table) {
@@ -146,16 +164,16 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
 
     /** This catalog as of a later entry of the DDL log. */
     public Catalog at(long index) {
-        return new Catalog(databases, index, formatLevel, dropped, collections, functions, staged, directory);
+        return new Catalog(databases, index, formatLevel, dropped, collections, functions, staged, directory, jobs);
     }
 
     /** The same, known to have skipped no statement. */
     public Catalog asComplete() {
-        return new Catalog(databases, ddlIndex, COMPLETE, dropped, collections, functions, staged, directory);
+        return new Catalog(databases, ddlIndex, COMPLETE, dropped, collections, functions, staged, directory, jobs);
     }
 
     public Catalog withDropped(List<DroppedTable> tables) {
-        return new Catalog(databases, ddlIndex, formatLevel, tables, collections, functions, staged, directory);
+        return new Catalog(databases, ddlIndex, formatLevel, tables, collections, functions, staged, directory, jobs);
     }
 
     /** The entry that ATTACH or UNDROP has made this one of; empty for a new table. */
@@ -171,15 +189,15 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
     Catalog withCollection(String name, @Nullable NamedCollection collection) {
         Map<String, NamedCollection> next = new TreeMap<>(collections);
         next.compute(name, (_, _) -> collection);
-        return new Catalog(databases, ddlIndex, formatLevel, dropped, next, functions, staged, directory);
+        return new Catalog(databases, ddlIndex, formatLevel, dropped, next, functions, staged, directory, jobs);
     }
 
     Catalog with(UserFunctions next) {
-        return new Catalog(databases, ddlIndex, formatLevel, dropped, collections, next, staged, directory);
+        return new Catalog(databases, ddlIndex, formatLevel, dropped, collections, next, staged, directory, jobs);
     }
 
     public Catalog with(Directory next) {
-        return new Catalog(databases, ddlIndex, formatLevel, dropped, collections, functions, staged, next);
+        return new Catalog(databases, ddlIndex, formatLevel, dropped, collections, functions, staged, next, jobs);
     }
 
     public Optional<StagedRestore> staged(UUID restore) {
@@ -190,9 +208,24 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
         return staged.stream().flatMap(restore -> restore.contents().tables());
     }
 
-    /** All that may have data: also staged tables, and those that UNDROP can bring back. */
+    public Optional<ShadowJob> job(UUID id) {
+        return jobs.stream().filter(each -> each.id().equals(id)).findFirst();
+    }
+
+    /** @param job null removes it */
+    public Catalog withJob(UUID id, @Nullable ShadowJob job) {
+        return new Catalog(databases, ddlIndex, formatLevel, dropped, collections, functions, staged, directory,
+                Stream.concat(jobs.stream().filter(each -> !each.id().equals(id)), Stream.ofNullable(job)).toList());
+    }
+
+    public Stream<TableEntry> shadows() {
+        return jobs.stream().flatMap(ShadowJob::tables);
+    }
+
+    /** All that may have data: also staged tables, shadows, and those that UNDROP can bring back. */
     public Stream<TableEntry> storedTables() {
-        return Stream.of(tables(), dropped.stream().map(DroppedTable::table), stagedTables()).flatMap(each -> each);
+        return Stream.of(tables(), dropped.stream().map(DroppedTable::table), stagedTables(), shadows())
+                .flatMap(each -> each);
     }
 
     public Optional<TableEntry> stagedTable(UUID table) {
@@ -200,7 +233,8 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
     }
 
     public Catalog withoutStaged() {
-        return new Catalog(databases, ddlIndex, formatLevel, dropped, collections, functions, List.of(), directory);
+        return new Catalog(databases, ddlIndex, formatLevel, dropped, collections, functions, List.of(), directory,
+                jobs);
     }
 
     /** @param restore null removes it */
@@ -208,7 +242,7 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
         return new Catalog(databases, ddlIndex, formatLevel, dropped, collections, functions,
                 Stream.concat(staged.stream().filter(each -> !each.id().equals(id)), Stream.ofNullable(restore))
                         .toList(),
-                directory);
+                directory, jobs);
     }
 
     /** With the definitions of another catalog, which take the place of those of the same names. Databases are joined. */
@@ -218,7 +252,7 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
                 (own, added) -> new DatabaseEntry(name, own.uuid(), joined(own.tables(), added.tables()))));
         return new Catalog(allDatabases, ddlIndex, formatLevel, dropped, joined(collections, other.collections),
                 new UserFunctions(joined(functions.byName(), other.functions.byName())), staged,
-                directory.plus(other.directory.entities()));
+                directory.plus(other.directory.entities()), jobs);
     }
 
     /** One catalog for each definition. {@link #plus} makes the whole of them again. */
@@ -253,7 +287,7 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
             tables.values().removeIf(isKept.negate());
             return new DatabaseEntry(name, database.uuid(), tables);
         });
-        return new Catalog(fewer, ddlIndex, formatLevel, dropped, collections, functions, staged, directory);
+        return new Catalog(fewer, ddlIndex, formatLevel, dropped, collections, functions, staged, directory, jobs);
     }
 
     /** The tables that use a named collection, detached ones too. */

@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * Format 4 is format 2 with the list {@code "functions"} (CREATE statements), which format 3 may have too.
  * Format 5 is format 4 with the list {@code "staged"}, which format 3 may have too: id, node, instance, held tables and a catalog.
  * Format 6 is format 5 with the list {@code "access"}, see {@link EntityCodec}. Format 3 never has it.
- * From format level 8 on, a view may have {@code "history"} in any of them.
+ * From format level 8 on, a view may have {@code "history"} in any of them. Formats 3, 5 and 6 may have the list {@code "jobs"}: id, whether
+ * it is swapped, the tables that it uses, and its shadows.
  */
 public final class CatalogCodec {
     private static final int FORMAT = 1;
@@ -53,7 +54,7 @@ public final class CatalogCodec {
         if (!catalog.directory().isEmpty()) {
             return encode(catalog, ACCESS_FORMAT, _ -> true);
         }
-        if (!catalog.staged().isEmpty()) {
+        if (!catalog.staged().isEmpty() || !catalog.jobs().isEmpty()) {
             return encode(catalog, STAGED_FORMAT, _ -> true);
         }
         if (!catalog.functions().byName().isEmpty()) {
@@ -91,6 +92,9 @@ public final class CatalogCodec {
         if (!catalog.staged().isEmpty()) {
             root = root.withObjects("staged", catalog.staged().stream().map(CatalogCodec::encodeStaged).toList());
         }
+        if (!catalog.jobs().isEmpty()) {
+            root = root.withObjects("jobs", catalog.jobs().stream().map(CatalogCodec::encodeJob).toList());
+        }
         if (format == ACCESS_FORMAT) {
             root = root.withObjects("access", catalog.directory().entities().map(EntityCodec::encode).toList());
         }
@@ -114,6 +118,28 @@ public final class CatalogCodec {
         return new StagedRestore(UUID.fromString(fields.string("id")), fields.string("node"), fields.string("instance"),
                 decode(fields.object("catalog").toJson().getBytes(StandardCharsets.UTF_8)),
                 fields.strings("held").stream().map(UUID::fromString).collect(Collectors.toSet()));
+    }
+
+    public static Fields encodeJob(ShadowJob job) {
+        return new Fields().with("id", job.id().toString())
+                .with("swapped", job.isSwapped())
+                .withStrings("uses", job.uses().stream().map(UUID::toString).toList())
+                .withObjects("shadows",
+                        job.shadows()
+                                .stream()
+                                .map(shadow -> new Fields().with("of", shadow.of().toString())
+                                        .with("table", encode(shadow.table())))
+                                .toList());
+    }
+
+    public static ShadowJob decodeJob(Fields fields) {
+        return new ShadowJob(UUID.fromString(fields.string("id")), fields.booleanValue("swapped"),
+                fields.strings("uses").stream().map(UUID::fromString).toList(),
+                fields.objects("shadows")
+                        .stream()
+                        .map(shadow -> new ShadowJob.Shadow(UUID.fromString(shadow.string("of")),
+                                decodeOrKeep(shadow.object("table"))))
+                        .toList());
     }
 
     private static Fields encode(TableEntry table) {
@@ -177,7 +203,8 @@ public final class CatalogCodec {
                     root.has("staged") ? root.objects("staged").stream().map(CatalogCodec::decodeStaged).toList()
                             : List.of(),
                     root.has("access") ? Directory.EMPTY.plus(root.objects("access").stream().map(EntityCodec::decode))
-                            : Directory.EMPTY);
+                            : Directory.EMPTY,
+                    root.has("jobs") ? root.objects("jobs").stream().map(CatalogCodec::decodeJob).toList() : List.of());
         } catch (CorruptionException e) {
             throw new CorruptionException("stored catalog cannot be read: " + e.getMessage(), e);
         } catch (UserException | IllegalArgumentException | IllegalStateException e) {

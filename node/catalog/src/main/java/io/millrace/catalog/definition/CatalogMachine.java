@@ -28,6 +28,7 @@ public final class CatalogMachine {
     public static CatalogStep apply(Catalog catalog, DdlStatement statement) {
         CatalogStep step = stepOf(catalog, statement);
         FillingViews.check(catalog, step);
+        ShadowRules.check(catalog, step);
         return step;
     }
 

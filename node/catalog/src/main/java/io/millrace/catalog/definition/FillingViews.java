@@ -5,8 +5,6 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,15 +16,15 @@ import java.util.stream.Stream;
 public final class FillingViews {
     private FillingViews() {}
 
-    /** The table that has the rows which a view's source has got, if that is a MergeTree table. */
+    /** The table that has the rows which a view's source has got, if that is a MergeTree or Kafka table. */
     public static Optional<TableEntry> storedSource(QualifiedName source, Catalog catalog) {
         Optional<TableEntry> named = catalog.attached(source);
         return named.filter(table -> table.kind() == TableKind.DISTRIBUTED)
                 .flatMap(front -> front.passesTo()
                         .flatMap(catalog::attached)
-                        .filter(behind -> hasColumnsOf(behind, front)))
+                        .filter(behind -> behind.kind() == TableKind.MERGE_TREE && hasColumnsOf(behind, front)))
                 .or(() -> named)
-                .filter(table -> table.kind() == TableKind.MERGE_TREE);
+                .filter(table -> table.kind() == TableKind.MERGE_TREE || table.kind() == TableKind.KAFKA);
     }
 
     private static boolean hasColumnsOf(TableEntry table, TableEntry other) {
@@ -51,15 +49,9 @@ public final class FillingViews {
     /** The tables and views that still lack rows, each with the view whose job brings them. */
     public static Map<QualifiedName, TableEntry> incomplete(Catalog catalog) {
         Map<QualifiedName, TableEntry> found = new HashMap<>();
-        catalog.tables().filter(TableEntry::isFilling).forEach(view -> {
-            for (Deque<TableEntry> open = new ArrayDeque<>(List.of(view)); !open.isEmpty();) {
-                TableEntry table = open.poll();
-                if (found.putIfAbsent(table.name(), view) == null && table.kind() != TableKind.KAFKA) {
-                    table.passesTo().flatMap(catalog::entry).ifPresent(open::add);
-                    catalog.viewsOf(table.name()).forEach(open::add);
-                }
-            }
-        });
+        catalog.tables()
+                .filter(TableEntry::isFilling)
+                .forEach(view -> catalog.reachedFrom(view).forEach(table -> found.putIfAbsent(table.name(), view)));
         return found;
     }
 

@@ -199,6 +199,14 @@ public record TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn
                                 .isPresent());
     }
 
+    /** The stored columns that another table has under the same name with another type. */
+    public List<CatalogColumn> retypedSince(TableEntry other) {
+        return columns.stream()
+                .filter(own -> own.isStored()
+                        && other.column(own.name()).filter(old -> !old.type().equals(own.type())).isPresent())
+                .toList();
+    }
+
     TableEntry detached(boolean detached) {
         return new TableEntry(create, kind, columns, nextColumnId, schemaVersion, detached, unread, history);
     }

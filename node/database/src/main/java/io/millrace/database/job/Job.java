@@ -1,63 +1,160 @@
 package io.millrace.database.job;
 
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.codec.JsonCodec;
 import io.millrace.coordination.table.JobCursor;
 import io.millrace.coordination.table.TablePath;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.QualifiedName;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/**
- * The value of a job's znode.
- *
- * @param view          its UUID, which is the job's id too
- * @param name          that the view has at the end
- * @param replaces      the view that has this name until then
- * @param source        the table that stores the rows
- * @param rowsPerSecond for the first round in each log; 0 is no limit
- * @param ddlIndex      of the catalog before the view
- * @param logs          those that have got a cursor
- */
-record Job(UUID view, String database, String name, Optional<UUID> replaces, UUID source, String user, long startedMs,
-        long rowsPerSecond, long ddlIndex, List<String> logs, Optional<End> end) {
+/** The value of a job's znode. For POPULATE, the id is the UUID of the view. */
+record Job(UUID id, Subject subject, Terms terms, Progress progress, Optional<End> end) {
     static final JsonCodec<Job> CODEC = JsonCodec.of("job", 1, Job.class);
+
+    enum Kind {
+        POPULATE, REBUILD, REPROCESS
+    }
 
     enum Outcome {
         DONE, FAILED, CANCELLED
     }
 
-    /** @param cutAfter the index of the DDL log that the cut follows, if it is done */
-    record End(Outcome outcome, long atMs, JobCursor.Report report, int errorCode, String error, long cutAfter) {}
+    /**
+     * What the job works on.
+     *
+     * @param name   of the table, or that the view has at the end
+     * @param source the MergeTree or Kafka table that has the rows
+     */
+    record Subject(String database, String name, UUID source, Work work) {}
 
-    Job {
-        logs = List.copyOf(logs);
+    /** What only one kind of job has. */
+    sealed interface Work {}
+
+    /**
+     * @param replaces   the view that has the name until the cut
+     * @param targetLogs of the MergeTree tables that get rows and are not the view's own
+     * @param sendsRows  a topic, a lake or another table without a log gets rows
+     */
+    record Populate(Optional<UUID> replaces, List<String> targetLogs, boolean sendsRows) implements Work {}
+
+    record Rebuild(long keepSeconds) implements Work {}
+
+    record Reprocess(UUID view, List<Target> targets) implements Work {}
+
+    /** @param partitions empty for all */
+    record Target(UUID table, Set<String> partitions) {
+        boolean has(String partition) {
+            return partitions.isEmpty() || partitions.contains(partition);
+        }
     }
 
-    String id() {
-        return view.toString();
+    /**
+     * @param ddlIndex      of the catalog before the job
+     * @param rowsPerSecond for the first round; 0 is no limit
+     */
+    record Terms(String user, long startedMs, long ddlIndex, long rowsPerSecond, boolean compares) {
+        static Terms of(Principal author, SettingValues settings, long nowMs, Catalog before) {
+            return new Terms(author.user(), nowMs, before.ddlIndex(),
+                    settings.get(QuerySettings.MAX_JOB_ROWS_PER_SECOND),
+                    settings.get(QuerySettings.COMPARE_BEFORE_SWAP));
+        }
+    }
+
+    /**
+     * @param logs     those that have got a cursor
+     * @param shares   by shard, if the source is a Kafka table
+     * @param hold     while it is not empty, the consumers of that table fetch nothing. It is never used again
+     * @param totals   by log for REBUILD, and by shard for REPROCESS
+     * @param isSealed table partitions are being replaced, so the job can no longer be cancelled
+     */
+    record Progress(List<String> logs, Map<String, TopicShare> shares, String hold, Map<String, List<Totals>> totals,
+            boolean isSealed) {
+        static final Progress NONE = new Progress(List.of(), Map.of(), "", Map.of(), false);
+    }
+
+    /**
+     * @param keptUntilMs when the former table of a rebuild is dropped
+     */
+    record End(Outcome outcome, long atMs, JobCursor.Report report, int errorCode, String error, long keptUntilMs) {
+        static End done(long atMs, JobCursor.Report report, long keptUntilMs) {
+            return new End(Outcome.DONE, atMs, report, 0, "", keptUntilMs);
+        }
+    }
+
+    Kind kind() {
+        return switch (subject.work()) {
+            case Populate _ -> Kind.POPULATE;
+            case Rebuild _ -> Kind.REBUILD;
+            case Reprocess _ -> Kind.REPROCESS;
+        };
+    }
+
+    /** Its name in the marks of a log. */
+    String mark() {
+        return id.toString();
     }
 
     QualifiedName fullName() {
-        return QualifiedName.of(database, name);
+        return QualifiedName.of(subject.database(), subject.name());
     }
 
     boolean isRunning() {
         return end.isEmpty();
     }
 
+    /** A rebuild has marks in logs until its former table is dropped. */
+    boolean isOpen() {
+        return isRunning() || !progress.logs().isEmpty();
+    }
+
     List<TablePath> paths() {
-        return logs.stream().map(TablePath::new).toList();
+        return progress.logs().stream().map(TablePath::new).toList();
     }
 
-    Job with(TablePath log) {
-        return new Job(view, database, name, replaces, source, user, startedMs, rowsPerSecond, ddlIndex,
-                Stream.concat(logs.stream(), Stream.of(log.path())).toList(), end);
+    Job withLogs(Stream<TablePath> more) {
+        return with(new Progress(Stream.concat(progress.logs().stream(), more.map(TablePath::path)).distinct().toList(),
+                progress.shares(),
+                progress.hold(), progress.totals(), progress.isSealed()));
     }
 
-    Job with(End how) {
-        return new Job(view, database, name, replaces, source, user, startedMs, rowsPerSecond, ddlIndex, List.of(),
-                Optional.of(how));
+    Job withShares(Map<String, TopicShare> shares, String hold) {
+        return with(new Progress(progress.logs(), shares, hold, progress.totals(), progress.isSealed()));
+    }
+
+    Job withShare(String shard, TopicShare share) {
+        return withShares(plus(progress.shares(), shard, share), progress.hold());
+    }
+
+    Job withTotals(String place, List<Totals> found) {
+        return with(new Progress(progress.logs(), progress.shares(), progress.hold(),
+                plus(progress.totals(), place, found), progress.isSealed()));
+    }
+
+    Job sealed() {
+        return with(new Progress(progress.logs(), progress.shares(), progress.hold(), Map.of(), true));
+    }
+
+    private Job with(Progress next) {
+        return new Job(id, subject, terms, next, end);
+    }
+
+    /** Without its progress. */
+    Job ended(End how) {
+        return new Job(id, subject, terms, Progress.NONE, Optional.of(how));
+    }
+
+    private static <T> Map<String, T> plus(Map<String, T> map, String key, T value) {
+        Map<String, T> more = new TreeMap<>(map);
+        more.put(key, value);
+        return more;
     }
 }

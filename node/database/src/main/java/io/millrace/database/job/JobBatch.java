@@ -1,5 +1,6 @@
 package io.millrace.database.job;
 
+import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.table.JobCursor;
@@ -35,14 +36,13 @@ import java.util.function.Predicate;
 record JobBatch(Block rows, Optional<JobCursor.Place> next, long storedRows, long restRows) {
     private static final Duration REPAIR_TIME = Duration.ofMinutes(30);
 
-    /** At least one granule is read, however large. */
-    record Limits(long rowCount, long sizeBytes) {}
-
     /**
      * @param source has applied its log up to the end of the round
+     * @param schemaVersion of the source, when the columns were chosen
      * @throws RetriableException this replica does not have the first part yet
      */
-    static JobBatch read(MergeTreeSource source, JobCursor cursor, List<String> columns, Limits limits,
+    static JobBatch read(MergeTreeSource source, int schemaVersion, JobCursor cursor, List<String> columns,
+            Batches.Limits limits,
             QueryContext context) {
         List<PartFact> parts = unread(source.replica().storage().partSet().stream().map(PartRecord::fact).toList(),
                 cursor);
@@ -58,6 +58,9 @@ record JobBatch(Block rows, Optional<JobCursor.Place> next, long storedRows, lon
         Optional<JobCursor.Place> next = Optional.empty();
         for (int i = 0; i < parts.size() && next.isEmpty(); i++) {
             PartFact part = parts.get(i);
+            if (part.schemaVersion() > schemaVersion) {
+                throw new StaleBlockException("the source has got a column that this batch would leave out");
+            }
             int first = firstGranule(part, cursor.next());
             try (PartSnapshot here = source.replica()
                     .storage()
@@ -87,7 +90,7 @@ record JobBatch(Block rows, Optional<JobCursor.Place> next, long storedRows, lon
                         : new RetriableException("this replica does not have part " + part.name() + " yet");
     }
 
-    private static boolean hasRoom(BlockGatherer gathered, Limits limits) {
+    private static boolean hasRoom(BlockGatherer gathered, Batches.Limits limits) {
         return gathered.rowCount() < limits.rowCount() && gathered.sizeBytes() < limits.sizeBytes();
     }
 

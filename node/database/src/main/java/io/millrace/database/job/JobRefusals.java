@@ -3,13 +3,16 @@ package io.millrace.database.job;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.FillingViews;
 import io.millrace.catalog.definition.ForwardingTables;
+import io.millrace.catalog.definition.ShadowJob;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.statement.alter.ShardChanges;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.PartitionCommand;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -17,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Refuses what would change or remove rows that a job reads or writes. The log head of the source keeps out the rest: a statement that
@@ -35,22 +39,40 @@ record JobRefusals(Supplier<Catalog> catalog) implements StatementTask<DdlStatem
     }
 
     private Optional<UserException> refusalOf(DdlStatement statement, QueryContext context) {
-        Optional<QualifiedName> written = Optional.ofNullable(switch (statement) {
-            case DdlStatement.Truncate truncate -> truncate.name();
-            case DdlStatement.Optimize optimize -> optimize.name();
-            case DdlStatement.DeleteFrom delete -> delete.name();
-            case DdlStatement.AlterTable alter when ShardChanges.changesRows(alter) -> alter.name();
-            default -> null;
-        });
+        Stream<QualifiedName> written = switch (statement) {
+            case DdlStatement.Truncate truncate -> Stream.of(truncate.name());
+            case DdlStatement.Optimize optimize -> Stream.of(optimize.name());
+            case DdlStatement.DeleteFrom delete -> Stream.of(delete.name());
+            case DdlStatement.AlterTable alter when ShardChanges.changesRows(alter) ->
+                Stream.concat(Stream.of(alter.name()),
+                        SyntaxTrees.nodes(alter)
+                                .flatMap(node -> node instanceof PartitionCommand.MoveTo move ? Stream.of(move.target())
+                                        : Stream.empty()));
+            default -> Stream.empty();
+        };
+        boolean isMerge = statement instanceof DdlStatement.Optimize;
+        boolean keepsRows = statement instanceof DdlStatement.Optimize optimize && optimize.deduplicateBy() == null;
         Catalog now = catalog.get();
         return written.filter(name -> context.temporaryTable(name).isEmpty())
                 .map(name -> name.inDatabase(context.currentDatabase()))
-                .flatMap(name -> now.tables()
-                        .filter(TableEntry::isFilling)
-                        .filter(view -> uses(view, ForwardingTables.of(name, now),
-                                statement instanceof DdlStatement.Optimize, now))
-                        .findFirst()
-                        .map(view -> FillingViews.refusal(name, view)));
+                .flatMap(name -> Stream.concat(
+                        now.tables()
+                                .filter(view -> view.isFilling()
+                                        && uses(view, ForwardingTables.of(name, now), isMerge, now))
+                                .map(view -> FillingViews.refusal(name, view)),
+                        now.jobs()
+                                .stream()
+                                .filter(job -> !(keepsRows && job.isSwapped()) && uses(job, name, now))
+                                .map(job -> job.refusal(name))))
+                .findFirst();
+    }
+
+    private static boolean uses(ShadowJob job, QualifiedName name, Catalog catalog) {
+        return ForwardingTables.of(name, catalog)
+                .stream()
+                .flatMap(each -> catalog.entry(each).stream())
+                .map(table -> table.innerTable().flatMap(catalog::entry).orElse(table))
+                .anyMatch(table -> job.uses().contains(table.uuid()));
     }
 
     /** A merge does no harm to the target. */

@@ -1,15 +1,40 @@
 package io.millrace.database.job;
 
 import io.millrace.catalog.ddl.CurrentCatalog;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.resource.QueryResources;
+import io.millrace.database.statement.insert.BackgroundInsert;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.engine.TableEngine;
+import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.execution.SelectResult;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.StringColumn;
+import io.millrace.values.type.Columns;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** What the jobs of one node share. */
 record JobServices(LiveTables tables, CurrentCatalog catalog, QueryResources resources, JobZnodes znodes) {
+    private static final Duration DDL_TIMEOUT = Duration.ofSeconds(10);
+
     StorageServices storage() {
         return tables.services().storage();
     }
@@ -22,7 +47,69 @@ record JobServices(LiveTables tables, CurrentCatalog catalog, QueryResources res
         return Deadline.after(storage().ticker(), time);
     }
 
+    Deadline ddlDeadline() {
+        return deadline(DDL_TIMEOUT);
+    }
+
+    long nowMs() {
+        return node().clock().millis();
+    }
+
     void reach(String failpoint) {
         node().failpoints().reach(failpoint);
+    }
+
+    /** In the order of the shards. */
+    List<TablePath> logsOf(TableEntry table) {
+        return tables.inserts().shards().logsOf(table);
+    }
+
+    /** The shards that the cluster has now. Adds the operations that fail if that changes. */
+    List<String> shardsFor(List<ZnodeOp> transaction) {
+        transaction.addAll(storage().topologies().checkOfShards());
+        return storage().topologies().fresh().names();
+    }
+
+    TableEngine engineOf(TableEntry table) {
+        return tables.engine(table.uuid()).orElseThrow(() -> notOpen(table));
+    }
+
+    MergeTreeSource mergeTree(TableEntry table) {
+        return (MergeTreeSource) engineOf(table).rows();
+    }
+
+    TableMerges mergesOf(TableEntry table) {
+        return storage().merging().merges().find(table.uuid()).orElseThrow(() -> notOpen(table));
+    }
+
+    private static RetriableException notOpen(TableEntry table) {
+        return new RetriableException("table " + table.name() + " is not open on this node");
+    }
+
+    /** With the node's rights and the settings of the query. Close its allowance. */
+    QueryContext contextOf(Query query, String database) {
+        return BackgroundInsert.context(query, tables.services(), database, resources);
+    }
+
+    /** Runs a query whose columns are all of the type String. */
+    List<List<String>> ask(String sql, TableResolver resolver) {
+        Query query = ((Statement.SelectStatement) SqlParser.parse(sql).statement()).query();
+        QueryContext context = contextOf(query, Catalog.DEFAULT_DATABASE);
+        try (Allowance _ = context.allowance();
+                SelectResult result = SelectExecutor.execute(query, context, resolver)) {
+            return Stream.generate(result::next)
+                    .takeWhile(Objects::nonNull)
+                    .flatMap(block -> IntStream.range(0, block.rowCount())
+                            .mapToObj(row -> block.columns()
+                                    .stream()
+                                    .map(column -> ((StringColumn) Columns.full(column)).stringAt(row))
+                                    .toList()))
+                    .toList();
+        }
+    }
+
+    /** How a query reads a table in all shards. */
+    String inAllShards(String table) {
+        return storage().isOneShard() ? table : "cluster(default, " + table + ")";
     }
 }

@@ -1,7 +1,6 @@
 package io.millrace.database.job;
 
 import io.millrace.catalog.definition.Catalog;
-import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.table.JobCursor;
 import io.millrace.database.system.Disclosure;
 import io.millrace.database.system.RowSink;
@@ -28,6 +27,7 @@ final class JobTable {
                 database String
                 table String
                 status String
+                stage String
                 user String
                 start_time DateTime
                 end_time Nullable(DateTime)
@@ -42,6 +42,7 @@ final class JobTable {
                 exception_code Int32
                 exception String
                 cancel_statement String
+                former_table_until Nullable(DateTime)
                 """, (sink, _) -> {
             if (!shared.storage().rescue().isOn()) {
                 shared.znodes().readAll().forEach(job -> write(job.value(), shared, catalog.get(), sink));
@@ -54,23 +55,34 @@ final class JobTable {
         Optional<Job.Outcome> outcome = job.end().map(Job.End::outcome);
         double progress = outcome.equals(Optional.of(Job.Outcome.DONE)) ? 1
                 : (double) report.readRows() / Math.max(1, report.totalRows());
-        sink.row(job.view(), "populate", job.database(), job.name(),
-                outcome.map(how -> how.name().toLowerCase(Locale.ROOT)).orElse("running"), job.user(),
-                time(job.startedMs()),
-                job.end().map(end -> time(end.atMs())).orElse(null), progress, report.readRows(), report.totalRows(),
-                report.writtenRows(), report.writtenBytes(), job.rowsPerSecond(), report.node(),
+        sink.row(job.id(), lower(job.kind()), job.subject().database(), job.subject().name(),
+                outcome.map(JobTable::lower).orElse("running"),
+                stageOf(job, report), job.terms().user(), time(job.terms().startedMs()),
+                job.end().map(end -> time(end.atMs())).orElse(null), progress,
+                report.readRows(), report.totalRows(), report.writtenRows(), report.writtenBytes(),
+                job.terms().rowsPerSecond(), report.node(),
                 job.isRunning() ? waitsFor(job, report, shared, catalog) : "",
-                job.end().map(Job.End::errorCode).orElse(0),
-                job.end().map(Job.End::error).orElse(""),
-                catalog.byUuid(job.view())
-                        .filter(TableEntry::isFilling)
-                        .map(view -> "DROP VIEW " + view.name())
-                        .orElse(""));
+                job.end().map(Job.End::errorCode).orElse(0), job.end().map(Job.End::error).orElse(""),
+                job.isRunning() && !job.progress().isSealed() ? "CANCEL JOB '" + job.id() + "'" : "",
+                job.end().filter(_ -> job.isOpen()).map(end -> time(end.keptUntilMs())).orElse(null));
+    }
+
+    private static String lower(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String stageOf(Job job, JobCursor.Report report) {
+        if (!job.isRunning()) {
+            return "";
+        }
+        boolean isRead = report.totalRows() > 0 && report.readRows() == report.totalRows();
+        return job.progress().isSealed() ? "replacing"
+                : !isRead ? "reading" : job.kind() == Job.Kind.POPULATE ? "catching up" : "comparing";
     }
 
     private static String waitsFor(Job job, JobCursor.Report report, JobServices shared, Catalog catalog) {
-        Stream<String> down = catalog.byUuid(job.source())
-                .filter(ShardPaths::isSharded)
+        Stream<String> down = catalog.byUuid(job.subject().source())
+                .filter(source -> job.kind() == Job.Kind.REPROCESS || !ShardPaths.isOneLog(source))
                 .stream()
                 .flatMap(_ -> shared.storage().topologies().current().shards().stream())
                 .filter(shard -> shard.liveNodes().isEmpty())

@@ -2,7 +2,6 @@ package io.millrace.database.job;
 
 import io.millrace.catalog.ddl.DdlService;
 import io.millrace.catalog.definition.Catalog;
-import io.millrace.catalog.definition.ForwardingTables;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.RetriableException;
@@ -15,6 +14,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,28 +36,53 @@ final class JobWait {
         this.context = context;
     }
 
+    /** Waits until no live node has the view or the shadows of a job that has ended. */
+    static void awaitGone(JobServices shared, LoggedDdl logged, UUID job, QueryContext context) {
+        if (!Retry.every(Duration.ofMillis(10))
+                .await(shared.deadline(logged.timeout(context)), () -> !JobScene.isIn(logged.catalog().catalog(), job),
+                        context::checkRunning)) {
+            throw new UserException(ErrorCode.TIMEOUT_EXCEEDED,
+                    "Job " + job + " has ended, but its tables are not dropped yet");
+        }
+        logged.ddl().awaitAll(logged.timeout(context));
+    }
+
     /** @throws UserException the job has failed or was cancelled, or the statement was */
     void run() {
         context.usage().followWrites(() -> shown.writtenRows(), () -> shown.writtenBytes());
         Job.End end = awaitEnd();
-        if (end.outcome() != Job.Outcome.DONE) {
-            String left = job.replaces().isPresent() ? " is not replaced" : " is not created";
-            throw new UserException(
-                    end.outcome() == Job.Outcome.FAILED ? DdlService.codeOf(end.errorCode())
-                            : ErrorCode.QUERY_WAS_CANCELLED,
-                    "View " + job.fullName() + left + ". "
-                            + (end.outcome() == Job.Outcome.FAILED ? end.error() : "Its job was cancelled")
-                            + (end.report().writtenRows() == 0 ? ""
-                                    : ". " + end.report().writtenRows()
-                                            + " rows were written. A target that was named with TO keeps them"));
+        logged.ddl().awaitAll(logged.timeout(context));
+        if (end.outcome() == Job.Outcome.FAILED) {
+            throw new UserException(DdlService.codeOf(end.errorCode()), undone() + ". " + end.error());
         }
-        logged.ddl().awaitAfter(end.cutAfter(), logged.timeout(context));
+        if (end.outcome() == Job.Outcome.CANCELLED) {
+            throw new UserException(ErrorCode.QUERY_WAS_CANCELLED,
+                    undone() + ". Its job was cancelled" + (end.error().isEmpty() ? "" : ". " + end.error()));
+        }
         Catalog catalog = logged.catalog().catalog();
-        ForwardingTables.of(job.fullName(), catalog)
+        catalog.attached(job.fullName())
                 .stream()
-                .flatMap(name -> catalog.attached(name).stream())
-                .filter(table -> table.kind() == TableKind.MERGE_TREE)
-                .forEach(shared.tables()::catchUp);
+                .flatMap(table -> catalog.reachedFrom(table).stream())
+                .filter(table -> table.kind() == TableKind.MERGE_TREE && !table.isDetached())
+                .forEach(this::catchUp);
+    }
+
+    /** So that the next query on this node has the new rows. */
+    private void catchUp(TableEntry table) {
+        try {
+            shared.tables().catchUp(table);
+        } catch (RetriableException e) {
+            context.notice("The job is done, but " + e.getMessage() + ".");
+        }
+    }
+
+    private String undone() {
+        return switch (job.subject().work()) {
+            case Job.Populate work ->
+                "View " + job.fullName() + (work.replaces().isPresent() ? " is not replaced" : " is not created");
+            case Job.Rebuild _ -> "Table " + job.fullName() + " is not rebuilt";
+            case Job.Reprocess _ -> "View " + job.fullName() + " is not reprocessed";
+        };
     }
 
     private Job.End awaitEnd() {
@@ -75,7 +100,7 @@ final class JobWait {
             }
         } catch (UserException e) {
             throw e.withDetail(
-                    ". The job for view " + job.fullName() + " goes on; system.jobs shows it, and how to cancel it");
+                    ". The job for " + job.fullName() + " goes on; system.jobs shows it, and how to cancel it");
         }
     }
 
@@ -83,12 +108,11 @@ final class JobWait {
     private Optional<Job.End> look() {
         shared.storage().rescue().requireOff();
         try {
-            Optional<Job> now = shared.znodes().read(job.view()).map(Versioned::value);
+            Optional<Job> now = shared.znodes().read(job.id()).map(Versioned::value);
             now.map(shared.znodes()::reportOf).ifPresent(this::show);
-            return now.flatMap(Job::end)
-                    .filter(_ -> logged.catalog().catalog().byUuid(job.view()).filter(TableEntry::isFilling).isEmpty());
+            return now.flatMap(Job::end).filter(_ -> !JobScene.isAtWorkIn(logged.catalog().catalog(), job.id()));
         } catch (RetriableException e) {
-            LOG.debug("The job for view {} cannot be read now: {}", job.fullName(), e.getMessage());
+            LOG.debug("The job for {} cannot be read now: {}", job.fullName(), e.getMessage());
             return Optional.empty();
         }
     }

@@ -1,5 +1,6 @@
 package io.millrace.database.job;
 
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.StoredValue;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.table.JobCursor;
@@ -8,12 +9,12 @@ import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.znode.Versioned;
+import io.millrace.coordination.znode.Watch;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
  * The jobs in ZooKeeper. Any thread. Without a connection all calls throw {@link RetriableException}. Writes expect versions, so after an
  * {@link UnknownOutcomeException} it is enough to read again.
  */
-record JobZnodes(Znodes znodes, WriterFence fence, InstantSource clock) {
+record JobZnodes(Znodes znodes, WriterFence fence) {
     private static final String ROOT = "/cluster/jobs";
     private static final int KEPT_ENDED = 100;
 
@@ -38,10 +39,8 @@ record JobZnodes(Znodes znodes, WriterFence fence, InstantSource clock) {
             return byLog.values().stream().map(head -> head.value().jobs());
         }
 
-        JobCursor.Report report() {
-            return marks().flatMap(marks -> marks.cursorOf(job).stream())
-                    .map(JobCursor::report)
-                    .reduce(JobCursor.Report.NONE, JobCursor.Report::plus);
+        Stream<JobCursor> cursors() {
+            return marks().flatMap(marks -> marks.cursorOf(job).stream());
         }
 
         /** The operations that change the marks of all. */
@@ -53,60 +52,72 @@ record JobZnodes(Znodes znodes, WriterFence fence, InstantSource clock) {
         }
     }
 
-    Optional<Versioned<Job>> read(UUID view) {
-        return new StoredValue<>(fence, path(view), Job.CODEC).readVersioned();
+    Optional<Versioned<Job>> read(UUID job) {
+        return new StoredValue<>(fence, path(job), Job.CODEC).readVersioned();
     }
 
     /** Oldest first. */
     List<Versioned<Job>> readAll() {
-        return znodes
-                .readExisting(znodes.children(ROOT), name -> ROOT + "/" + name)
+        return znodes.readExisting(znodes.children(ROOT), name -> ROOT + "/" + name)
                 .entrySet()
                 .stream()
                 .map(each -> new Versioned<>(Job.CODEC.parse(each.getValue().text(), each.getKey()),
                         each.getValue().version()))
-                .sorted(Comparator.comparingLong(job -> job.value().startedMs()))
+                .sorted(Comparator.comparingLong(job -> job.value().terms().startedMs()))
                 .toList();
     }
 
-    Heads heads(Job job, Collection<TablePath> logs) {
+    Watch watch(UUID job, Runnable onChange) {
+        return znodes.watch(path(job), onChange);
+    }
+
+    Heads heads(UUID job, Collection<TablePath> logs) {
         SortedMap<TablePath, Versioned<LogHead>> byLog = new TreeMap<>();
         for (TablePath log : logs) {
             new Tables(znodes).head(log).ifPresent(head -> byLog.put(log, head));
         }
-        return new Heads(job.id(), byLog);
+        return new Heads(job.toString(), byLog);
+    }
+
+    Versioned<LogHead> head(TablePath log) {
+        return new Tables(znodes).head(log).orElseThrow(() -> new RetriableException("there is no log at " + log));
     }
 
     JobCursor.Report reportOf(Job job) {
-        return job.end().map(Job.End::report).orElseGet(() -> heads(job, job.paths()).report());
+        return job.end().map(Job.End::report).orElseGet(() -> reportOf(job, heads(job.id(), job.paths())));
+    }
+
+    static JobCursor.Report reportOf(Job job, Heads heads) {
+        return Stream
+                .concat(heads.cursors().map(JobCursor::report),
+                        job.progress().shares().values().stream().map(TopicShare::report))
+                .reduce(JobCursor.Report.NONE, JobCursor.Report::plus);
     }
 
     /** The operation that creates a job. This call creates the parent znode, and deletes the oldest jobs that have ended. */
     ZnodeOp creation(Job job) {
         znodes.ensurePath(ROOT);
-        List<Versioned<Job>> ended = readAll().stream().filter(old -> !old.value().isRunning()).toList();
+        List<Versioned<Job>> ended = readAll().stream().filter(old -> !old.value().isOpen()).toList();
         for (Versioned<Job> old : ended.subList(0, Math.max(0, ended.size() - KEPT_ENDED + 1))) {
-            var _ = write(Stream.of(new ZnodeOp.Delete(path(old.value().view()), old.version()))); // or another node has
+            var _ = write(Stream.of(new ZnodeOp.Delete(path(old.value().id()), old.version()))); // or another node has
         }
-        Optional<Versioned<Job>> earlier = read(job.view());
-        if (earlier.filter(old -> old.value().isRunning()).isPresent()) {
+        Optional<Versioned<Job>> earlier = read(job.id());
+        if (earlier.filter(old -> old.value().isOpen()).isPresent()) {
             throw new UserException(ErrorCode.TABLE_ALREADY_EXISTS,
-                    "A view with the UUID " + job.view() + " is being populated");
+                    "A view with the UUID " + job.id() + " is being populated");
         }
-        return ZnodeOp.put(path(job.view()), Job.CODEC.text(job), earlier.map(Versioned::version));
+        return ZnodeOp.put(path(job.id()), Job.CODEC.text(job), earlier.map(Versioned::version));
     }
 
     ZnodeOp replacement(Versioned<Job> before, Job after) {
-        return new ZnodeOp.SetData(path(after.view()), Job.CODEC.text(after), before.version());
+        return new ZnodeOp.SetData(path(after.id()), Job.CODEC.text(after), before.version());
     }
 
-    /** Ends a job without a cut, and removes its marks. Returns false if something has changed since it was read. */
-    boolean end(Versioned<Job> running, Job.Outcome outcome, int errorCode, String error) {
-        Job job = running.value();
-        Heads heads = heads(job, job.paths());
-        Job ended = job.with(new Job.End(outcome, clock.millis(), heads.report(), errorCode, error, 0));
-        return write(
-                Stream.concat(Stream.of(replacement(running, ended)), heads.marking(marks -> marks.without(job.id()))));
+    /** Does nothing if the job has changed since it was read. The next step then decides anew. */
+    void tryReplace(Versioned<Job> before, Job after) {
+        if (!after.equals(before.value())) {
+            var _ = write(Stream.of(replacement(before, after)));
+        }
     }
 
     /** @return false if an operation does not fit */
@@ -119,7 +130,7 @@ record JobZnodes(Znodes znodes, WriterFence fence, InstantSource clock) {
         }
     }
 
-    private static String path(UUID view) {
-        return ROOT + "/" + view;
+    private static String path(UUID job) {
+        return ROOT + "/" + job;
     }
 }

@@ -13,10 +13,12 @@ import io.millrace.coordination.znode.Versioned;
 import io.millrace.database.resource.QueryResources;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementTask;
+import io.millrace.database.statement.StatementTasks;
 import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.database.system.RowTable;
 import io.millrace.database.table.LiveTables;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.JobStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.storage.replica.ReplicaContext;
@@ -44,10 +46,10 @@ public final class Jobs implements AutoCloseable {
     public Jobs(LiveTables tables, CurrentCatalog catalog, QueryResources resources) {
         ReplicaContext node = tables.services().storage().context();
         this.shared = new JobServices(tables, catalog, resources,
-                new JobZnodes(node.znodes(), node.fence(), node.clock()));
+                new JobZnodes(node.znodes(), node.fence()));
     }
 
-    /** Also looks once for jobs whose views were dropped while this node was down. */
+    /** Also looks once for jobs whose views or tables were dropped while this node was down. */
     public synchronized void start(DdlService statements) {
         ddl = statements;
         follow(followed);
@@ -60,8 +62,8 @@ public final class Jobs implements AutoCloseable {
                                     .readAll()
                                     .stream()
                                     .map(Versioned::value)
-                                    .filter(Job::isRunning)
-                                    .forEach(job -> join(job.view()));
+                                    .filter(Job::isOpen)
+                                    .forEach(job -> join(job.id()));
                             loop.signalStop();
                         })
                 .start();
@@ -73,6 +75,7 @@ public final class Jobs implements AutoCloseable {
         incomplete = FillingViews.incomplete(catalog);
         loops.values().forEach(Loop::wake);
         catalog.tables().filter(TableEntry::isFilling).forEach(view -> join(view.uuid()));
+        catalog.jobs().forEach(job -> join(job.id()));
     }
 
     private synchronized void join(UUID job) {
@@ -81,7 +84,8 @@ public final class Jobs implements AutoCloseable {
             loops.values().removeIf(Loop::isStopping);
             loops.computeIfAbsent(job, _ -> shared.node()
                     .loops()
-                    .create(LoopSpec.of("job-" + job, "populating a view", OnFailure.RETRY, JobTask.INTERVAL)
+                    .create(LoopSpec
+                            .of("job-" + job, "POPULATE, REBUILD or REPROCESS", OnFailure.RETRY, JobTask.INTERVAL)
                             .startingAtOnce(),
                             new JobTask(shared, statements, job, () -> followed))
                     .start());
@@ -94,9 +98,13 @@ public final class Jobs implements AutoCloseable {
         return new PopulateByJob(shared, logged, this::join, inexact);
     }
 
-    /** Takes the statements that would change rows under a job. */
-    public StatementTask<DdlStatement> refusals() {
-        return new JobRefusals(shared.catalog().applied());
+    /** Before the tasks that change rows, and before that of EXPLAIN. */
+    public void addStatements(StatementTasks tasks, LoggedDdl logged) {
+        ShadowStatements statements = new ShadowStatements(shared, logged, this::join);
+        tasks.add(DdlStatement.class, new JobRefusals(shared.catalog().applied()));
+        tasks.add(JobStatement.class, statements);
+        tasks.add(Statement.Explain.class,
+                new JobExplanation(shared, statements, new PopulateByJob(shared, logged, this::join, logged::run)));
     }
 
     /** A SELECT that also says which of its tables still lack rows. */

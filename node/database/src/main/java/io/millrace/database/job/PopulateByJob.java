@@ -19,17 +19,13 @@ import io.millrace.database.statement.StatementSettings;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.database.statement.define.TableReplacement;
-import io.millrace.database.statement.insert.BackgroundInsert;
 import io.millrace.sql.access.Principal;
-import io.millrace.sql.execution.SelectExecutor;
-import io.millrace.sql.execution.SelectResult;
-import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
-import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
@@ -41,7 +37,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,11 +88,22 @@ record PopulateByJob(JobServices shared, LoggedDdl logged, Consumer<UUID> join,
         return catalog().entry(last).map(TableEntry::kind).orElse(TableKind.MERGE_TREE);
     }
 
+    /** Empty if the source has no history. */
+    Optional<JobProposal> propose(DdlStatement.CreateMaterializedView view, QueryContext context) {
+        Catalog catalog = catalog();
+        QualifiedName name = view.name().inDatabase(context.currentDatabase());
+        Optional<TableEntry> target = Optional.ofNullable(view.target())
+                .flatMap(written -> catalog.entry(written.inDatabase(context.currentDatabase())));
+        return sourceOf(view, context).map(source -> JobProposal.ofPopulation(name,
+                catalog.entry(name).filter(old -> canRunBeside(old, view, source)).map(TableEntry::uuid), source,
+                target, shared::logsOf, catalog));
+    }
+
     @Override
     public QueryResult run(DdlStatement.CreateMaterializedView written, StatementCall call) {
         QueryContext context = call.context();
-        Optional<TableEntry> source = sourceOf(written, context);
-        if (source.isEmpty() || !takes(written, context)) {
+        JobProposal proposal = propose(written, context).filter(_ -> takes(written, context)).orElse(null);
+        if (proposal == null) {
             return inexact.run(written, call);
         }
         SettingValues settings = context.settings().with(StatementSettings.clauseOf(written.query()));
@@ -106,17 +112,17 @@ record PopulateByJob(JobServices shared, LoggedDdl logged, Consumer<UUID> join,
         if (old.isPresent() && !written.orReplace()) {
             return logged.run(named(written, name, written.uuid(), false), call); // fails, or does nothing with IF NOT EXISTS
         }
-        Optional<UUID> replaces = old.filter(view -> canRunBeside(view, written, source.get())).map(TableEntry::uuid);
         UUID id = Objects.requireNonNullElseGet(written.uuid(), UUID::randomUUID);
-        Job job = new Job(id, Objects.requireNonNull(name.database()), name.name(), replaces, source.get().uuid(),
-                context.principal().user(),
-                shared.node().clock().millis(), settings.get(QuerySettings.MAX_JOB_ROWS_PER_SECOND),
-                catalog().ddlIndex(), List.of(), Optional.empty());
-        QualifiedName first = replaces.isEmpty() ? name : QualifiedName.of(job.database(), "_tmp_replace_" + id);
+        Job job = new Job(id, proposal.subject(),
+                Job.Terms.of(context.principal(), settings, shared.nowMs(), catalog()), Job.Progress.NONE,
+                Optional.empty());
+        QualifiedName first = ((Job.Populate) job.subject().work()).replaces().isEmpty() ? name
+                : QualifiedName.of(job.subject().database(), "_tmp_replace_" + id);
         shared.reach(JobFailpoints.BEFORE_START);
         logged.runAs(named(written, name, id, true),
                 view -> named((DdlStatement.CreateMaterializedView) view, first, id, true),
-                new DdlGuard((before, step) -> checkTarget(id, old, step.next(), settings), _ -> true,
+                new DdlGuard((before, step) -> checkTarget(id, old, proposal.written(), step.next(), settings),
+                        _ -> true,
                         List.of(creation(job))),
                 call);
         shared.reach(JobFailpoints.AFTER_START);
@@ -155,7 +161,8 @@ record PopulateByJob(JobServices shared, LoggedDdl logged, Consumer<UUID> join,
     }
 
     /** Runs after the author's rights were checked. */
-    private void checkTarget(UUID id, Optional<TableEntry> replaced, Catalog after, SettingValues settings) {
+    private void checkTarget(UUID id, Optional<TableEntry> replaced, List<TableEntry> written, Catalog after,
+            SettingValues settings) {
         TableEntry view = after.byUuid(id).orElse(null);
         if (view == null || view.innerTable().isPresent()) {
             return;
@@ -168,26 +175,49 @@ record PopulateByJob(JobServices shared, LoggedDdl logged, Consumer<UUID> join,
                     + replaced.get().name()
                     + ", and POPULATE would add them again. Give the new view another target, or drop the view and empty the table first");
         }
-        Optional<TableEntry> stored = after.attached(target).filter(table -> table.kind() == TableKind.MERGE_TREE);
-        if (stored.isPresent() && !settings.get(QuerySettings.ALLOW_POPULATE_INTO_NON_EMPTY_TABLE)
-                && hasRows(stored.get())) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                    "Table " + target + " has rows, and POPULATE would add again those that came from "
-                            + ViewSources.of(view).orElseThrow() + ". Empty it first. If it has none of them, set "
-                            + QuerySettings.ALLOW_POPULATE_INTO_NON_EMPTY_TABLE + " = 1");
+
+        for (TableEntry table : written) {
+            boolean isEmpty = table.kind() != TableKind.MERGE_TREE || table.isDetached() || markIfEmpty(id, table);
+            if (!isEmpty && table.name().equals(target)
+                    && !settings.get(QuerySettings.ALLOW_POPULATE_INTO_NON_EMPTY_TABLE)) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                        "Table " + target + " has rows, and POPULATE would add again those that came from "
+                                + ViewSources.of(view).orElseThrow() + ". Empty it first. If it has none of them, set "
+                                + QuerySettings.ALLOW_POPULATE_INTO_NON_EMPTY_TABLE + " = 1");
+            }
+        }
+    }
+
+    /** Names the job as the only writer of a table without rows. The mark comes first, so a row that the query misses removes it. */
+    private boolean markIfEmpty(UUID job, TableEntry table) {
+        if (hasRows(table)) {
+            return false;
+        }
+        setOnlyWriter(job, table, job.toString());
+        boolean isEmpty = false;
+        try {
+            isEmpty = !hasRows(table);
+            return isEmpty;
+        } finally {
+            if (!isEmpty) {
+                setOnlyWriter(job, table, "");
+            }
+        }
+    }
+
+    private void setOnlyWriter(UUID job, TableEntry table, String writer) {
+        while (!shared.znodes()
+                .write(shared.znodes()
+                        .heads(job, shared.logsOf(table))
+                        .marking(marks -> marks.withOnlyWriter(writer)))) {
+            Allowance.checkCurrent();
         }
     }
 
     private boolean hasRows(TableEntry table) {
         shared.tables().catchUp(table);
-        String from = shared.storage().isOneShard() ? table.name().toString()
-                : "cluster(default, " + table.name() + ")";
-        Query query = ((Statement.SelectStatement) SqlParser.parse("SELECT 1 FROM " + from + " LIMIT 1").statement())
-                .query();
-        QueryContext node = BackgroundInsert.context(query, shared.tables().services(), table.database(),
-                shared.resources());
-        try (Allowance _ = node.allowance(); SelectResult rows = SelectExecutor.execute(query, node, shared.tables())) {
-            return Stream.generate(rows::next).takeWhile(Objects::nonNull).anyMatch(block -> block.rowCount() > 0);
-        }
+        return !shared
+                .ask("SELECT '' FROM " + shared.inAllShards(SqlText.name(table.name())) + " LIMIT 1", shared.tables())
+                .isEmpty();
     }
 }

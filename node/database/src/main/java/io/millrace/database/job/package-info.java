@@ -1,37 +1,49 @@
 /**
- * Jobs that give a new materialized view the rows that its source already has, each exactly once, while inserts go on.
+ * Jobs that run stored rows through a view or into another table, each exactly once, while inserts go on: POPULATE, REBUILD and REPROCESS.
  *
  * <h2>Terms</h2>
- * A job reads each log of its source in <i>rounds</i>. Its <i>cursor</i> says how far. A <i>batch</i> is the rows of one commit. The
- * <i>cut</i> is the transaction from which on inserts run the view. The <i>freeze</i> keeps rows out of the source just before it.
+ * A job reads its source in <i>rounds</i>. Its <i>cursor</i> says how far, in a log or in a topic partition. A <i>batch</i> is the rows of
+ * one commit. The <i>cut</i> divides the rows that the job brings from those that inserts bring. The <i>freeze</i> keeps rows out of a log
+ * just before it. A <i>shadow</i> is the hidden table that a job fills instead of a table that readers see.
  *
  * <h2>Layout</h2>
  * <pre>
- * /cluster/jobs/&lt;view's uuid&gt;   persistent   job/1: the statement's terms, the logs that have a cursor, and how it ended
- * &lt;source&gt;/log                   the head's {@link io.millrace.coordination.table.JobMarks}
- * /leases/job-&lt;uuid&gt;-&lt;log&gt;       ephemeral    the replica that reads this log. It only saves work
+ * /cluster/jobs/&lt;id&gt;         persistent   job/1: the terms, the logs that have a cursor, the cursors in topics, and how it ended
+ * &lt;table&gt;/log                the head's {@link io.millrace.coordination.table.JobMarks}
+ * /leases/job-&lt;id&gt;-&lt;place&gt;   ephemeral    the node that works in this log or shard. It only saves work
  * </pre>
+ * The catalog has the filling view of a POPULATE, and the {@link io.millrace.catalog.definition.ShadowJob} of the others.
  *
  * <h2>Steps</h2>
  * <ol>
- * <li>Log the view as filling, and create the job, in one transaction. Inserts do not run a filling view.</li>
- * <li>Begin a round: stop all merges above the cursor, read the end of the log, and let merges above that go on.</li>
- * <li>Run the view over a batch of the round's parts, and commit its rows together with the cursor. Repeat from step 2 after the last.</li>
- * <li>When a round was short in every log, freeze all of them in one transaction. Each gets one more round.</li>
- * <li>The cut: log that the view is filled, end the job, remove cursors and freeze, and demand the new catalog of all writers.</li>
+ * <li>Log the filling view or the shadows, and create the job, in one transaction. Inserts run neither.</li>
+ * <li>Begin a round: stop all merges above the cursor, read the end of the log, and let merges above that go on. In a topic, a round ends
+ * at the ledger.</li>
+ * <li>Write a batch of the round, and commit its rows together with the cursor. Repeat from step 2 after the last. A rebuild compares the
+ * table with its shadow once, between two rounds.</li>
+ * <li>When a round was short in every log, freeze all of them in one transaction. Each gets one more round. The consumers of a topic are
+ * asked to hold instead.</li>
+ * <li>The cut, in one transaction: log that the view is filled or that table and shadow are swapped, end the job, remove cursors and
+ * freeze, and demand the new catalog of all writers. From a topic, it writes every ledger at the version that equals its cursor.</li>
  * </ol>
+ * After the swap, inserts feed the former table too. A rollback is steps 4 and 5 again, without a round.
+ *
+ * <p>The view of REPROCESS is live, so its cut comes first: freeze the targets, read where they and the source end, and give each a cursor
+ * there. One round fills the shadows. All shards compare, and one transaction <i>seals</i> the job. Then each shard replaces the parts up to
+ * its cursor by copies of the shadow's table partitions, and the last drops the shadows.
  *
  * <h2>Guarantees</h2>
- * Every commit to the source checks its log head. So a block is committed either before the freeze, and a round reads it, or after the cut,
- * and has gone through the view. Merges, drops and moves check the head too, and never mix rows that were read with others. Every write of a
- * job expects the version of the head that its decision was based on, so a batch is committed once, whoever holds the lease.
+ * Every commit to a table checks its log head, and every commit from a topic its ledgers. So a block is committed either before the cut,
+ * and a round reads it, or after it, under the new catalog. Merges, drops, mutations and moves check the head too, and never mix rows of
+ * both sides. Every write of a job expects the version of the znode that its decision was based on, so a batch is committed once, whoever
+ * holds the lease.
  *
- * <p>The view gets all history before its first live row. So history ranks first wherever the later row wins, also in a topic.
+ * <p>History ranks before the first live row. So the later row wins where it should, also in a topic.
  *
  * <h2>After a crash</h2>
  * Another replica takes the lease and goes on from the cursor. Writers end a freeze that lasts too long, and the job goes back to step 2.
- * If ZooKeeper was rebuilt, the job is missing, and fails. Any node drops a filling view whose job has ended, and ends a job whose view is
- * gone.
+ * If ZooKeeper was rebuilt, the job is missing, and fails. Any node drops the filling view or the shadows of a job that has ended, and ends
+ * a job that has lost them.
  *
  * <h2>Failpoints</h2>
  * {@link io.millrace.database.job.JobFailpoints}.

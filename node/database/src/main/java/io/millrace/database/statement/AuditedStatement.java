@@ -3,6 +3,7 @@ package io.millrace.database.statement;
 import io.millrace.database.audit.AuditTrail;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.JobStatement;
 import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.Statement;
@@ -45,7 +46,7 @@ final class AuditedStatement {
         return (statement instanceof DdlStatement && !(statement instanceof DdlStatement.Optimize))
                 || statement instanceof Statement.SystemCommand || statement instanceof Statement.Kill
                 || statement instanceof Statement.Backup || statement instanceof Statement.Restore
-                || statement instanceof Statement.DropBackup;
+                || statement instanceof Statement.DropBackup || statement instanceof JobStatement;
     }
 
     /** With the canonical text: comments in what was sent could push the statement out of a line, or pass for a secret. */

@@ -4,6 +4,7 @@ import io.millrace.coordination.zkrecovery.RescueMode;
 import io.millrace.database.session.TemporaryTable;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.JobStatement;
 import io.millrace.sql.syntax.PartitionCommand;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Statement;
@@ -33,7 +34,7 @@ public final class RescueRule {
             return insert.target() instanceof Statement.InsertTarget.Table(QualifiedName name)
                     && context.temporaryTable(name).isEmpty();
         }
-        return statement instanceof Statement.Restore
+        return statement instanceof Statement.Restore || statement instanceof JobStatement
                 || statement instanceof DdlStatement ddl && !onlyFreezes(ddl)
                         && !TemporaryTable.isTargetOf(ddl, context);
     }

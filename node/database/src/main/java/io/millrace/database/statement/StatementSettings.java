@@ -11,6 +11,7 @@ import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.AccessStatement;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.JobStatement;
 import io.millrace.sql.syntax.ParsedStatement;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Setting;
@@ -146,7 +147,7 @@ public final class StatementSettings {
         boolean isDdl = switch (statement) {
             case AccessStatement _,DdlStatement.Optimize _ -> false;
             case DdlStatement ddl -> !TemporaryTable.isTargetOf(ddl, context);
-            default -> statement instanceof Statement.Restore;
+            default -> statement instanceof Statement.Restore || statement instanceof JobStatement;
         };
         if (isDdl && !context.settings().get(QuerySettings.ALLOW_DDL)) {
             throw new UserException(ErrorCode.QUERY_IS_PROHIBITED,

@@ -8,6 +8,7 @@ import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.meter.BlockStage;
+import io.millrace.coordination.time.Deadline;
 import io.millrace.database.system.ShardWarning;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.KeyedTables;
@@ -314,6 +315,11 @@ public final class Consumption implements AutoCloseable {
             halted.remove(table.uuid());
         }
         consumer(table).ifPresent(consumer -> consumer.give(command));
+    }
+
+    /** See {@link KafkaTableConsumer#hold}. */
+    public void hold(UUID table, Optional<Deadline> until) {
+        running(table).ifPresent(consumer -> consumer.hold(until));
     }
 
     /** Whether a stopped table may still commit a block. */

@@ -37,6 +37,8 @@ public final class InsertPlans {
     private final ShardWrites shards;
     /** Of the present catalog, made when first wanted. */
     private volatile Map<UUID, Planned> plans = new ConcurrentHashMap<>();
+    /** For each table that a rebuild has swapped out, the one in its place. Running INSERTs know only the first. */
+    private final Map<UUID, UUID> successors = new ConcurrentHashMap<>();
     /** While a statement is being applied, the catalog may name tables that are closed already. */
     private volatile boolean isChanging;
 
@@ -52,6 +54,16 @@ public final class InsertPlans {
     void forget() {
         plans = new ConcurrentHashMap<>();
         shards.forget();
+    }
+
+    void noteSwap(UUID former, UUID present) {
+        successors.remove(present);
+        successors.put(former, present);
+    }
+
+    private UUID presentOf(UUID table) {
+        UUID next = successors.get(table);
+        return next == null ? table : presentOf(next);
     }
 
     void setChanging(boolean changing) {
@@ -106,7 +118,7 @@ public final class InsertPlans {
             Map<String, Principal> definers = new ConcurrentHashMap<>();
             InsertPlan plan = planner(current,
                     name -> definers.computeIfAbsent(name, services.server().definers()::named))
-                    .plan(current.byUuid(entry.uuid()).orElse(entry));
+                    .plan(current.byUuid(entry.uuid()).or(() -> current.byUuid(presentOf(entry.uuid()))).orElse(entry));
             known = new Planned(plan, definers);
             now.put(entry.uuid(), known);
         }
@@ -136,7 +148,12 @@ public final class InsertPlans {
     }
 
     public InsertPlanner planner() {
-        return planner(tables.catalog(), services.server().definers());
+        return planner(tables.catalog());
+    }
+
+    /** @param catalog one that the tables have followed */
+    public InsertPlanner planner(Catalog catalog) {
+        return planner(catalog, services.server().definers());
     }
 
     /** Starts an INSERT. @throws UserException when the table or one of its views cannot take rows */
@@ -172,8 +189,14 @@ public final class InsertPlans {
         }
 
         @Override
-        public boolean missesFilledView(InsertPlan plan) {
+        public boolean isOutdated(InsertPlan plan, boolean isTableGone) {
             awaitChange();
+            return missesFilledView(plan) || plan.tables()
+                    .map(each -> each.entry().uuid())
+                    .anyMatch(id -> successors.containsKey(id) && (isTableGone || tables.engine(id).isEmpty()));
+        }
+
+        private boolean missesFilledView(InsertPlan plan) {
             return tables.catalog()
                     .tables()
                     .filter(view -> view.history() == TableEntry.History.FILLED && !view.isDetached()

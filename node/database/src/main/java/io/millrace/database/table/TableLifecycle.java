@@ -4,6 +4,7 @@ import io.millrace.catalog.ddl.TableHost;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.CatalogStep;
 import io.millrace.catalog.definition.CatalogStep.Effect;
+import io.millrace.catalog.definition.ShadowJob;
 import io.millrace.catalog.definition.StagedRestore;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
@@ -27,6 +28,8 @@ import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.TypeName;
 import io.millrace.storage.mergescheduler.Merges;
 import io.millrace.storage.mergescheduler.TableMerges;
+import io.millrace.storage.replica.FirstFill;
+import io.millrace.storage.replica.TableReplica;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
@@ -36,6 +39,7 @@ import io.millrace.values.type.Schema;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -80,7 +84,7 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
     public void start(Catalog initial) {
         tables.follow(initial);
         Map<Boolean, List<TableEntry>> byParts = Stream.concat(initial.tables().filter(t -> !t.isDetached()),
-                initial.stagedTables().filter(StagedRestore::isOpened))
+                Stream.concat(initial.stagedTables().filter(StagedRestore::isOpened), initial.shadows()))
                 .filter(t -> !engines.containsKey(t.uuid()))
                 .collect(Collectors.partitioningBy(t -> t.kind() == TableKind.MERGE_TREE));
         // These take as long as they have parts, and need no other table.
@@ -90,6 +94,8 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
         }
         byParts.getOrDefault(false, List.of()).forEach(this::openAtStart);
         followStaged(initial);
+        initial.tables().forEach(table -> fillOf(table).ifPresent(FirstFill::show));
+        hideShadows(initial);
         KafkaEngine.startOutboxes(tables.catalog(), engines);
         consumption.follow(initial, engines);
         listener.accept(initial);
@@ -162,6 +168,7 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
                     failure = e;
                 }
             }
+            followSwaps(step.next());
             tables.follow(step.next());
         } finally {
             tables.inserts().setChanging(false);
@@ -170,6 +177,7 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
         KafkaEngine.startOutboxes(tables.catalog(), engines);
         consumption.follow(tables.catalog(), engines);
         listener.accept(step.next());
+        hideShadows(step.next());
         for (Effect effect : step.effects()) { // last, because it may fail without ZooKeeper
             if (effect instanceof Effect.Dropped dropped) {
                 engineOf(dropped.table()).dropShared(step.next());
@@ -201,6 +209,22 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
             }
         }
         consumption.follow(tables.catalog(), engines);
+    }
+
+    /** Before queries and inserts find the tables that have taken the place of others. */
+    private void followSwaps(Catalog next) {
+        next.jobs().stream().filter(ShadowJob::isSwapped).flatMap(job -> job.shadows().stream()).forEach(former -> {
+            next.byUuid(former.of()).flatMap(this::fillOf).ifPresent(FirstFill::show);
+            tables.inserts().noteSwap(former.table().uuid(), former.of());
+        });
+    }
+
+    private void hideShadows(Catalog next) {
+        next.shadows().forEach(shadow -> fillOf(shadow).ifPresent(FirstFill::hide));
+    }
+
+    private Optional<FirstFill> fillOf(TableEntry table) {
+        return services.storage().replicas().find(table.uuid()).map(TableReplica::firstFill);
     }
 
     /** A staged table has no merges, and so no TTL, until it is published. */

@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -111,13 +113,29 @@ final class JobTest {
 
     @Test
     void storedJobsStayReadable() {
-        Job job = new Job(new UUID(0, 1), "db", "v", Optional.of(new UUID(0, 2)), new UUID(0, 3), "ann", 4, 5, 11,
-                List.of("/tables/t/01"),
-                Optional.of(new Job.End(Job.Outcome.FAILED, 6, new JobCursor.Report("n1", 7, 8, 9, 10, ""), 153,
-                        "Division by zero", 0)));
+        JobCursor.Report report = new JobCursor.Report("n1", 7, 8, 9, 10, "");
+        Job.Progress progress = new Job.Progress(List.of("/tables/t/01"),
+                Map.of("01",
+                        new TopicShare(List.of(new TopicShare.Cursor("/kafka/g/t/0", "id", 1, 2, 3)), true, false, true,
+                                report)),
+                "hold",
+                Map.of("01",
+                        List.of(new Totals("db.t",
+                                List.of(new Totals.Measure("rows", Totals.Kind.SUM, 1, Totals.NO_ROWS)), List.of("a"),
+                                List.of("b")))),
+                true);
+        List<Job> jobs = Stream.<Job.Work> of(
+                new Job.Populate(Optional.of(new UUID(0, 2)), List.of("/tables/u/01"), true), new Job.Rebuild(60),
+                new Job.Reprocess(new UUID(0, 4), List.of(new Job.Target(new UUID(0, 5), Set.of("202603")))))
+                .map(work -> new Job(new UUID(0, 1), new Job.Subject("db", "v", new UUID(0, 3), work),
+                        new Job.Terms("ann", 4, 5, 11, true),
+                        work instanceof Job.Reprocess ? progress : Job.Progress.NONE,
+                        Optional.of(new Job.End(Job.Outcome.FAILED, 6, report, 153, "Division by zero", 12))))
+                .toList();
         String golden = Utf8.resource(JobTest.class, "job-v1.txt").strip();
 
-        assertThat(Job.CODEC.text(job)).isEqualTo(golden);
-        assertThat(Job.CODEC.parse(golden, "golden")).isEqualTo(job);
+        assertThat(jobs.stream().map(job -> Job.CODEC.text(job).strip()).collect(Collectors.joining("\n\n")))
+                .isEqualTo(golden);
+        assertThat(Stream.of(golden.split("\n\n", -1)).map(text -> Job.CODEC.parse(text, "golden"))).isEqualTo(jobs);
     }
 }

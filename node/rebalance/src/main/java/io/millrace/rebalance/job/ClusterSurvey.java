@@ -121,11 +121,9 @@ final class ClusterSurvey {
             return unknown(table, "It is detached or cannot be read, so its rows cannot be counted. Attach or drop it",
                     true);
         }
-        Optional<TableEntry> filling = rules.fillingFrom(table);
-        if (filling.isPresent()) {
-            return unknown(table,
-                    "view " + filling.get().name() + " is being populated from " + table.name() + "; see system.jobs",
-                    false);
+        Optional<String> job = rules.jobOn(table);
+        if (job.isPresent()) {
+            return unknown(table, job.get() + "; see system.jobs", false);
         }
         Map<String, TableShare> shares = new HashMap<>();
         for (Shard shard : table.kind() == TableKind.NULL ? List.<Shard> of() : shards) {

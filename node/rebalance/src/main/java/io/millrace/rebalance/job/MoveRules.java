@@ -38,8 +38,8 @@ final class MoveRules {
     private final Set<UUID> refreshed = new HashSet<>();
     /** For a table that a view reads in its own shard, that view. */
     private final Map<UUID, TableEntry> joinedBy = new HashMap<>();
-    /** For a table that a job reads, the job's view. */
-    private final Map<QualifiedName, TableEntry> filling = new HashMap<>();
+    /** For a table that a job uses, what the job does. */
+    private final Map<QualifiedName, String> jobs = new HashMap<>();
     private final Map<UUID, List<TableEntry>> distributedOver = new HashMap<>();
 
     MoveRules(Catalog catalog, Supplier<QueryContext> contexts) {
@@ -47,11 +47,17 @@ final class MoveRules {
         this.contexts = contexts;
         this.graph = new KeyedTables(catalog);
         catalog.tables().filter(table -> !table.isDetached()).forEach(this::note);
+        catalog.jobs()
+                .stream()
+                .flatMap(job -> job.uses().stream())
+                .flatMap(id -> catalog.byUuid(id).stream())
+                .forEach(table -> jobs.put(table.name(), "a REBUILD or REPROCESS uses " + table.name()));
     }
 
     private void note(TableEntry table) {
         if (table.isFilling()) {
-            FillingViews.readBy(table, catalog).forEach(source -> filling.put(source, table));
+            FillingViews.readBy(table, catalog)
+                    .forEach(source -> jobs.put(source, "view " + table.name() + " is being populated from " + source));
         }
         if (table.kind() == TableKind.DISTRIBUTED) {
             ShardingKey.tableBehind(catalog, table)
@@ -82,9 +88,9 @@ final class MoveRules {
         return ShardPaths.isOneLog(table);
     }
 
-    /** A view whose job reads the table. No rows can leave a shard until it has ended. */
-    Optional<TableEntry> fillingFrom(TableEntry table) {
-        return Optional.ofNullable(filling.get(table.name()));
+    /** What a job does with the table. No rows can leave a shard until it has ended. */
+    Optional<String> jobOn(TableEntry table) {
+        return Optional.ofNullable(jobs.get(table.name()));
     }
 
     /** Whether each refresh replaces its rows, in every shard. */

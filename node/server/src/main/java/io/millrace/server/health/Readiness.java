@@ -35,6 +35,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -298,7 +299,8 @@ public final class Readiness implements NodeHealth {
                                 Missing::and));
             }
         }
-        now.catalog.catalog().stagedTables().forEach(table -> missing.remove(table.uuid())); // no query reads them
+        Stream.concat(now.catalog.catalog().stagedTables(), now.catalog.catalog().shadows())
+                .forEach(table -> missing.remove(table.uuid())); // no query reads them
         return missing;
     }
 

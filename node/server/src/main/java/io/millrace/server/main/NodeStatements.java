@@ -92,7 +92,7 @@ final class NodeStatements {
     /** Before all others, which act on this node or its shard. */
     void addOnCluster(ShardChanges changes) {
         tasks.add(AccessStatement.class, new ChangeAccess(changes.logged()));
-        tasks.add(DdlStatement.class, jobs.refusals());
+        jobs.addStatements(tasks, changes.logged());
         tasks.add(Statement.class, new AllNodes(changes.logged(), tasks));
         tasks.add(Statement.class, new AllShards(changes));
     }

@@ -71,6 +71,14 @@ statement
     | KILL (QUERY | MUTATION) onCluster? WHERE aliasedExpression (SYNC | ASYNC | TEST)? # kill
     | CHECK TABLE qualifiedName partChoice? # checkTable
     | SYSTEM systemWord+ # system
+    | jobStatement # aboutJob
+    ;
+
+jobStatement
+    : REBUILD TABLE qualifiedName (COMMIT | ROLLBACK) # endRebuild
+    | REBUILD TABLE qualifiedName (MODIFY COLUMN columnName typeName COMMA?)* storageClause* # rebuild
+    | REPROCESS MATERIALIZED? VIEW qualifiedName PARTITION partition (COMMA PARTITION partition)* CASCADE? # reprocess
+    | CANCEL JOB STRING # cancelJob
     ;
 
 // ---------------------------------------------------------------------------------------------------- parts of names
@@ -550,6 +558,7 @@ typeWord
     | CURRENT | FETCH | FILL | FOLLOWING | GROUPING | GROUPS | IGNORE | INTERPOLATE | NEXT | ONLY | PRECEDING
     | QUALIFY | RANGE | RESPECT | ROW | ROWS | SETS | STALENESS | STEP | TIES | UNBOUNDED | WINDOW
     | NATURAL | PASTE | RECURSIVE | STRICT | AT | ESCAPE | SOME | TOP | ZONE | APPEND | DEPENDS | RANDOMIZE
+    | CANCEL | CASCADE | COMMIT | JOB | REBUILD | REPROCESS | ROLLBACK
     | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNDROP | UNFREEZE | CHANGED | DICTIONARIES | EXTENDED
     | LARGE | OBJECT | BACKUP | BACKUPS | PARTITIONS | RESTORE
     ;
@@ -575,6 +584,7 @@ freeWord
     | CURRENT | FETCH | FILL | FOLLOWING | GROUPING | GROUPS | IGNORE | INTERPOLATE | NEXT | ONLY | PRECEDING
     | QUALIFY | RANGE | RESPECT | ROW | ROWS | SETS | STALENESS | STEP | TIES | UNBOUNDED | WINDOW
     | NATURAL | PASTE | RECURSIVE | STRICT | AT | ESCAPE | SOME | TOP | ZONE | APPEND | DEPENDS | RANDOMIZE
+    | CANCEL | CASCADE | COMMIT | JOB | REBUILD | REPROCESS | ROLLBACK
     | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNDROP | UNFREEZE | CHANGED | DICTIONARIES | EXTENDED
     | LARGE | NATIONAL | OBJECT | BACKUP | BACKUPS | PARTITIONS | RESTORE
     ;

@@ -1,6 +1,7 @@
 package io.millrace.sql.parser;
 
 import io.millrace.sql.grammar.SqlParserGrammar.AboutBackupsContext;
+import io.millrace.sql.grammar.SqlParserGrammar.AboutJobContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CheckTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DescribeContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ExistsContext;
@@ -59,15 +60,18 @@ final class StatementReader {
 
     private final TreeReader tree;
     private final DdlReader ddl;
+    private final JobReader jobs;
 
     StatementReader(TreeReader tree) {
         this.tree = tree;
         ddl = new DdlReader(tree);
+        jobs = new JobReader(tree);
     }
 
     ParsedStatement read(QueryContext context, int dataOffset) {
         Statement statement = statement(context.statement());
         List<Setting> settings = new ArrayList<>(ddl.querySettings());
+        settings.addAll(jobs.querySettings());
         if (context.statement() instanceof UpdateSetContext) {
             // It is ALTER TABLE … UPDATE, but the next query on any live node must see the new values.
             settings.addFirst(new Setting("mutations_sync", Literal.IntegerLiteral.of(3)));
@@ -118,6 +122,7 @@ final class StatementReader {
                     DdlReader.cluster(kill.onCluster()), tree.expressions().aliased(kill.aliasedExpression()),
                     kill.SYNC() != null ? KillMode.SYNC : kill.TEST() != null ? KillMode.TEST : KillMode.ASYNC);
             case AboutBackupsContext about -> new BackupClauseReader(tree).read(about.backupStatement());
+            case AboutJobContext about -> jobs.read(about.jobStatement());
             case SystemContext system -> SystemReader.read(system);
             case ShowTablesContext show -> new Statement.ShowTables(TreeReader.identifierOrNull(show.identifier()),
                     show.FULL() != null, show.TEMPORARY() != null, filter(show.showFilter()));

@@ -534,6 +534,10 @@ public final class QuerySettings {
     public static final SettingKey<Boolean> ALLOW_POPULATE_INTO_NON_EMPTY_TABLE = bool(
             "allow_populate_into_non_empty_table", false,
             "POPULATE with TO may add to a table that has rows. None of them may be rows that the view would give.");
+    public static final SettingKey<Boolean> COMPARE_BEFORE_SWAP = bool("compare_before_swap", true,
+            "REBUILD and REPROCESS fail if their result lacks rows or values that the table has.");
+    public static final SettingKey<Long> KEEP_FORMER_TABLE_SECONDS = unsigned("keep_former_table_seconds", 3600,
+            "How long the former table is still fed after REBUILD, so that ROLLBACK can bring it back.");
     public static final SettingKey<Boolean> WAIT_FOR_KAFKA = bool("wait_for_kafka", false,
             "The query sees every message that the topics of its tables held when it began.");
     public static final SettingKey<Duration> WAIT_FOR_KAFKA_TIMEOUT_MS = millis("wait_for_kafka_timeout_ms", 30_000,

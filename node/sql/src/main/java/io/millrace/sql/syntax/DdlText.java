@@ -292,7 +292,7 @@ final class DdlText {
         }
     }
 
-    private void storage(Storage storage) {
+    void storage(Storage storage) {
         if (storage.engine() != null) {
             engine(storage.engine());
         }

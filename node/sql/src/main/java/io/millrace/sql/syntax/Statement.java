@@ -8,7 +8,7 @@ public sealed interface Statement
         permits Statement.SelectStatement, Statement.Insert, Statement.Use, Statement.SetSettings,
         Statement.ShowTables, Statement.ShowDatabases, Statement.ShowCreate, Statement.ShowColumns,
         Statement.ShowOther, Statement.Describe, Statement.Exists, Statement.CheckTable, Statement.Explain,
-        Statement.Kill, Statement.AboutBackups, Statement.SetRole, Statement.CheckGrant, ShowAccess,
+        Statement.Kill, Statement.AboutBackups, Statement.SetRole, Statement.CheckGrant, ShowAccess, JobStatement,
         Statement.SystemCommand, DdlStatement {
 
     record SelectStatement(Query query) implements Statement {}

@@ -89,6 +89,7 @@ final class StatementText {
             case Statement.CheckGrant check -> out.text("CHECK GRANT ").text(GrantText.of(check.elements()));
             case ShowAccess show -> new AccessText(out, queries).write(show);
             case SystemCommand command -> system(command);
+            case JobStatement job -> job(job);
             case DdlStatement ddl -> new DdlText(out, queries).write(ddl);
         }
     }
@@ -117,6 +118,28 @@ final class StatementText {
         }
         out.line();
         write(explain.statement());
+    }
+
+    private void job(JobStatement statement) {
+        DdlText ddl = new DdlText(out, queries);
+        switch (statement) {
+            case JobStatement.Rebuild rebuild -> {
+                out.text("REBUILD TABLE " + SqlText.name(rebuild.table()));
+                for (DdlStatement.ColumnDefinition column : rebuild.columns()) {
+                    out.line().text("MODIFY COLUMN ");
+                    ddl.column(column);
+                }
+                ddl.storage(rebuild.storage());
+            }
+            case JobStatement.EndRebuild end ->
+                out.text("REBUILD TABLE " + SqlText.name(end.table()) + (end.isRollback() ? " ROLLBACK" : " COMMIT"));
+            case JobStatement.Reprocess reprocess -> {
+                out.text("REPROCESS VIEW " + SqlText.name(reprocess.view()) + " ");
+                out.joined(reprocess.partitions(), partition -> ddl.partition("", partition));
+                out.text(reprocess.isCascade() ? " CASCADE" : "");
+            }
+            case JobStatement.Cancel cancel -> out.text("CANCEL JOB " + SqlText.string(cancel.id()));
+        }
     }
 
     private void kill(Statement.Kill kill) {

@@ -196,12 +196,20 @@ final class MergePublisher {
             Optional<MutationEvent> event = decision.get();
             return event.isEmpty() ? Optional.of(OptionalLong.empty())
                     : append(entryOf(event.get()), versions,
-                            event.get() instanceof MutationEvent.Submitted ? ClusterTask.marks() : List.of())
+                            event.get() instanceof MutationEvent.Submitted ? opsOfSubmission() : List.of())
                             .map(OptionalLong::of);
         });
         logIndex.ifPresent(ClusterTask::logged);
         logIndex.ifPresent(this::awaitVisible);
         return logIndex;
+    }
+
+    /** A job has no way to change the rows that it has read. */
+    private List<ZnodeOp> opsOfSubmission() {
+        ZnodeOp jobs = checkOfJobs(marks -> marks.cursors().isEmpty(),
+                () -> new UserException(ErrorCode.HAVE_DEPENDENT_OBJECTS,
+                        "The mutation is not submitted, because a job uses the table; see system.jobs"));
+        return Stream.concat(ClusterTask.marks().stream(), Stream.of(jobs)).toList();
     }
 
     /** Logs an event that is true whatever other replicas do meanwhile. */

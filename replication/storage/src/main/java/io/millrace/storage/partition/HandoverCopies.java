@@ -162,13 +162,23 @@ final class HandoverCopies implements AutoCloseable {
         if (old.isEmpty()) {
             return adding(List.of(copy));
         }
+        return List.of(replacing(old, copy, Math.max(appliedIndex, old.getLast().maxBlock())));
+    }
+
+    /**
+     * The entry that puts a copy in the place of these parts, and before all parts above the last block.
+     *
+     * @param lastBlock if there are no old parts, no part of the table partition may have it
+     */
+    LogEntry replacing(List<PartFact> old, PartFact copy, long lastBlock) {
         offered.add(copy.partId());
         PartFact result = new PartFact(copy.partId(), copy.tablePartition(), copy.rowCount(), copy.sizeBytes(),
-                copy.contentChecksum(), copy.fileChecksum(), copy.level(), old.getFirst().minBlock(),
-                Math.max(appliedIndex, old.getLast().maxBlock()), copy.schemaVersion(), List.of())
-                .placed(copy.cold());
-        return List.of(new LogEntry.PartsReplaced(token, target.replica().replica(),
-                old.stream().map(PartFact::partId).toList(), result, true));
+                copy.contentChecksum(), copy.fileChecksum(), copy.level(),
+                old.isEmpty() ? lastBlock : old.getFirst().minBlock(),
+                lastBlock, copy.schemaVersion(), List.of()).placed(copy.cold());
+        return old.isEmpty() ? LogEntry.PartsAdded.of(token, target.replica().replica(), List.of(result))
+                : new LogEntry.PartsReplaced(token, target.replica().replica(),
+                        old.stream().map(PartFact::partId).toList(), result, true);
     }
 
     @Override

@@ -5,9 +5,11 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.coordination.znode.Znodes;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.TableReplica;
@@ -21,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 
 /** The parts of many blocks, for one transaction that the caller sends. Closing removes those that are not in a log. Owned by one thread. */
 public final class StagedParts implements AutoCloseable {
@@ -58,7 +61,7 @@ public final class StagedParts implements AutoCloseable {
     public List<ZnodeOp> plan() {
         List<ZnodeOp> ops = added.keySet()
                 .stream()
-                .flatMap(table -> entriesOf(table).plan(context.znodes()).stream())
+                .flatMap(table -> entriesOf(table).plan(context.znodes(), true).stream())
                 .toList();
         mayBeLogged = true;
         return ops;
@@ -69,17 +72,25 @@ public final class StagedParts implements AutoCloseable {
         if (phase != ReplicaPhase.FOLLOWING) { // a closed table has given up its prepared parts
             throw new RetriableException("the replica of " + table.path() + " is " + phase);
         }
-        List<LogEntry> entries = new ArrayList<>(added.getOrDefault(table, List.of()));
+        List<LogEntry> entries = List.copyOf(added.getOrDefault(table, List.of()));
+        return swapped.contains(table)
+                ? swapOf(context.znodes(), table.path(), table.tableId(),
+                        new LogEntry.SwapMark(token, table.replica(), false), entries)
+                : new JointCommit.Entries(table.path(), table.tableId(), Map.of(), entries);
+    }
+
+    /** The entries that replace all rows of a log, in any shard. */
+    public static JointCommit.Entries swapOf(Znodes znodes, TablePath log, UUID tableId, LogEntry.SwapMark start,
+            List<LogEntry> added) {
+        List<LogEntry> entries = new ArrayList<>(added);
+        entries.addFirst(start);
+        entries.addLast(new LogEntry.SwapMark(start.token(), start.replica(), true));
+        // Handovers check the version of the mutations, so they choose their parts again. A late merge is ignored.
         Map<String, Integer> versions = new HashMap<>();
-        if (swapped.contains(table)) {
-            entries.addFirst(new LogEntry.SwapMark(token, table.replica(), false));
-            entries.addLast(new LogEntry.SwapMark(token, table.replica(), true));
-            // Handovers check the version of the mutations, so they choose their parts again. A late merge is ignored.
-            for (String name : List.of(TableStorage.MUTATIONS, PendingSwap.STRUCTURE)) {
-                versions.put(name, new Tables(context.znodes()).structureVersion(table.path(), name));
-            }
+        for (String name : List.of(TableStorage.MUTATIONS, PendingSwap.STRUCTURE)) {
+            versions.put(name, new Tables(znodes).structureVersion(log, name));
         }
-        return new JointCommit.Entries(table.path(), table.tableId(), versions, entries);
+        return new JointCommit.Entries(log, tableId, versions, entries);
     }
 
     /** After the commit: waits until this node has applied it, at most until the deadline. */

@@ -154,6 +154,7 @@ final class AppliedState {
         StoreBatch batch = new StoreBatch();
         List.of(SPACE, PUBLISHED_SPACE, FirstFill.SPACE, PartLosses.SPACE)
                 .forEach(name -> batch.delete(store.space(name), tableId.toString()));
+        batch.delete(store.space(FirstFill.SPACE), tableId + FirstFill.HIDDEN);
         ClosedParts.keepOnly(store, tableId, List.of(), batch);
     }
 

@@ -14,11 +14,13 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Whether a new replica has got the parts that the table had when the replica joined. It survives restarts. The replica's owner thread
- * changes it; any thread asks.
+ * Whether a new replica has got the parts that the table had when the replica joined. The same for a hidden table that
+ * is shown to queries. It survives restarts. The replica's owner thread changes it; any thread asks, hides and shows.
  */
 public final class FirstFill {
     static final String SPACE = "first-fill";
+    /** Ends the key that a hidden table has. */
+    static final String HIDDEN = "/hidden";
 
     private enum Stage {
         /** Nothing is applied, and the end of the log is not known yet. */
@@ -35,6 +37,9 @@ public final class FirstFill {
     private final String key;
     private volatile Stage stage;
     private long joinedAtIndex;
+    private volatile boolean isHidden;
+    /** The table is no longer hidden, and the end of its log is not known yet. */
+    private volatile boolean isBeingShown;
     /** The missing part that should arrive last. Until it has, the others need no check. */
     private Optional<PartId> awaited = Optional.empty();
 
@@ -43,6 +48,7 @@ public final class FirstFill {
         this.fetches = fetches;
         this.space = store.space(SPACE);
         this.key = storage.tableId().toString();
+        this.isHidden = space.get(key + HIDDEN) != null;
         byte[] stored = space.get(key);
         if (stored != null) {
             joinedAtIndex = ByteBuffer.wrap(stored).getLong();
@@ -67,7 +73,7 @@ public final class FirstFill {
 
     /** Whether all parts that can still come have come. */
     public boolean isFilled() {
-        return stage.compareTo(Stage.READABLE) >= 0;
+        return !isBeingShown && stage.compareTo(Stage.READABLE) >= 0;
     }
 
     /** Whether this disk has had the whole table at some time. */
@@ -98,12 +104,39 @@ public final class FirstFill {
 
     /** Nothing more will come, so what is here may be read. */
     void giveUp() {
+        isBeingShown = false;
         if (!isFilled()) {
             stage = Stage.READABLE;
         }
     }
 
-    void update(long appliedIndex) {
+    /** No query reads the table for now. So none has seen how far this replica lags. */
+    public synchronized void hide() {
+        isBeingShown = false;
+        if (!isHidden) {
+            space.put(key + HIDDEN, new byte[1]);
+            isHidden = true;
+        }
+    }
+
+    /** If the table was hidden, queries wait until this replica has all that the log has now. */
+    public synchronized void show() {
+        isBeingShown = isHidden;
+    }
+
+    private synchronized void finishShowing(long endOfLog) {
+        if (isBeingShown) {
+            refill(endOfLog);
+            space.delete(key + HIDDEN);
+            isHidden = false;
+            isBeingShown = false;
+        }
+    }
+
+    void update(long appliedIndex, LongSupplier endOfLog) {
+        if (isBeingShown) {
+            finishShowing(endOfLog.getAsLong());
+        }
         if (!isFilled()) {
             storage.swap().releaseFormer(); // this replica has never had all of them
         }
@@ -136,6 +169,14 @@ public final class FirstFill {
     void delete() {
         if (!isComplete()) {
             space.delete(key);
+        }
+    }
+
+    /** The table is dropped. */
+    void deleteAll() {
+        delete();
+        if (isHidden) {
+            space.delete(key + HIDDEN);
         }
     }
 }

@@ -296,7 +296,7 @@ public final class TableReplica {
                 }
             }
             if (phase == ReplicaPhase.FOLLOWING) {
-                firstFill.update(state.progress().appliedIndex());
+                firstFill.update(state.progress().appliedIndex(), this::settledEnd);
                 undecided.judge(state.progress().appliedIndex(), () -> deadline(SETTLE_TIMEOUT));
                 publisher.publish(state.progress(), done == 0 && !isReplyAwaited());
                 pace.setIdle(done == 0 && firstFill.isComplete());
@@ -353,10 +353,14 @@ public final class TableReplica {
         long appliedIndex = state.progress().appliedIndex();
         standing.setAwaitsPeer(appliedIndex != TableLog.START && log.firstKeptIndex() > appliedIndex + 1);
         noteOlderDisk(published.get().appliedIndex());
-        firstFill.join(() -> context.fence().readSettled(undecided::endOfLog));
+        firstFill.join(this::settledEnd);
         requeueKnown();
         become(ReplicaPhase.FOLLOWING, "registered as " + spec.replica());
         return 1;
+    }
+
+    private long settledEnd() {
+        return context.fence().readSettled(undecided::endOfLog);
     }
 
     private void giveUp(String why) {
@@ -510,7 +514,7 @@ public final class TableReplica {
         inbox.releaseArrived();
         if (isDropped) {
             state.delete();
-            firstFill.delete();
+            firstFill.deleteAll();
             losses.delete();
             storage.drop();
         } else {

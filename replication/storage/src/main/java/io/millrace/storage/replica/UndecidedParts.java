@@ -130,7 +130,6 @@ final class UndecidedParts {
 
     /** An index that every entry so far is at or below, be it there or truncated. */
     long endOfLog() {
-        long last = log.lastIndex().orElse(TableLog.START);
-        return Math.max(last, log.firstKeptIndex() - 1);
+        return log.end();
     }
 }

@@ -132,7 +132,7 @@ public final class Participants implements HeldParts {
                     .collect(Collectors.groupingBy(each -> each.target().table(), TreeMap::new, Collectors.toList()));
             byLog.forEach((log, held) -> ops.addAll(new JointCommit.Entries(log, held.getFirst().tableId(),
                     Map.of(), held.stream().<LogEntry> map(each -> each.target().entry()).toList())
-                    .plan(context.znodes())));
+                    .plan(context.znodes(), true)));
         }
         return ops;
     }

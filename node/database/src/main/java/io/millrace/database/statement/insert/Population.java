@@ -37,7 +37,7 @@ public record Population(CatalogHolder catalog, LiveTables tables, Definers defi
         StatementTask<DdlStatement> ddl)
         implements
             StatementTask<DdlStatement.CreateMaterializedView> {
-    private static final String JOB_NEEDS = "if its source is a MergeTree table, its target is a MergeTree, Distributed, Null, Kafka or"
+    private static final String JOB_NEEDS = "if its source is a MergeTree or Kafka table, its target is a MergeTree, Distributed, Null, Kafka or"
             + " Iceberg table, and all nodes are upgraded";
 
     @Override

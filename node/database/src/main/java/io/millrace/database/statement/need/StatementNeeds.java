@@ -16,6 +16,7 @@ import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.JobStatement;
 import io.millrace.sql.syntax.PartitionCommand;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.QualifiedName;
@@ -73,6 +74,7 @@ public final class StatementNeeds {
             // Their tasks check the grants, which depend on what the backup holds.
             case Statement.AboutBackups _ -> {
             }
+            case JobStatement s -> job(s, scope);
             case DdlStatement s when TemporaryTable.isTargetOf(s, scope.context()) -> temporary(s, scope);
             case DdlStatement s -> {
                 onCluster(s.cluster(), scope);
@@ -187,6 +189,21 @@ public final class StatementNeeds {
                 scope.require(GrantTarget.named(s.name()), Privilege.DROP_NAMED_COLLECTION);
             // Its step checks the author's rights, at its position in the DDL log.
             case AccessStatement _ -> {
+            }
+        }
+    }
+
+    private static void job(JobStatement statement, RequestScope scope) {
+        switch (statement) {
+            case JobStatement.Rebuild s -> {
+                rename(s.table(), s.table(), scope);
+                StoredExpressions.requireTables(s.storage(), scope);
+                SharedPlaces.check(scope.full(s.table()), null, s.storage(), scope);
+            }
+            case JobStatement.EndRebuild s -> rename(s.table(), s.table(), scope);
+            // Their tasks check more, once they know the tables or the job.
+            case JobStatement.Reprocess s -> scope.require(s.view(), Privilege.ALTER_VIEW_MODIFY_QUERY);
+            case JobStatement.Cancel _ -> {
             }
         }
     }
@@ -405,7 +422,7 @@ public final class StatementNeeds {
             case Statement.Use _,Statement.SetSettings _,Statement.SelectStatement _,Statement.Explain _,Statement.ShowTables _,Statement.ShowDatabases _,Statement.ShowCreate _,Statement.ShowColumns _,Statement.ShowOther _,Statement.Describe _,Statement.Exists _,Statement.ShowBackups _,Statement.CheckTable _,Statement.CheckBackup _,Statement.SetRole _,Statement.CheckGrant _,ShowAccess _ ->
                 false;
             case Statement.Kill kill -> kill.target() == Statement.KillTarget.MUTATION;
-            case Statement.Insert _,Statement.SystemCommand _,Statement.Backup _,Statement.Restore _,Statement.DropBackup _,DdlStatement _ ->
+            case Statement.Insert _,Statement.SystemCommand _,Statement.Backup _,Statement.Restore _,Statement.DropBackup _,JobStatement _,DdlStatement _ ->
                 true;
         };
     }

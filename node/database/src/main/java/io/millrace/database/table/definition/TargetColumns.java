@@ -38,9 +38,16 @@ public final class TargetColumns {
     private final ZoneId zone;
     private final Supplier<QueryContext> contexts;
     private final NestedArrays nested;
+    private final boolean isCopy;
     private final Map<Shape, Program> programs = new ConcurrentHashMap<>();
 
     public TargetColumns(TableDefinition table, ZoneId zone, Supplier<QueryContext> contexts) {
+        this(table, zone, contexts, false);
+    }
+
+    /** @param isCopy the rows were stored before, so their MATERIALIZED values are kept */
+    public TargetColumns(TableDefinition table, ZoneId zone, Supplier<QueryContext> contexts, boolean isCopy) {
+        this.isCopy = isCopy;
         this.table = table;
         this.zone = zone;
         this.contexts = contexts;
@@ -185,7 +192,8 @@ public final class TargetColumns {
     private Schema taken(Schema given) {
         List<Field> target = new ArrayList<>();
         for (ColumnDefinition c : table.columns()) {
-            boolean isInsertable = c.isOrdinary() || c.kind() == ColumnDefinition.Kind.EPHEMERAL;
+            boolean isInsertable = c.isOrdinary() || c.kind() == ColumnDefinition.Kind.EPHEMERAL
+                    || (isCopy && c.isStored());
             if (isInsertable && given.indexOf(c.name()) >= 0) {
                 target.add(new Field(c.name(), c.type()));
             }

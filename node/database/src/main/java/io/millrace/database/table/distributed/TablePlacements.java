@@ -15,6 +15,7 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeConflictException;
+import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.sql.parser.SqlParser;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -114,6 +116,33 @@ public record TablePlacements(StorageServices storage, Catalog catalog) {
         }
         runAgainst(table, placement -> reads(SqlParser.parseExpression(placement.key()), withComputed(changed, table)),
                 change);
+    }
+
+    /**
+     * The operations that give a table the placement of the one whose place it takes.
+     *
+     * @throws UserException BAD_ARGUMENTS (36) if new rows of a key would then go to another shard than its old ones
+     */
+    public List<ZnodeOp> handOver(TableEntry from, TableEntry to) {
+        Versioned<Placement> old = storage.placements().read(from.uuid()).orElse(null);
+        if (old == null) {
+            return List.of();
+        }
+        Set<String> retyped = to.retypedSince(from).stream().map(CatalogColumn::name).collect(Collectors.toSet());
+        Placement next = old.value().thawed();
+        if (next.hasKey() && reads(SqlParser.parseExpression(next.key()), withComputed(retyped, from))) {
+            if (!storage.isOneShard()
+                    && (KeyedTables.isKeyed(to) || !new KeyedTables(catalog).keyedFrom(from).isEmpty())) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS, "The rows of " + from.name() + " are placed by "
+                        + next.key()
+                        + ", and all rows of a key must stay in one shard. So the columns of that key cannot get other types");
+            }
+            next = next.withEnforced(false);
+        }
+        Optional<Versioned<Placement>> earlier = storage.placements().read(to.uuid());
+        return List.of(Placements.check(from.uuid(), old.version()),
+                earlier.isPresent() ? Placements.write(to.uuid(), next, earlier.get().version())
+                        : storage.placements().create(to.uuid(), next));
     }
 
     /** A mutation computes the MATERIALIZED columns again that read a changed one, also through others. */

@@ -120,7 +120,8 @@ final class MergeTreeEngine implements TableEngine {
     }
 
     private void requireOwnPath(Catalog after, MergeTreeDefinition meaning) {
-        Stream.concat(after.tables(), after.stagedTables())
+        Stream.of(after.tables(), after.stagedTables(), after.shadows())
+                .flatMap(each -> each)
                 .filter(t -> !t.uuid().equals(entry.uuid()))
                 .filter(t -> MergeTreeDefinition.path(t, storage.macros()).filter(meaning.path()::equals).isPresent())
                 .findFirst()

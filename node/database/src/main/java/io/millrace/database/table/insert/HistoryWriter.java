@@ -4,6 +4,7 @@ import io.millrace.coordination.commit.CommitGuard;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.database.table.distributed.ShardChoice;
+import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.mergetree.InsertLimits;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
@@ -11,19 +12,30 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Writes stored rows of a view's source through that view, for a job. Any thread.
+ * Writes stored rows through a view, or into a shadow, for a job. Any thread.
  *
- * @param plan see {@link InsertPlanner#planHistory}
+ * @param plan      see {@link InsertPlanner#planHistory} and {@link InsertPlanner#planCopy}
+ * @param redirects by table. If there are any, no other table gets rows
  */
-public record HistoryWriter(InsertPlan plan, ShardWrites shards, QueryContext profile) {
-    /** What a commit gives the view's own target. */
+public record HistoryWriter(String job, InsertPlan plan, Map<UUID, Redirect> redirects, ShardWrites shards,
+        QueryContext profile) {
+    /** What a commit gives the view's own target, or the shadows. */
     public record Written(long rowCount, long sizeBytes) {}
+
+    /**
+     * The rows for a table go into its shadow instead.
+     *
+     * @param partitions rows of other table partitions are left out; empty for all
+     */
+    public record Redirect(TableEngine shadow, Set<String> partitions) {}
 
     public List<String> sourceColumns() {
         return List.copyOf(plan.columnsOfViews());
@@ -43,21 +55,32 @@ public record HistoryWriter(InsertPlan plan, ShardWrites shards, QueryContext pr
      */
     public Written write(Block rows, Function<Written, CommitGuard> progress) {
         List<InsertPlan.Routed> routed = new ArrayList<>();
-        shards.route(plan, ShardChoice.BY_KEY_OR_OWN).pass(rows, routed::add);
-        List<Block> own = routed.stream().filter(each -> each.viewCount() == 1).map(InsertPlan.Routed::block).toList();
+        shards.route(plan, ShardChoice.BY_KEY_OR_OWN).pass(rows, each -> redirected(each).ifPresent(routed::add));
+        List<Block> own = routed.stream()
+                .filter(each -> each.viewCount() == 1 || !redirects.isEmpty())
+                .map(InsertPlan.Routed::block)
+                .toList();
         Written written = new Written(own.stream().mapToLong(Block::rowCount).sum(),
                 own.stream().mapToLong(Block::sizeBytes).sum());
         // No limit of table partitions: a batch is cut smaller if its transaction is too large.
         PreparedWrites.Rules rules = new PreparedWrites.Rules(0,
                 profile.settings().get(QuerySettings.OPTIMIZE_ON_INSERT),
-                () -> InsertLimits.of(profile.settings()), Stream::empty);
+                () -> InsertLimits.of(profile.settings()), Stream::empty, job);
         try (PreparedWrites writes = new PreparedWrites(UUID.randomUUID().toString(), routed, List.of(),
-                (_, _) -> Optional.empty(),
-                rules, shards)) {
+                (_, _) -> Optional.empty(), rules, shards)) {
             writes.alsoGuardBy(progress.apply(written));
             var _ = writes.commit(List.of());
             writes.awaitCopies();
         }
         return written;
+    }
+
+    private Optional<InsertPlan.Routed> redirected(InsertPlan.Routed rows) {
+        if (redirects.isEmpty()) {
+            return Optional.of(rows);
+        }
+        return Optional.ofNullable(redirects.get(rows.table().entry().uuid()))
+                .flatMap(to -> (to.partitions().isEmpty() ? Optional.of(rows) : rows.in(to.partitions()))
+                        .map(kept -> kept.into(to.shadow())));
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.database.table.insert;
 import io.millrace.catalog.definer.ViewErrors;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.table.definition.Constraints;
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.definition.TargetColumns;
 import io.millrace.database.table.distributed.DistributedTarget;
 import io.millrace.database.table.distributed.Route;
@@ -15,6 +16,7 @@ import io.millrace.sql.execution.CompiledView;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.storage.table.InsertRows;
+import io.millrace.storage.table.RowPartitions;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
@@ -88,6 +90,20 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
             return new Routed(table, other, viewPath, viewVersion, route, ddlIndex, witness);
         }
 
+        /** Those of the rows that belong into these table partitions; empty if there are none. */
+        Optional<Routed> in(Set<String> partitions) {
+            if (!(table.write(block, List.of(), 0) instanceof TableWrite.Parts write)) {
+                return Optional.empty();
+            }
+            RowPartitions all = write.rows().partitions();
+            return Optional.of(with(SmallRows.filter(block, row -> partitions.contains(all.idOf(row)))))
+                    .filter(kept -> kept.block().rowCount() > 0);
+        }
+
+        Routed into(TableEngine other) {
+            return new Routed(other, block, viewPath, viewVersion, route, ddlIndex, witness);
+        }
+
         /** One block for all pieces with the same key, in the order of the first ones. */
         static List<Routed> joined(List<Routed> pieces, Function<Routed, Object> key) {
             return pieces.stream()
@@ -125,8 +141,16 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
     }
 
     /** All that rows can reach. */
-    Stream<TableEngine> tables() {
+    public Stream<TableEngine> tables() {
         return Stream.concat(Stream.of(table), views.stream().flatMap(view -> view.target().tables()));
+    }
+
+    /** Without the views that lead to none of these tables. */
+    public InsertPlan leadingTo(Set<UUID> wanted) {
+        return withViews(views.stream()
+                .filter(view -> view.target().tables().anyMatch(each -> wanted.contains(each.entry().uuid())))
+                .map(view -> view.withTarget(view.target().leadingTo(wanted)))
+                .toList());
     }
 
     /** Whether the plan runs this view. */

@@ -5,6 +5,7 @@ import io.millrace.catalog.definer.DefinerNeeds;
 import io.millrace.catalog.definer.Definers;
 import io.millrace.catalog.definer.ViewErrors;
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.ShadowJob;
 import io.millrace.catalog.definition.TableArguments;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
@@ -140,6 +141,12 @@ public final class InsertPlanner {
         return new InsertPlan(source, null, null, List.of(view(view, source, 0)), catalog.ddlIndex());
     }
 
+    /** For stored rows of a table, which go into its shadow alone. */
+    public InsertPlan planCopy(TableEntry table, TableEntry shadow) {
+        TableEngine source = live.apply(table);
+        return new InsertPlan(source, null, null, List.of(copy(source, shadow)), catalog.ddlIndex());
+    }
+
     /** Where the rows of a refreshable view go. As in ClickHouse, the views of its target see them only with APPEND. */
     public InsertPlan planRefresh(TableEntry view) {
         checkRights(view);
@@ -177,33 +184,54 @@ public final class InsertPlanner {
                         .toList()
                 : List.of();
         Optional<InsertPlan.View> onward = TableArguments.destination(table).map(name -> forward(engine, name, depth));
+        Stream<InsertPlan.View> former = catalog.jobs()
+                .stream()
+                .filter(ShadowJob::isSwapped)
+                .flatMap(job -> job.shadowOf(table.uuid()).stream())
+                .map(shadow -> copy(engine, shadow));
         return new InsertPlan(engine, columns, new Constraints(table, contexts),
-                Stream.concat(onward.stream(), views.stream()).toList(), catalog.ddlIndex());
+                Stream.of(onward.stream(), views.stream(), former).flatMap(each -> each).toList(), catalog.ddlIndex());
+    }
+
+    /** A shadow works like the target of a view that selects all stored columns. It has no constraints and no views. */
+    private InsertPlan.View copy(TableEngine source, TableEntry shadow) {
+        TableEntry table = source.entry();
+        TableEngine target = live.apply(shadow);
+        return new InsertPlan.View("(the other table of REBUILD TABLE " + table.name() + ")", table.uuid().toString(),
+                table.schemaVersion(),
+                passing(source, target.describe()),
+                new InsertPlan(target, new TargetColumns(target.describe(), zone, contexts, true), null, List.of(),
+                        catalog.ddlIndex()),
+                Optional.empty(), Optional.empty(), Splitter.NONE, true);
     }
 
     /** Buffer and Distributed work like a view that selects the columns which their destination takes. */
     private InsertPlan.View forward(TableEngine source, QualifiedName destination, int depth) {
         TableEntry table = source.entry();
         InsertPlan target = plan(catalog.require(destination), depth + 1);
-        TableDefinition taken = target.table().describe();
-        List<Expression> shared = source.describe()
-                .columns()
-                .stream()
-                .filter(column -> column.isStored() && taken.column(column.name()).isPresent())
-                .<Expression> map(column -> Expression.Identifier.of(column.name()))
-                .toList();
-        if (shared.isEmpty()) {
-            throw new UserException(ErrorCode.THERE_IS_NO_COLUMN,
-                    "Table " + table.name() + " has no column in common with its destination " + destination);
-        }
         return new InsertPlan.View(table.name().toString(), table.uuid().toString(), table.schemaVersion(),
-                CompiledView.compile(SmallRows.select(shared, FromItem.Table.of(table.name()), null), source.describe(),
-                        resolver, contexts),
-                target, Optional.empty(),
+                passing(source, target.table().describe()), target, Optional.empty(),
                 Optional.of(table)
                         .filter(it -> it.kind() == TableKind.DISTRIBUTED)
                         .map(it -> new DistributedTarget(catalog, it, contexts)),
                 Splitter.NONE, false);
+    }
+
+    /** Selects the stored columns that the destination has too. */
+    private CompiledView passing(TableEngine source, TableDefinition destination) {
+        QualifiedName name = source.entry().name();
+        List<Expression> shared = source.describe()
+                .columns()
+                .stream()
+                .filter(column -> column.isStored() && destination.column(column.name()).isPresent())
+                .<Expression> map(column -> Expression.Identifier.of(column.name()))
+                .toList();
+        if (shared.isEmpty()) {
+            throw new UserException(ErrorCode.THERE_IS_NO_COLUMN,
+                    "Table " + name + " has no column in common with its destination " + destination.fullName());
+        }
+        return CompiledView.compile(SmallRows.select(shared, FromItem.Table.of(name), null), source.describe(),
+                resolver, contexts);
     }
 
     private Optional<InsertPlan.View> viewUnlessSkipped(TableEntry view, TableEngine source, int depth) {

@@ -54,9 +54,15 @@ final class PreparedWrites implements PreparedInsert {
      *
      * @param limits as they are now
      * @param passed tables that the block may leave without rows, but whose earlier blocks its offsets would pass
+     * @param job    that writes the block; empty for other writers
      */
     record Rules(long maxPartitions, boolean optimize, Supplier<InsertLimits> limits,
-            Supplier<Stream<TableQuorum>> passed) {}
+            Supplier<Stream<TableQuorum>> passed, String job) {
+        Rules(long maxPartitions, boolean optimize, Supplier<InsertLimits> limits,
+                Supplier<Stream<TableQuorum>> passed) {
+            this(maxPartitions, optimize, limits, passed, "");
+        }
+    }
 
     private final ShardWrites shards;
     private final Rules rules;
@@ -97,7 +103,8 @@ final class PreparedWrites implements PreparedInsert {
         this.guard = requireOpen(block.isOwnShardClosed()).and(placements)
                 .and(RepeatedBlocks.guardOf(routed))
                 .and(shards.viewsGuard(
-                        routed.stream().mapToLong(InsertPlan.Routed::ddlIndex).min().orElse(Long.MAX_VALUE)));
+                        routed.stream().mapToLong(InsertPlan.Routed::ddlIndex).min().orElse(Long.MAX_VALUE),
+                        rules.job()));
         try {
             block.requireShards(isFromKafka);
             this.parts = prepare(token, block, new Shipment.Terms(isFromKafka, ranges, rules.maxPartitions(),

@@ -93,8 +93,9 @@ public final class ShardWrites {
         });
     }
 
-    ViewsGuard viewsGuard(long ddlIndex) {
-        return new ViewsGuard(storage.context().znodes(), storage.ticker(), ddlIndex);
+    /** @param job empty for other writers */
+    ViewsGuard viewsGuard(long ddlIndex, String job) {
+        return new ViewsGuard(storage.context().znodes(), storage.ticker(), ddlIndex, job);
     }
 
     /** The log that gets these rows. */

@@ -146,7 +146,7 @@ public final class StagedInsert implements AutoCloseable {
                         .filter(table -> table.kind() == TableKind.MERGE_TREE)
                         .flatMap(table -> shards.logsOf(table).stream())
                         .distinct()
-                        .forEach(shards.viewsGuard(plan.ddlIndex())::check);
+                        .forEach(shards.viewsGuard(plan.ddlIndex(), "")::check);
             }
             return ops;
         } catch (StaleBlockException e) {

@@ -17,14 +17,12 @@ import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.table.distributed.Route;
 import io.millrace.database.table.distributed.ShardChoice;
-import io.millrace.database.table.engine.TableWrite;
 import io.millrace.database.table.mergetree.InsertLimits;
 import io.millrace.formats.input.OmittedMask;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.storage.part.ContentHash;
 import io.millrace.storage.replica.InsertTarget;
 import io.millrace.storage.shardcommit.ShardAwayException;
-import io.millrace.storage.table.RowPartitions;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -33,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
@@ -91,12 +90,16 @@ public final class TableWriter implements InsertWriter {
         }
     }
 
-    /** Gives an INSERT a newer plan, so that it does not miss a view which a job has filled meanwhile. */
+    /** Gives an INSERT a newer plan, after a job has filled a view or has swapped a table. */
     public interface Replanning {
         InsertPlan newest();
 
-        /** Whether this node knows such a view. */
-        boolean missesFilledView(InsertPlan plan);
+        /**
+         * Whether a job may be why the plan has failed.
+         *
+         * @param isTableGone one of its tables is dropped, perhaps before this node knows that
+         */
+        boolean isOutdated(InsertPlan plan, boolean isTableGone);
     }
 
     public TableWriter(Replanning plans, ShardWrites shards, Options options, Ticker ticker) {
@@ -264,10 +267,10 @@ public final class TableWriter implements InsertWriter {
             }
             return Optional.of(e);
         } catch (UserException e) {
-            if (isCommitted || e.code() != ErrorCode.UNKNOWN_TABLE || !plans.missesFilledView(plan)) {
+            if (isCommitted || !isOfReplacedTable(e)) {
                 throw e;
             }
-            return Optional.of(new StaleViewsException(String.valueOf(e.getMessage()))); // the table of a replaced view is gone
+            return Optional.of(new StaleViewsException(String.valueOf(e.getMessage())));
         } catch (RequestTooLargeException e) {
             throw new UserException(ErrorCode.LIMIT_EXCEEDED,
                     "The block has too many parts for one ZooKeeper transaction: one for"
@@ -275,6 +278,10 @@ public final class TableWriter implements InsertWriter {
                             + e.getMessage(),
                     e);
         }
+    }
+
+    private boolean isOfReplacedTable(UserException e) {
+        return e.code() == ErrorCode.UNKNOWN_TABLE && plans.isOutdated(plan, true);
     }
 
     private static boolean isRepeat(CommitOutcome outcome, boolean staysDropped) {
@@ -305,20 +312,10 @@ public final class TableWriter implements InsertWriter {
     private void commitDropped(Stream<InsertPlan.Routed> routed, String partition,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
         try (PreparedWrites insert = prepare(UUID.randomUUID().toString(),
-                routed.flatMap(each -> only(each, partition).stream()).toList(),
+                routed.flatMap(each -> each.in(Set.of(partition)).stream()).toList(),
                 hashes.andThen(whole -> whole.map(hash -> InsertTarget.hashOf(hash, partition))), optimize)) {
             var _ = commit(insert);
         }
-    }
-
-    private static Optional<InsertPlan.Routed> only(InsertPlan.Routed rows, String partition) {
-        if (!(rows.table().write(rows.block(), List.of(), 0) instanceof TableWrite.Parts write)
-                || !write.rows().partitions().ids().contains(partition)) {
-            return Optional.empty();
-        }
-        RowPartitions partitions = write.rows().partitions();
-        int[] picked = partitions.rowsOf(partitions.ids().indexOf(partition));
-        return Optional.of(picked == null ? rows : rows.with(rows.block().gather(picked, picked.length)));
     }
 
     PreparedWrites prepare(String token, List<InsertPlan.Routed> routed,
@@ -357,12 +354,14 @@ public final class TableWriter implements InsertWriter {
             } catch (HashTakenException | StaleBlockException e) {
                 throw e; // the same parts would fail again
             } catch (RetriableException e) {
-                if (plans.missesFilledView(plan)) { // the table of a replaced view may be closed for good
+                if (plans.isOutdated(plan, false)) { // a replaced table may be closed for good
                     throw new StaleViewsException(String.valueOf(e.getMessage()));
                 }
                 failure = e;
             } catch (UnknownOutcomeException e) {
                 failure = e;
+            } catch (UserException e) {
+                throw isOfReplacedTable(e) ? new StaleViewsException(String.valueOf(e.getMessage())) : e;
             } catch (SupersededException e) {
                 throw new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
                         "It is not known whether the rows were inserted, and this node is"

@@ -206,7 +206,8 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         return valid;
     }
 
-    MergeTreeSource limitedTo(PartSnapshot parts) {
+    /** The caller closes the parts. */
+    public MergeTreeSource limitedTo(PartSnapshot parts) {
         return new MergeTreeSource(meaning, definition, replica, added, keys, mutator, Optional.of(parts));
     }
 

@@ -201,8 +201,9 @@ final class PopulateIT {
                 "CREATE MATERIALIZED VIEW held_mv ENGINE = MergeTree ORDER BY n POPULATE AS SELECT n FROM held"))
                 .isEmpty();
 
-        two().await("SELECT status, read_rows, total_rows, cancel_statement FROM system.jobs WHERE table = 'held_mv'",
-                "running\t8192\t20000\tDROP VIEW default.held_mv");
+        two().await(
+                "SELECT status, read_rows, total_rows, replace(cancel_statement, toString(id), 'id') FROM system.jobs WHERE table = 'held_mv'",
+                "running\t8192\t20000\tCANCEL JOB \\'id\\'");
         assertThat(two().send("", "SELECT count() FROM cluster(default, default.held_mv)")
                 .headers()
                 .allValues("X-Millrace-Notice"))
@@ -228,6 +229,29 @@ final class PopulateIT {
         one().await("SELECT status FROM system.jobs WHERE table = 'held_mv'", "cancelled");
         assertThat(one().ask("UNDROP TABLE held_mv")).contains("before it had its history");
         one().run("OPTIMIZE TABLE held FINAL", "ALTER TABLE held DETACH PARTITION tuple()");
+    }
+
+    @Test
+    void aCancelEmptiesTheTargetsThatOnlyTheJobHasWritten() throws Exception {
+        for (String table : List.of("undone", "undone_to", "undone_shared")) {
+            createSource(table);
+        }
+        one().run("INSERT INTO undone SELECT number FROM numbers(20000)",
+                "CREATE TABLE undone_all AS undone ENGINE = Distributed(default, default, undone_to, n)",
+                "CREATE MATERIALIZED VIEW undone_on TO undone_shared AS SELECT n FROM undone_to");
+        assertThat(one().ask(SLOW, "CREATE MATERIALIZED VIEW undone_mv TO undone_all POPULATE AS SELECT n FROM undone"))
+                .isEmpty();
+        String job = " FROM system.jobs WHERE table = 'undone_mv'";
+        two().await("SELECT count() FROM undone_shared", "4096");
+        two().run("INSERT INTO undone_shared VALUES (1)");
+
+        one().run("CANCEL JOB '" + one().ask("SELECT id" + job) + "'");
+
+        for (TestNode node : cluster.nodes()) {
+            node.await("SELECT count() FROM undone_to", "0");
+            node.await("SELECT count() FROM undone_shared", node.equals(two()) ? "4097" : "0");
+        }
+        assertThat(one().ask("SELECT exception" + job)).contains("those stay", "a table with rows of others");
     }
 
     @Test

@@ -1,0 +1,196 @@
+package io.millrace.ingest.consume;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.formats.input.DecoderUnavailableException;
+import io.millrace.ingest.block.MessageRows;
+import io.millrace.ingest.fetch.ListedRun;
+import io.millrace.ingest.fetch.Message;
+import io.millrace.ingest.fetch.MessageRun;
+import io.millrace.ingest.settings.ErrorMode;
+import io.millrace.ingest.settings.KafkaClientConfig;
+import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.ingest.settings.TopicPattern;
+import io.millrace.ingest.source.KafkaConnection;
+import io.millrace.ingest.source.TopicIds;
+import io.millrace.ingest.source.ViewDeserializer;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+
+/**
+ * Reads what the topics of a table hold, in batches and outside the consumer group. Owned by one thread. Its methods throw
+ * {@link RetriableException} if the brokers, or a service that the format needs, do not answer.
+ */
+public final class HistoryReader implements AutoCloseable {
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final KafkaTableSettings settings;
+    private final KafkaConnection topics;
+    private final Consumer<ByteBuffer, ByteBuffer> client;
+
+    /** @param reached for each of the ranges, the offset that the next batch begins at */
+    public record Batch(Block rows, List<Long> reached) {}
+
+    /** At least one message is read, however large. */
+    public record Limits(long messageCount, long sizeBytes) {}
+
+    public HistoryReader(KafkaTableSettings settings, KafkaClientConfig config, String clientId) {
+        Map<String, Object> properties = KafkaConnection.consumerProperties(config, clientId, settings.pollMaxBatch());
+        properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10); // a fetch at the end of a log holds up the next one
+        this.settings = settings;
+        this.client = asking(() -> new KafkaConsumer<>(properties, new ViewDeserializer(), new ViewDeserializer()));
+        this.topics = new KafkaConnection(config, settings.group(), clientId, clientId, 1, settings.pollMaxBatch(),
+                TIMEOUT);
+    }
+
+    /** The id of the Kafka cluster; empty if its brokers report none. */
+    public String cluster() {
+        return asking(topics::lookupCluster);
+    }
+
+    /** The offsets of every topic partition, also of an empty one. */
+    public List<SourceRange> holdings() {
+        return asking(() -> {
+            Predicate<String> isRead = TopicPattern.of(settings.topics()).asMatchPredicate();
+            List<TopicPartition> partitions = client.listTopics(TIMEOUT)
+                    .values()
+                    .stream()
+                    .flatMap(List::stream)
+                    .filter(each -> isRead.test(each.topic())
+                            && (!Topic.isInternal(each.topic()) || settings.topics().contains(each.topic())))
+                    .map(each -> new TopicPartition(each.topic(), each.partition()))
+                    .toList();
+            Map<TopicPartition, Long> starts = client.beginningOffsets(partitions, TIMEOUT);
+            Map<TopicPartition, Long> ends = client.endOffsets(partitions, TIMEOUT);
+            Map<String, String> ids = new HashMap<>();
+            return partitions.stream().map(each -> {
+                long start = starts.getOrDefault(each, 0L);
+                String id = ids.computeIfAbsent(each.topic(), topic -> topics.lookup(topic)
+                        .orElseThrow(() -> new RetriableException("there is no topic " + topic)));
+                return new SourceRange(id, each.topic(), each.partition(), start,
+                        Math.max(start, ends.getOrDefault(each, 0L)));
+            }).toList();
+        });
+    }
+
+    /**
+     * Reads from the beginning of these ranges on.
+     *
+     * @throws UserException INCORRECT_DATA (117) for a broken message that would stop a consumer
+     */
+    public Batch read(List<SourceRange> ranges, MessageRows rows, Limits limits) {
+        Map<TopicPartition, Long> reached = new LinkedHashMap<>();
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        for (SourceRange range : ranges) {
+            TopicPartition partition = new TopicPartition(range.topic(), range.topicPartition());
+            reached.put(partition, range.firstOffset());
+            ends.put(partition, range.endOffsetExclusive());
+        }
+        return asking(() -> {
+            client.assign(ends.keySet());
+            client.resume(ends.keySet());
+            reached.forEach(client::seek);
+            fill(rows, reached, ends, limits);
+            // Ids never come again. So one that is the same afterwards has been the topic's all the time.
+            Map<String, Optional<String>> ids = new HashMap<>();
+            for (SourceRange range : ranges) {
+                if (ids.computeIfAbsent(range.topic(), topics::lookup)
+                        .filter(id -> !TopicIds.areOfTwo(id, range.topicId()))
+                        .isEmpty()) {
+                    throw new RetriableException("topic " + range.topic() + " was deleted");
+                }
+            }
+            return new Batch(rows.build(), List.copyOf(reached.values()));
+        });
+    }
+
+    /** @param ends loses the topic partitions that are done */
+    private void fill(MessageRows rows, Map<TopicPartition, Long> reached, Map<TopicPartition, Long> ends,
+            Limits limits) {
+        long count = 0;
+        long idlePolls = 0;
+        while (!ends.isEmpty()) {
+            Map<TopicPartition, Long> before = Map.copyOf(reached);
+            for (MessageRun run : ListedRun.of(client.poll(POLL))) {
+                TopicPartition partition = run.topicPartition();
+                long end = ends.getOrDefault(partition, 0L);
+                while (run.hasNext()) {
+                    Message message = run.next();
+                    if (message.offset() < end) {
+                        decode(rows, partition, message);
+                        reached.put(partition, message.offset() + 1);
+                        if (++count >= limits.messageCount() || rows.sizeBytes() >= limits.sizeBytes()) {
+                            return;
+                        }
+                    }
+                }
+            }
+            // Offsets of transactions and of compacted messages come without a message.
+            ends.forEach(
+                    (partition, end) -> reached.put(partition, Math.min(end, client.position(partition, TIMEOUT))));
+            List<TopicPartition> done = ends.keySet()
+                    .stream()
+                    .filter(partition -> Objects.equals(reached.get(partition), ends.get(partition)))
+                    .toList();
+            client.pause(done);
+            done.forEach(ends::remove);
+            idlePolls = reached.equals(before) ? idlePolls + 1 : 0;
+            if (idlePolls > TIMEOUT.dividedBy(POLL)) {
+                throw new RetriableException("no message of " + ends.keySet() + " came from " + settings.brokerList()
+                        + " within " + TIMEOUT.toSeconds() + " s");
+            }
+        }
+    }
+
+    private void decode(MessageRows rows, TopicPartition partition, Message message) {
+        try {
+            var _ = rows.add(partition.topic(), partition.partition(), message);
+        } catch (UserException e) {
+            if (e.isOfStatement()) {
+                throw e;
+            }
+            if (settings.errorMode() == ErrorMode.DEFAULT && settings.skipBrokenMessages() == 0) {
+                throw new UserException(ErrorCode.INCORRECT_DATA,
+                        "The message at offset " + message.offset() + " of " + partition
+                                + " cannot be read. To leave such messages out, set kafka_skip_broken_messages. Cause: "
+                                + e.getMessage(),
+                        e);
+            }
+        }
+    }
+
+    private <T> T asking(Supplier<T> question) {
+        try {
+            return question.get();
+        } catch (KafkaException | DecoderUnavailableException e) {
+            throw new RetriableException(
+                    "messages cannot be read from " + settings.brokerList() + " now: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void close() {
+        try (topics) {
+            client.close(CloseOptions.timeout(Duration.ZERO));
+        }
+    }
+}

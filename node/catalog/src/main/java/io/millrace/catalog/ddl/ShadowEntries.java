@@ -1,0 +1,54 @@
+package io.millrace.catalog.ddl;
+
+import io.millrace.catalog.definition.CatalogCodec;
+import io.millrace.catalog.definition.ShadowJob;
+import io.millrace.catalog.definition.ShadowStep;
+import io.millrace.coordination.codec.Fields;
+import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.coordination.ddl.LoggedStatement;
+import io.millrace.coordination.failure.CorruptionException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * A {@link ShadowStep} as an entry of the DDL log. Its statement is only for people. Format level 8. Pure.
+ *
+ * <pre>
+ * job      its id
+ * step     add/1, swap/1 or drop/1
+ * shadows  add: the job, as in a stored catalog
+ * </pre>
+ */
+final class ShadowEntries {
+    private ShadowEntries() {}
+
+    static LoggedStatement encode(ShadowStep step, String token, String node) {
+        Map<String, String> attributes = switch (step) {
+            case ShadowStep.Add(ShadowJob job) ->
+                Map.of("job", job.id().toString(), "step", "add/1", "shadows", CatalogCodec.encodeJob(job).toJson());
+            case ShadowStep.Swap(UUID job) -> Map.of("job", job.toString(), "step", "swap/1");
+            case ShadowStep.Drop(UUID job) -> Map.of("job", job.toString(), "step", "drop/1");
+        };
+        return LoggedStatement
+                .of(token, node, "JOB " + attributes.get("job") + " " + attributes.get("step"),
+                        new TreeMap<>(attributes))
+                .withFormatLevel(FormatLevel.CURRENT);
+    }
+
+    /** Empty for other entries. */
+    static Optional<ShadowStep> decode(LoggedStatement entry) {
+        Map<String, String> attributes = entry.attributes();
+        return Optional.ofNullable(attributes.get("job"))
+                .map(UUID::fromString)
+                .map(job -> switch (attributes.getOrDefault("step", "")) {
+                    case "add/1" -> new ShadowStep.Add(
+                            CatalogCodec.decodeJob(Fields.ofJson(attributes.getOrDefault("shadows", ""))));
+                    case "swap/1" -> new ShadowStep.Swap(job);
+                    case "drop/1" -> new ShadowStep.Drop(job);
+                    default ->
+                        throw new CorruptionException("this release does not know the entry " + entry.statement());
+                });
+    }
+}

@@ -1,0 +1,50 @@
+package io.millrace.catalog.definition;
+
+import io.millrace.catalog.definition.CatalogStep.Effect;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.List;
+import java.util.UUID;
+
+/** What the job of a {@link ShadowJob} puts into the DDL log. Pure, so all nodes decide alike. */
+public sealed interface ShadowStep {
+    /** @throws UserException when the step is invalid; the catalog stays as it was */
+    CatalogStep apply(Catalog catalog);
+
+    /** Creates the shadows. */
+    record Add(ShadowJob job) implements ShadowStep {
+        @Override
+        public CatalogStep apply(Catalog catalog) {
+            ShadowRules.requireAlone(job, catalog);
+            return new CatalogStep(catalog.withJob(job.id(), job),
+                    job.tables().<Effect> map(Effect.Appeared::new).toList());
+        }
+    }
+
+    /** A table and its shadow change places. A second swap undoes the first. */
+    record Swap(UUID job) implements ShadowStep {
+        @Override
+        public CatalogStep apply(Catalog catalog) {
+            ShadowJob.Shadow shadow = catalog.job(job)
+                    .orElseThrow(() -> new UserException(ErrorCode.ABORTED, "Job " + job + " has ended"))
+                    .shadows()
+                    .getFirst();
+            TableEntry former = catalog.byUuid(shadow.of()).orElseThrow();
+            TableEntry next = shadow.table().comment().equals(former.comment()) ? shadow.table()
+                    : TableEdits.withComment(shadow.table(), former.statement().comment());
+            ShadowJob swapped = new ShadowJob(job, true, List.of(next.uuid()),
+                    List.of(new ShadowJob.Shadow(next.uuid(), former)));
+            return new CatalogStep(catalog.with(next).withJob(job, swapped),
+                    List.of(new Effect.Renamed(next.name(), next)));
+        }
+    }
+
+    /** Deletes the shadows. Does nothing if they are gone. */
+    record Drop(UUID job) implements ShadowStep {
+        @Override
+        public CatalogStep apply(Catalog catalog) {
+            return new CatalogStep(catalog.withJob(job, null),
+                    catalog.job(job).stream().flatMap(ShadowJob::tables).<Effect> map(Effect.Dropped::new).toList());
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.millrace.database.job;
+
+import io.millrace.coordination.commit.StaleBlockException;
+import io.millrace.coordination.failure.RequestTooLargeException;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.database.table.InsertPlans;
+import io.millrace.database.table.insert.HistoryWriter;
+import io.millrace.database.table.insert.InsertPlan;
+import io.millrace.database.table.insert.InsertPlanner;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Sizes, paces and commits the batches of one job on this node, whatever its source. Owned by the job's thread. */
+final class Batches {
+    private static final long MOST_BATCH_BYTES = 64 << 20;
+    /** The last round, during which ingestion waits, is about as long as the one before. */
+    private static final Duration SHORT_ROUND = Duration.ofMillis(500);
+
+    private final JobServices shared;
+    /** Until when the present round counts as short. One that another node has begun does not. */
+    private Deadline shortUntil;
+    /** When the limit of the rate allows the next batch. */
+    private Deadline nextBatch;
+    /** Halved whenever a batch is too large for the memory or for one transaction, and then raised slowly. */
+    private long mostRows = Long.MAX_VALUE;
+
+    /**
+     * The next rows of a round.
+     *
+     * @param pacedRows how many count for the rate; 0 at the end of the round
+     * @param advance   the operation that moves the cursor past them; empty once it is no longer before them
+     */
+    record Batch(Block rows, long pacedRows, Function<HistoryWriter.Written, Optional<ZnodeOp>> advance) {}
+
+    /** At least one granule or message is read, however large. */
+    record Limits(long rowCount, long sizeBytes) {}
+
+    @FunctionalInterface
+    interface Reader {
+        Batch read(List<String> columns, Limits limits, QueryContext context);
+    }
+
+    Batches(JobServices shared) {
+        this.shared = shared;
+        this.shortUntil = shared.deadline(Duration.ZERO);
+        this.nextBatch = shortUntil;
+    }
+
+    void beginRound() {
+        shortUntil = shared.deadline(SHORT_ROUND);
+    }
+
+    boolean isRoundShort() {
+        return !shortUntil.isPassed();
+    }
+
+    /** Step 3, unless the rate forbids it yet. Returns the pause after it. */
+    Duration copy(JobScene scene, boolean isInFirstRound, Reader reader) {
+        if (!nextBatch.isPassed()) {
+            return Duration.ofNanos(Math.clamp(nextBatch.remainingNs(), 0, JobTask.INTERVAL.toNanos()));
+        }
+        // Later rounds have no limit, or the job might never catch up.
+        long limit = scene.job().terms().rowsPerSecond();
+        long rate = isInFirstRound && limit > 0 ? limit : Long.MAX_VALUE;
+        QueryContext context = shared.contextOf(scene.query(), scene.job().subject().database());
+        long rowLimit = Math.max(1,
+                Math.min(Math.min(rate, mostRows), context.settings().get(QuerySettings.MAX_INSERT_BLOCK_SIZE)));
+        long startNs = shared.storage().ticker().nanoTime();
+        try (Allowance allowance = context.allowance()) {
+            Limits limits = new Limits(rowLimit, Math.min(MOST_BATCH_BYTES, allowance.budgetBytes() / 16));
+            long pacedRows = allowance.during(() -> copy(scene, reader, limits, context));
+            mostRows += mostRows < rowLimit * 2 ? mostRows / 16 + 1 : 0;
+            long spentNs = shared.storage().ticker().nanoTime() - startNs;
+            nextBatch = shared.deadline(Duration.ofNanos(Math.max(0, (long) (pacedRows * 1e9 / rate) - spentNs)));
+        } catch (RequestTooLargeException e) {
+            shrink(rowLimit, new UserException(ErrorCode.LIMIT_EXCEEDED,
+                    "The rows of one granule make too many parts for one ZooKeeper transaction: " + e.getMessage(), e));
+        } catch (UserException e) {
+            if (e.code() != ErrorCode.MEMORY_LIMIT_EXCEEDED) {
+                throw e;
+            }
+            shrink(rowLimit, e);
+        }
+        return Duration.ZERO;
+    }
+
+    private void shrink(long rowLimit, UserException unlessSmaller) {
+        if (rowLimit == 1) {
+            throw unlessSmaller;
+        }
+        mostRows = rowLimit / 2;
+    }
+
+    private long copy(JobScene scene, Reader reader, Limits limits, QueryContext context) {
+        HistoryWriter writer = writerOf(scene, context);
+        Batch batch = reader.read(writer.sourceColumns(), limits, context);
+        if (scene.job().kind() == Job.Kind.REBUILD && scene.job().terms().compares()) {
+            RetypedColumns.check(batch.rows(), scene.source(), scene.shadowOf(scene.source()), context);
+        }
+        shared.reach(JobFailpoints.BEFORE_BATCH);
+        Function<HistoryWriter.Written, Optional<ZnodeOp>> advance = written -> batch.advance()
+                .apply(written)
+                .filter(_ -> JobScene.isAtWorkIn(shared.catalog().applied().get(), scene.job().id()));
+        HistoryWriter.Written written = batch.rows().rowCount() == 0 ? new HistoryWriter.Written(0, 0)
+                : writer.write(batch.rows(), amount -> _ -> List.of(advance.apply(amount)
+                        .orElseThrow(() -> new StaleBlockException(
+                                "the job has ended, or another node has gone on with it"))));
+        // Without parts there was no transaction.
+        for (Optional<ZnodeOp> op = advance.apply(written); op.isPresent() && !shared.znodes().write(op.stream());) {
+            op = advance.apply(written);
+        }
+        shared.reach(JobFailpoints.AFTER_BATCH);
+        return batch.pacedRows();
+    }
+
+    private HistoryWriter writerOf(JobScene scene, QueryContext context) {
+        InsertPlans plans = shared.tables().inserts();
+        InsertPlanner planner = plans.planner(scene.catalog());
+        Map<UUID, HistoryWriter.Redirect> redirects = scene.targets()
+                .stream()
+                .collect(Collectors.toMap(Job.Target::table,
+                        target -> new HistoryWriter.Redirect(shared.engineOf(scene.shadowOf(scene.table(target))),
+                                target.partitions())));
+        InsertPlan plan = switch (scene.job().kind()) {
+            case POPULATE -> planner.planHistory(scene.view().orElseThrow());
+            case REBUILD -> planner.planCopy(scene.source(), scene.shadowOf(scene.source()));
+            case REPROCESS -> planner.planHistory(scene.view().orElseThrow()).leadingTo(redirects.keySet());
+        };
+        return new HistoryWriter(scene.job().mark(), plan, redirects, plans.shards(), context);
+    }
+}

@@ -1,0 +1,193 @@
+package io.millrace.database.job;
+
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.EngineArguments;
+import io.millrace.catalog.definition.MergeVariant;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.database.table.definition.ForwardingResolver;
+import io.millrace.database.table.mergetree.MergeTreeDefinition;
+import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.ingest.source.TopicIds;
+import io.millrace.sql.function.Takes;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.SyntaxTrees;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.sql.table.TableSource;
+import io.millrace.storage.table.PartSnapshot;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.decimal.DecimalType;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Takes the {@link Totals} of a table and its shadow on this node, and judges those of all shards. Used by the job's thread. */
+record Comparison(JobServices shared, JobScene scene) {
+    /** TTL works on both tables at its own pace, so rows that expire this soon are not counted. */
+    private static final Duration EXPIRY_MARGIN = Duration.ofMinutes(10);
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(5);
+    private static final int MOST_SHOWN = 5;
+
+    private record Question(String name, Totals.Kind kind, String sql) {}
+
+    /**
+     * Also waits until the other live replicas have the shadow's parts.
+     *
+     * @param isReplaced whether the shadow takes the place of this part
+     * @return none if the job does not compare
+     */
+    List<Totals> take(TableEntry table, Predicate<PartFact> isReplaced) {
+        TableEntry shadow = scene.shadowOf(table);
+        String name = JobProposal.nameOf(table, scene.catalog()).toString();
+        shared.tables().catchUp(table);
+        shared.tables().catchUp(shadow);
+        if (scene.job().kind() == Job.Kind.REBUILD) {
+            awaitPeers(shadow);
+        }
+        if (!scene.job().terms().compares()) {
+            return List.of();
+        }
+        MergeTreeSource old = shared.mergeTree(table);
+        MergeTreeSource next = shared.mergeTree(shadow);
+        List<Question> questions = questions(table, shadow, next.meaning());
+        String where = unexpired(table, shared.node().clock().instant().plus(EXPIRY_MARGIN));
+        try (PartSnapshot all = old.replica().storage().snapshot();
+                PartSnapshot before = all.only(part -> isReplaced.test(part.fact()));
+                PartSnapshot after = next.replica().storage().snapshot()) {
+            List<Double> ofTable = answers(questions, old.limitedTo(before), where);
+            List<Double> ofShadow = answers(questions, next.limitedTo(after), where);
+            List<Totals.Measure> measures = IntStream.range(0, questions.size())
+                    .mapToObj(i -> new Totals.Measure(questions.get(i).name(), questions.get(i).kind(), ofTable.get(i),
+                            ofShadow.get(i)))
+                    .toList();
+            if (scene.job().kind() == Job.Kind.REBUILD) {
+                return List.of(new Totals(name, measures, List.of(), List.of()));
+            }
+            Set<String> filled = partitionsOf(after);
+            return List.of(new Totals(name, Stream.concat(measures.stream(), offsets(before)).toList(),
+                    partitionsOf(before).stream().filter(partition -> !filled.contains(partition)).toList(),
+                    List.copyOf(filled)));
+        }
+    }
+
+    /** A replica answers no query of the new table until it has its parts. */
+    private void awaitPeers(TableEntry shadow) {
+        try {
+            shared.mergesOf(shadow).drops().awaitReplicas(true, PEER_TIMEOUT);
+        } catch (UserException e) {
+            throw new RetriableException("other replicas are still fetching the new table", e);
+        }
+    }
+
+    private static Set<String> partitionsOf(PartSnapshot parts) {
+        return parts.parts()
+                .stream()
+                .map(part -> part.fact().tablePartition())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** A part knows the messages that it was made of. */
+    private Stream<Totals.Measure> offsets(PartSnapshot before) {
+        List<SourceRange> ranges = before.parts()
+                .stream()
+                .flatMap(part -> part.fact().sourceRanges().stream())
+                .toList();
+        return scene.job()
+                .progress()
+                .shares()
+                .values()
+                .stream()
+                .flatMap(share -> share.cursors().stream())
+                .flatMap(cursor -> ranges.stream()
+                        .filter(cursor::isOf)
+                        .map(range -> new Totals.Measure(
+                                "the first offset of " + range.topic() + "-" + range.topicPartition(),
+                                Totals.Kind.FIRST_OFFSET, range.firstOffset(),
+                                TopicIds.areOfTwo(range.topicId(), cursor.topicId()) ? Totals.NO_ROWS : cursor.first()))
+                        .filter(Totals.Measure::hasShrunk)
+                        .min(Comparator.comparingDouble(Totals.Measure::before))
+                        .stream());
+    }
+
+    /** Only what merges leave as it is. Tables that sum or aggregate have more or fewer rows with another key, or in other shards. */
+    private static List<Question> questions(TableEntry table, TableEntry shadow, MergeTreeDefinition keys) {
+        EngineArguments engine = EngineArguments.of(shadow.engine().orElseThrow());
+        List<Question> questions = new ArrayList<>();
+        if (engine.variant() != MergeVariant.SUMMING && engine.variant() != MergeVariant.AGGREGATING) {
+            questions.add(new Question("the number of rows", Totals.Kind.SUM, "count()"));
+        }
+        for (CatalogColumn column : shadow.columns()) {
+            if (!column.isStored() || shadow.retypedSince(table).contains(column)) {
+                continue;
+            }
+            String name = SqlText.quotedIdentifier(column.name());
+            boolean isKey = SyntaxTrees.mentions(List.of(keys.sortingKey(), keys.partitionKey()), column.name());
+            boolean isSummed = engine.variant() == MergeVariant.SUMMING && !isKey
+                    && (engine.ofVariant().isEmpty() || SyntaxTrees.mentions(engine.ofVariant(), column.name()));
+            if (isKey && Takes.TIME.test(column.type())) {
+                questions.add(new Question("the earliest " + column.name(), Totals.Kind.FIRST_TIME,
+                        "if(count() = 0, " + Totals.NO_ROWS + ", toFloat64(toDateTime64(min(" + name
+                                + "), 0, 'UTC')))"));
+            } else if (isSummed && (Takes.INTEGER.test(column.type()) || column.type() instanceof DecimalType)) { // sums of floats depend on the order
+                questions.add(new Question("the sum of " + column.name(), Totals.Kind.SUM, "sum(" + name + ")"));
+            }
+        }
+        return questions;
+    }
+
+    private static String unexpired(TableEntry table, Instant until) {
+        String rules = table.storage()
+                .ttl()
+                .stream()
+                .filter(rule -> rule.destination() == null)
+                .map(rule -> "(" + SqlText.format(rule.expression()) + ") > toDateTime(" + until.getEpochSecond() + ")")
+                .collect(Collectors.joining(" AND "));
+        return rules.isEmpty() ? "" : " WHERE " + rules;
+    }
+
+    private List<Double> answers(List<Question> questions, MergeTreeSource parts, String where) {
+        if (questions.isEmpty()) {
+            return List.of();
+        }
+        String sql = questions.stream()
+                .map(question -> "toString(" + question.sql() + ")")
+                .collect(Collectors.joining(", ", "SELECT ", " FROM t"))
+                + (parts.supportsFinal() ? " FINAL" : "") + where + " SETTINGS apply_mutations_on_fly = 1";
+        return shared.ask(sql, new OneTable(parts, shared.tables())).getFirst().stream().map(Double::valueOf).toList();
+    }
+
+    /** A shadow has no name that a query could use. */
+    private record OneTable(TableSource source, TableResolver tables) implements ForwardingResolver {
+        @Override
+        public Optional<TableSource> table(String database, String name) {
+            return Optional.of(source);
+        }
+    }
+
+    /** @throws UserException INCORRECT_DATA (117) with the differences */
+    void judge() {
+        boolean isReprocessing = scene.job().kind() == Job.Kind.REPROCESS;
+        List<String> found = Totals.differences(
+                scene.job().progress().totals().values().stream().flatMap(List::stream).toList(), isReprocessing);
+        if (!found.isEmpty()) {
+            throw new UserException(ErrorCode.INCORRECT_DATA, (isReprocessing
+                    ? "The source may no longer have all rows, or another writer has added some: "
+                    : "The new key or engine changes the rows that FINAL shows: ")
+                    + String.join("; ", found.subList(0, Math.min(MOST_SHOWN, found.size())))
+                    + ". If that is intended, set " + QuerySettings.COMPARE_BEFORE_SWAP + " = 0");
+        }
+    }
+}

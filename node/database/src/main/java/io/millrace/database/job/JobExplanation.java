@@ -1,0 +1,119 @@
+package io.millrace.database.job;
+
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.definition.ViewSources;
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.statement.StatementCall;
+import io.millrace.database.statement.StatementTask;
+import io.millrace.database.statement.need.RequestScope;
+import io.millrace.database.statement.need.StatementNeeds;
+import io.millrace.database.table.distributed.ShardPaths;
+import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.database.table.kafka.KafkaAccess;
+import io.millrace.ingest.consume.HistoryReader;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.JobStatement;
+import io.millrace.sql.syntax.Privilege;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.QueryContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** EXPLAIN of a statement that starts a job: what it would read, write and hold up. It changes nothing. Any thread. */
+record JobExplanation(JobServices shared, ShadowStatements statements,
+        PopulateByJob populate) implements StatementTask<Statement.Explain> {
+    @Override
+    public boolean takes(Statement.Explain explain, QueryContext context) {
+        return explain.kind() == Statement.ExplainKind.PLAN && (explain.statement() instanceof JobStatement.Rebuild
+                || explain.statement() instanceof JobStatement.Reprocess
+                || (explain.statement() instanceof DdlStatement.CreateMaterializedView view
+                        && populate.takes(view, context)));
+    }
+
+    @Override
+    public QueryResult run(Statement.Explain explain, StatementCall call) {
+        QueryContext context = call.context();
+        Catalog catalog = shared.catalog().applied().get();
+        RequestScope scope = new RequestScope(context, catalog, shared.tables()::collections);
+        StatementNeeds.check(explain.statement(), scope);
+        JobProposal proposal = explain.statement() instanceof DdlStatement.CreateMaterializedView view
+                ? populate.propose(view, context).orElseThrow()
+                : statements.propose(UUID.randomUUID(), (JobStatement) explain.statement(), catalog, context);
+        scope.require(JobProposal.nameOf(proposal.source(), catalog), Privilege.SELECT);
+        scope.requireWhole(JobProposal.nameOf(proposal.source(), catalog));
+        return call.texts(List.of("explain"),
+                lines(proposal, catalog, context.principal()).stream().map(List::of).toList());
+    }
+
+    private List<String> lines(JobProposal proposal, Catalog catalog, Principal reader) {
+        Function<List<TableEntry>, String> names = tables -> tables.isEmpty() ? "none"
+                : JobProposal.names(tables, catalog, reader);
+        TableEntry source = proposal.source();
+        List<String> lines = new ArrayList<>();
+        lines.add("Reads: " + names.apply(List.of(source)) + ", "
+                + (source.kind() == TableKind.KAFKA ? messages(source) : size(source, Set.of())));
+        switch (proposal.subject().work()) {
+            case Job.Populate _ -> lines.add("Writes: "
+                    + (proposal.written().isEmpty() ? "the view's own table" : names.apply(proposal.written())));
+            case Job.Rebuild(long keepSeconds) -> {
+                lines.add("Writes: a second copy, on every replica. The former table stays for " + keepSeconds
+                        + " s after the swap");
+                lines.add("Views that follow: " + names.apply(catalog.tables()
+                        .filter(view -> view.kind().isView() && (view.target().equals(Optional.of(source.name()))
+                                || ViewSources.of(view).equals(Optional.of(source.name()))))
+                        .toList()));
+                lines.add("New definition: "
+                        + SqlText.format(proposal.shadows().orElseThrow().tables().findFirst().orElseThrow().create()));
+            }
+            case Job.Reprocess work -> {
+                for (Job.Target target : work.targets()) {
+                    TableEntry table = catalog.byUuid(target.table()).orElseThrow();
+                    lines.add("Replaces: " + names.apply(List.of(table)) + ", "
+                            + (target.partitions().isEmpty() ? "all partitions"
+                                    : "partitions " + String.join(", ", new TreeSet<>(target.partitions())))
+                            + ", now " + size(table, target.partitions()) + ". It needs room for two more copies");
+                }
+                lines.add("Keep their old rows: " + names.apply(proposal.leftAlone()));
+            }
+        }
+        lines.add("Free on this node: " + shared
+                .ask("SELECT formatReadableSize(" + shared.node().store().room().freeBytes() + ")", shared.tables())
+                .getFirst()
+                .getFirst());
+        return lines;
+    }
+
+    /** Of all shards together. */
+    private String size(TableEntry table, Set<String> partitions) {
+        String chosen = partitions.isEmpty() ? ""
+                : partitions.stream()
+                        .map(SqlText::string)
+                        .collect(Collectors.joining(", ", " AND partition_id IN (", ")"));
+        List<String> row = shared.ask("SELECT toString(sum(rows)), formatReadableSize(sum(bytes_on_disk)) FROM "
+                + (ShardPaths.isOneLog(table) ? "system.parts" : shared.inAllShards("system.parts"))
+                + " WHERE active AND database = " + SqlText.string(table.database()) + " AND table = "
+                + SqlText.string(table.name().name()) + chosen, shared.tables()).getFirst();
+        return row.getFirst() + " rows in " + row.getLast();
+    }
+
+    private String messages(TableEntry table) {
+        KafkaAccess access = ((KafkaEngine) shared.engineOf(table)).access();
+        try (HistoryReader topics = new HistoryReader(access.settings(), access.config(),
+                "millrace-job-" + shared.storage().nodeName())) {
+            List<SourceRange> held = topics.holdings();
+            return "up to " + held.stream().mapToLong(range -> range.endOffsetExclusive() - range.firstOffset()).sum()
+                    + " messages in " + held.size() + " topic partitions";
+        }
+    }
+}

@@ -1,0 +1,221 @@
+package io.millrace.database.job;
+
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogStep;
+import io.millrace.catalog.definition.ShadowStep;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.shard.ShardState;
+import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.znode.Versioned;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.statement.StatementCall;
+import io.millrace.database.statement.StatementTask;
+import io.millrace.database.statement.define.LoggedDdl;
+import io.millrace.database.statement.need.RequestScope;
+import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.syntax.JobStatement;
+import io.millrace.sql.syntax.Privilege;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * REBUILD, REPROCESS and CANCEL JOB. Any thread.
+ *
+ * @param join makes this node take part in a job
+ */
+record ShadowStatements(JobServices shared, LoggedDdl logged,
+        Consumer<UUID> join) implements StatementTask<JobStatement> {
+    @Override
+    public QueryResult run(JobStatement statement, StatementCall call) {
+        var _ = logged.ddl().requireLevelFor("A job");
+        switch (statement) {
+            case JobStatement.Rebuild _,JobStatement.Reprocess _ -> start(statement, call.context());
+            case JobStatement.EndRebuild end -> endRebuild(end, call.context());
+            case JobStatement.Cancel cancel -> cancel(cancel.id(), call.context());
+        }
+        return call.done();
+    }
+
+    /** Refuses what the job could not do, and changes nothing. */
+    JobProposal propose(UUID id, JobStatement statement, Catalog catalog, QueryContext context) {
+        JobProposal proposal = statement instanceof JobStatement.Rebuild rebuild
+                ? JobProposal.ofRebuild(id, rebuild.table().inDatabase(context.currentDatabase()), rebuild,
+                        secondsToKeep(context), catalog)
+                : reprocessing(id, (JobStatement.Reprocess) statement, catalog, context);
+        CatalogStep step = new ShadowStep.Add(proposal.shadows().orElseThrow()).apply(catalog);
+        if (statement instanceof JobStatement.Rebuild) {
+            new TableSwap(shared, logged.ddl(), id).check(step.next());
+        }
+        shared.storage()
+                .topologies()
+                .current()
+                .shards()
+                .stream()
+                .filter(shard -> shard.state() != ShardState.ACTIVE)
+                .findFirst()
+                .ifPresent(shard -> {
+                    throw new UserException(ErrorCode.HAVE_DEPENDENT_OBJECTS,
+                            "Shard " + shard.name() + " is being removed from the cluster. Wait for the rebalance");
+                });
+        return proposal;
+    }
+
+    private static long secondsToKeep(QueryContext context) {
+        long seconds = context.settings().get(QuerySettings.KEEP_FORMER_TABLE_SECONDS);
+        return seconds < 0 ? Long.MAX_VALUE : seconds; // it is unsigned
+    }
+
+    private JobProposal reprocessing(UUID id, JobStatement.Reprocess statement, Catalog catalog, QueryContext context) {
+        RequestScope scope = new RequestScope(context, catalog, shared.tables()::collections);
+        TableEntry view = catalog.require(scope.full(statement.view()));
+        MergeTreeSource target = shared.mergeTree(JobProposal.targetOf(view, catalog));
+        List<Optional<String>> ids = statement.partitions()
+                .stream()
+                .map(partition -> target.partitionOf(partition, context))
+                .toList();
+        Set<String> partitions = ids.contains(Optional.empty()) ? Set.of()
+                : ids.stream().flatMap(Optional::stream).collect(Collectors.toSet());
+        JobProposal proposal = JobProposal.ofReprocessing(id, view, partitions, statement.isCascade(), catalog);
+        // Counts and errors of the job tell of all rows of these.
+        for (TableEntry table : Stream.concat(Stream.of(proposal.source()), proposal.written().stream()).toList()) {
+            QualifiedName name = JobProposal.nameOf(table, catalog);
+            scope.require(name, Privilege.SELECT);
+            scope.requireWhole(name);
+            if (proposal.written().contains(table)) {
+                scope.require(name, Privilege.INSERT, Privilege.ALTER_DELETE);
+            }
+        }
+        proposal.otherWriter(catalog)
+                .filter(_ -> context.settings().get(QuerySettings.COMPARE_BEFORE_SWAP))
+                .ifPresent(other -> {
+                    throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                            "The rows that another view has written would be lost: "
+                                    + JobProposal.names(List.of(other), catalog, context.principal())
+                                    + ". If it has none in these table partitions, set "
+                                    + QuerySettings.COMPARE_BEFORE_SWAP + " = 0");
+                });
+        shared.tables().inserts().planner(catalog).checkRights(view);
+        return proposal;
+    }
+
+    /** Step 1. */
+    private void start(JobStatement statement, QueryContext context) {
+        UUID id = UUID.randomUUID();
+        shared.reach(JobFailpoints.BEFORE_START);
+        Job job = inPlace(context, catalog -> {
+            JobProposal proposal = propose(id, statement, catalog, context);
+            Job next = new Job(id, proposal.subject(),
+                    Job.Terms.of(context.principal(), context.settings(), shared.nowMs(), catalog), Job.Progress.NONE,
+                    Optional.empty());
+            if (!logged.ddl()
+                    .log(catalog, new ShadowStep.Add(proposal.shadows().orElseThrow()),
+                            List.of(shared.znodes().creation(next)), shared.ddlDeadline())) {
+                return Optional.empty();
+            }
+            if (!proposal.leftAlone().isEmpty()) {
+                context.notice("These keep what the old rows have given them: "
+                        + JobProposal.names(proposal.leftAlone(), catalog, context.principal())
+                        + ". CASCADE also reprocesses the MergeTree tables behind a target.");
+            }
+            return Optional.of(next);
+        });
+        shared.reach(JobFailpoints.AFTER_START);
+        join.accept(id);
+        if (context.settings().get(QuerySettings.WAIT_FOR_JOB)) {
+            new JobWait(shared, logged, job, context).run();
+        }
+    }
+
+    private void endRebuild(JobStatement.EndRebuild statement, QueryContext context) {
+        QualifiedName name = statement.table().inDatabase(context.currentDatabase());
+        UUID id = inPlace(context, catalog -> {
+            TableEntry named = catalog.require(name);
+            UUID table = named.innerTable().map(catalog::require).orElse(named).uuid();
+            Versioned<Job> stored = catalog.jobs()
+                    .stream()
+                    .filter(job -> job.isSwapped() && job.uses().contains(table))
+                    .findFirst()
+                    .flatMap(job -> shared.znodes().read(job.id()))
+                    .filter(job -> !statement.isRollback() || job.value()
+                            .subject()
+                            .source()
+                            .equals(catalog.job(job.value().id())
+                                    .orElseThrow()
+                                    .tables()
+                                    .findFirst()
+                                    .orElseThrow()
+                                    .uuid()))
+                    .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS,
+                            "Table " + name + " has no former table. A rebuild keeps one from its swap on, for "
+                                    + QuerySettings.KEEP_FORMER_TABLE_SECONDS + "; see system.jobs"));
+            UUID job = stored.value().id();
+            boolean isLogged = statement.isRollback()
+                    ? new TableSwap(shared, logged.ddl(), job).rollBack(new JobScene(stored, catalog))
+                    : new JobEnding(shared, logged.ddl()).remove(stored, catalog);
+            return Optional.of(job).filter(_ -> isLogged);
+        });
+        JobWait.awaitGone(shared, logged, id, context);
+    }
+
+    private void cancel(String written, QueryContext context) {
+        JobEnding ending = new JobEnding(shared, logged.ddl());
+        UUID id = inPlace(context, catalog -> {
+            Versioned<Job> stored = shared.znodes()
+                    .readAll()
+                    .stream()
+                    .filter(each -> each.value().mark().equalsIgnoreCase(written) && context.principal()
+                            .maySee(each.value().subject().database(), each.value().subject().name()))
+                    .findFirst()
+                    .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS,
+                            "There is no job " + SqlText.string(written) + "; see the column id of system.jobs"));
+            Job job = stored.value();
+            new RequestScope(context, catalog, shared.tables()::collections).require(job.fullName(),
+                    switch (job.kind()) {
+                        case POPULATE -> Privilege.DROP_VIEW;
+                        case REBUILD -> Privilege.DROP_TABLE;
+                        case REPROCESS -> Privilege.ALTER_VIEW_MODIFY_QUERY;
+                    });
+            if (job.progress().isSealed() || job.end().filter(end -> end.outcome() == Job.Outcome.DONE).isPresent()) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS, "It is too late to cancel job " + job.id() + ": it "
+                        + (job.isRunning() ? "is replacing table partitions" : "is done"));
+            }
+            return Optional.of(job.id()).filter(_ -> !job.isRunning() || ending.cancel(stored));
+        });
+        JobWait.awaitGone(shared, logged, id, context);
+    }
+
+    /** Repeats an attempt with the newest catalog until it is not overtaken, and waits until all live nodes have what it has logged. */
+    private <T> T inPlace(QueryContext context, Function<Catalog, Optional<T>> attempt) {
+        try {
+            T result = Retry.doubling(Duration.ofMillis(2), Duration.ofMillis(200))
+                    .call(shared.deadline(logged.timeout(context)), List.of(RetriableException.class), () -> {
+                        context.checkRunning();
+                        return attempt.apply(shared.catalog().require())
+                                .orElseThrow(() -> new RetriableException("other statements keep coming first"));
+                    }, (last, _) -> new UserException(ErrorCode.KEEPER_EXCEPTION,
+                            "The statement was not run, and may be sent again. Cause: " + last.getMessage(), last));
+            logged.ddl().awaitAll(logged.timeout(context));
+            return result;
+        } catch (UnknownOutcomeException e) {
+            throw new UserException(ErrorCode.KEEPER_EXCEPTION,
+                    "The connection to ZooKeeper broke: the statement may or may not run. Look at system.jobs before sending it again. Cause: "
+                            + e.getMessage(),
+                    e);
+        }
+    }
+}

@@ -1,0 +1,204 @@
+package io.millrace.database.job;
+
+import io.millrace.coordination.ledger.LedgerKey;
+import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.coordination.ledger.Ledgers;
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.coordination.shard.Shard;
+import io.millrace.coordination.shard.Topology;
+import io.millrace.coordination.znode.Versioned;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.database.table.insert.HistoryWriter;
+import io.millrace.database.table.kafka.KafkaAccess;
+import io.millrace.ingest.block.MessageRows;
+import io.millrace.ingest.consume.HistoryReader;
+import io.millrace.ingest.consume.RangeReader;
+import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.ingest.source.TopicIds;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Steps 2 and 3 of a job whose source is a Kafka table, for the share of this node's shard. Owned by the job's thread. */
+final class TopicReading implements AutoCloseable {
+    private final JobServices shared;
+    private final Batches batches;
+    private @Nullable HistoryReader reader;
+    /** What the reader was made of. */
+    private @Nullable KafkaAccess opened;
+
+    TopicReading(JobServices shared, Batches batches) {
+        this.shared = shared;
+        this.batches = batches;
+    }
+
+    private String shard() {
+        return shared.storage().macros().shard();
+    }
+
+    TopicShare shareOf(Job job) {
+        return job.progress().shares().getOrDefault(shard(), TopicShare.NONE);
+    }
+
+    private KafkaAccess access(JobScene scene) {
+        return ((KafkaEngine) shared.engineOf(scene.source())).access();
+    }
+
+    private HistoryReader reader(JobScene scene) {
+        KafkaAccess access = access(scene);
+        if (reader == null || !access.equals(opened)) {
+            close();
+            reader = new HistoryReader(access.settings(), access.config(),
+                    "millrace-job-" + shared.storage().nodeName());
+            opened = access;
+        }
+        return reader;
+    }
+
+    /** The share with the topic partitions that no share has yet, and that this shard consumes. */
+    TopicShare claimed(JobScene scene) {
+        KafkaTableSettings settings = access(scene).settings();
+        Ledgers ledgers = shared.tables().services().kafka().ledgers();
+        Set<String> taken = scene.job()
+                .progress()
+                .shares()
+                .values()
+                .stream()
+                .flatMap(share -> share.cursors().stream())
+                .map(TopicShare.Cursor::ledger)
+                .collect(Collectors.toSet());
+        TopicShare share = shareOf(scene.job());
+        List<TopicShare.Cursor> cursors = new ArrayList<>(share.cursors());
+        List<String> unowned = new ArrayList<>();
+        boolean isComplete = true;
+        String cluster = reader(scene).cluster();
+        for (SourceRange held : reader(scene).holdings()) {
+            LedgerKey key = ledgers.names().find(cluster, settings.group(), held.topic(), held.topicPartition());
+            if (taken.contains(key.path()) || !settings.reading().share().covers(held.topicPartition())) {
+                continue;
+            }
+            Optional<LedgerState> ledger = ledgers.read(key)
+                    .map(Versioned::value)
+                    .filter(found -> !TopicIds.areOfTwo(found.topicId(), held.topicId()));
+            Optional<String> home = ledger.flatMap(this::homeOf);
+            if (home.equals(Optional.of(shard()))) {
+                long first = Math.min(held.firstOffset(), ledger.orElseThrow().nextOffset());
+                cursors.add(new TopicShare.Cursor(key.path(), held.topicId(), first, first, first));
+            } else {
+                isComplete = false;
+                if (home.isEmpty()) {
+                    unowned.add(held.topic() + "-" + held.topicPartition());
+                }
+            }
+        }
+        return new TopicShare(cursors, isComplete, share.isInFirstRound(), share.isNear(),
+                share.report()
+                        .waiting(shared.storage().nodeName(),
+                                unowned.isEmpty() ? "" : "no consumer has taken " + unowned.getFirst() + " yet"));
+    }
+
+    /** The rows of a topic partition belong where its consumer puts them. */
+    private Optional<String> homeOf(LedgerState ledger) {
+        Topology topology = shared.storage().topologies().current();
+        return topology.find(ledger.shard())
+                .or(() -> topology.shardOf(ledger.owner().split("/", 2)[0]))
+                .map(Shard::name)
+                .filter(topology.names()::contains);
+    }
+
+    /** The ledgers of these topic partitions, by their paths. */
+    Map<String, Versioned<LedgerState>> ledgersOf(Stream<TopicShare> shares) {
+        List<String> paths = shares.flatMap(share -> share.cursors().stream()).map(TopicShare.Cursor::ledger).toList();
+        Map<String, Versioned<LedgerState>> found = new HashMap<>();
+        shared.node()
+                .znodes()
+                .readExisting(paths, path -> path)
+                .forEach((path, znode) -> found.put(path,
+                        new Versioned<>(LedgerState.decode(znode.text(), path), znode.version())));
+        return found;
+    }
+
+    /** Step 2: a round up to where the consumers are. */
+    static TopicShare roundOf(TopicShare share, Map<String, Versioned<LedgerState>> ledgers) {
+        return share.with(share.cursors()
+                .stream()
+                .map(cursor -> cursor.roundUpTo(ledgerOf(cursor, ledgers).value().nextOffset()))
+                .toList());
+    }
+
+    /** @throws UserException INCORRECT_DATA (117) if it counts for another topic now */
+    static Versioned<LedgerState> ledgerOf(TopicShare.Cursor cursor, Map<String, Versioned<LedgerState>> ledgers) {
+        return Optional.ofNullable(ledgers.get(cursor.ledger()))
+                .filter(ledger -> !TopicIds.areOfTwo(ledger.value().topicId(), cursor.topicId()))
+                .orElseThrow(() -> new UserException(ErrorCode.INCORRECT_DATA,
+                        "Topic " + cursor.key().topic() + " was created again during the job"));
+    }
+
+    void beginRound() {
+        batches.beginRound();
+    }
+
+    /** If the job has changed, nothing is written, and the next step decides anew. */
+    void write(JobScene scene, TopicShare next) {
+        shared.znodes().tryReplace(scene.stored(), scene.job().withShare(shard(), next));
+    }
+
+    /** Shows in {@code system.jobs} why the job does not go on. */
+    void report(JobScene scene, String reason) {
+        TopicShare share = shareOf(scene.job());
+        write(scene, share.with(share.report().waiting(shared.storage().nodeName(), reason)));
+    }
+
+    /** Step 3. Returns the pause after it. */
+    Duration copyBatch(JobScene scene) {
+        TopicShare share = shareOf(scene.job());
+        KafkaAccess access = access(scene);
+        HistoryReader topics = reader(scene);
+        return batches.copy(scene, share.isInFirstRound(), (columns, limits, _) -> {
+            List<SourceRange> holdings = topics.holdings();
+            List<TopicShare.Cursor> cursors = new ArrayList<>(
+                    share.cursors().stream().map(cursor -> cursor.within(holdings)).toList());
+            List<TopicShare.Cursor> open = cursors.stream().filter(cursor -> cursor.next() < cursor.upTo()).toList();
+            MessageRows rows = RangeReader.newRows(access.settings(), scene.source().name().name(), access.columns(),
+                    Set.copyOf(columns), shared.tables().services().server().formats());
+            HistoryReader.Batch batch = topics.read(open.stream().map(TopicShare.Cursor::rest).toList(), rows,
+                    new HistoryReader.Limits(limits.rowCount(), limits.sizeBytes()));
+            for (int i = 0; i < open.size(); i++) {
+                cursors.set(cursors.indexOf(open.get(i)), open.get(i).at(batch.reached().get(i)));
+            }
+            return new Batches.Batch(batch.rows(), share.with(cursors).isBetweenRounds() ? 0 : batch.rows().rowCount(),
+                    written -> advance(scene.job().id(), share, cursors, written));
+        });
+    }
+
+    private Optional<ZnodeOp> advance(UUID job, TopicShare before, List<TopicShare.Cursor> next,
+            HistoryWriter.Written written) {
+        return shared.znodes()
+                .read(job)
+                .filter(now -> now.value().isRunning() && shareOf(now.value()).cursors().equals(before.cursors()))
+                .map(now -> shared.znodes()
+                        .replacement(now,
+                                now.value()
+                                        .withShare(shard(), shareOf(now.value()).advanced(next, written,
+                                                shared.storage().nodeName(), batches.isRoundShort()))));
+    }
+
+    @Override
+    public void close() {
+        if (reader != null) {
+            reader.close();
+            reader = null;
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.millrace.database.job;
+
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * What a table and its shadow have in one shard. Pure.
+ *
+ * @param emptied the table partitions that only the table has rows in
+ * @param filled  those that the shadow has rows in
+ */
+record Totals(String table, List<Measure> measures, List<String> emptied, List<String> filled) {
+    /** The least value of no rows. */
+    static final double NO_ROWS = Double.MAX_VALUE;
+
+    enum Kind {
+        /** The shards' values add up. */
+        SUM,
+        /** The least counts. It is in seconds since 1970. */
+        FIRST_TIME,
+        FIRST_OFFSET
+    }
+
+    record Measure(String name, Kind kind, double before, double after) {
+        Measure plus(Measure other) {
+            return kind == Kind.SUM ? new Measure(name, kind, before + other.before, after + other.after)
+                    : new Measure(name, kind, Math.min(before, other.before), Math.min(after, other.after));
+        }
+
+        boolean hasShrunk() {
+            return kind == Kind.SUM ? Math.abs(after) < Math.abs(before) : after > before;
+        }
+
+        String text() {
+            return name + " is " + text(before) + ", and would be " + text(after);
+        }
+
+        private String text(double value) {
+            return value == NO_ROWS ? "none"
+                    : kind == Kind.FIRST_TIME ? Instant.ofEpochSecond((long) value).toString()
+                            : BigDecimal.valueOf(value).stripTrailingZeros().toPlainString();
+        }
+    }
+
+    /**
+     * What speaks against the swap, in all shards together.
+     *
+     * @param mayGrow only a result that has less is suspect
+     */
+    static List<String> differences(List<Totals> all, boolean mayGrow) {
+        List<String> found = new ArrayList<>();
+        all.stream()
+                .collect(Collectors.groupingBy(Totals::table, TreeMap::new, Collectors.toList()))
+                .forEach((table, shards) -> {
+                    Set<String> filled = shards.stream()
+                            .flatMap(shard -> shard.filled().stream())
+                            .collect(Collectors.toSet());
+                    shards.stream()
+                            .flatMap(shard -> shard.emptied().stream())
+                            .filter(partition -> !filled.contains(partition))
+                            .distinct()
+                            .sorted()
+                            .forEach(partition -> found
+                                    .add("partition " + partition + " of " + table + " would have no rows"));
+                    shards.stream()
+                            .flatMap(shard -> shard.measures().stream())
+                            .collect(Collectors.toMap(Measure::name, measure -> measure, Measure::plus,
+                                    LinkedHashMap::new))
+                            .values()
+                            .stream()
+                            .filter(measure -> mayGrow ? measure.hasShrunk() : measure.before() != measure.after())
+                            .forEach(measure -> found.add("in " + table + ", " + measure.text()));
+                });
+        return found;
+    }
+}

@@ -1,0 +1,242 @@
+package io.millrace.server.it.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.ingest.consume.EmbeddedBroker;
+import io.millrace.server.main.ShardedCluster;
+import io.millrace.server.main.TestNode;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** REPROCESS on two shards, and the jobs that read a topic. {@code JobFaultsIT} kills their nodes. */
+final class ReprocessIT {
+    private static final String DAYS = "(day Date, n UInt64) ENGINE = MergeTree PARTITION BY toYYYYMM(day) ORDER BY (day, n)";
+    private static final String ROWS = " VALUES ('2026-01-05', 1), ('2026-01-20', 2), ('2026-02-05', 3)";
+    private static EmbeddedBroker broker;
+
+    @TempDir
+    private static Path dir;
+    private static ShardedCluster cluster;
+
+    private static TestNode one() {
+        return cluster.node("s1r1");
+    }
+
+    private static TestNode two() {
+        return cluster.node("s2r1");
+    }
+
+    /** Of both shards together. */
+    private static String all(String columns, String table) {
+        return "SELECT " + columns + " FROM cluster(default, default." + table.replaceFirst("( |$)", ")$1");
+    }
+
+    private static String job(String columns, String table) {
+        return "SELECT " + columns + " FROM system.jobs WHERE table = '" + table
+                + "' ORDER BY status = 'running' DESC, start_time DESC LIMIT 1";
+    }
+
+    @BeforeAll
+    static void start() throws Exception {
+        broker = new EmbeddedBroker(Map.of());
+        cluster = ShardedCluster.of(dir, "kafka: {heartbeat_interval_ms: 100}\n", 2, 1);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+        broker.close();
+    }
+
+    private static void createQueue(String name, String settings) throws Exception {
+        broker.createTopic(name, 4);
+        one().run(
+                "CREATE TABLE %s (k UInt32, v UInt32) ENGINE = Kafka('%s', '%s', '%s', 'CSV') SETTINGS kafka_flush_interval_ms = 100%s"
+                        .formatted(name, broker.bootstrap(), name, name, settings));
+    }
+
+    /** Sends versions of 8 keys until it is told to stop, and returns how many. */
+    private static FutureTask<Long> produce(String topic, BooleanSupplier isOver) {
+        FutureTask<Long> task = new FutureTask<>(() -> {
+            long version = 0;
+            try (KafkaProducer<String, byte[]> producer = broker.producer(Map.of())) {
+                do {
+                    for (int k = 0; k < 8; k++) {
+                        var _ = producer.send(new ProducerRecord<>(topic, k % 4, null,
+                                (k + "," + version).getBytes(StandardCharsets.UTF_8)));
+                    }
+                    version++;
+                    Thread.sleep(10); // paces the producer; no check depends on it
+                } while (!isOver.getAsBoolean());
+            }
+            return version;
+        });
+        Thread.ofVirtual().start(task);
+        return task;
+    }
+
+    @Test
+    void aMendedViewAndItsRollUpsAreReplacedWhileAllNodesInsertAndRead() throws Exception {
+        String view = "CREATE MATERIALIZED VIEW %s ENGINE = %s ORDER BY (writer, key) AS SELECT writer, key, %s";
+        one().run("CREATE TABLE raw " + Traffic.COLUMNS + " ENGINE = MergeTree ORDER BY step",
+                "CREATE TABLE clean (writer UInt8, key UInt8, step UInt32, worth UInt8) ENGINE = MergeTree PARTITION BY key % 3 ORDER BY (key, step)",
+                "CREATE MATERIALIZED VIEW clean_mv TO clean AS SELECT *, 1 AS worth FROM raw",
+                view.formatted("sums", "SummingMergeTree PARTITION BY key % 3",
+                        "sum(worth) AS c FROM clean GROUP BY ALL"),
+                view.formatted("states", "AggregatingMergeTree", "sumState(worth) AS s FROM clean GROUP BY ALL"),
+                view.formatted("latest", "ReplacingMergeTree", "step FROM clean"),
+                view.formatted("signed", "CollapsingMergeTree(sign)",
+                        "toInt64(step + least(sign, 0)) AS s, sign FROM clean ARRAY JOIN [-1, 1]::Array(Int8) AS sign WHERE s >= 0"));
+        List<Long> steps;
+        try (Traffic traffic = new Traffic(cluster.nodes(), "raw", "clean")) {
+            two().await("SELECT count() > 60 FROM clean", "1");
+            one().run("ALTER TABLE clean_mv MODIFY QUERY SELECT *, 2 AS worth FROM raw");
+            assertThat(two().send("", "REPROCESS VIEW clean_mv PARTITION 0").headers().allValues("X-Millrace-Notice"))
+                    .anyMatch(notice -> notice.matches(".*default.sums.*CASCADE.*"));
+            one().await(all("groupUniqArrayIf(worth, key % 3 = 0), min(worth)", "clean"), "[2]\t1");
+            one().run("REPROCESS VIEW clean_mv PARTITION 0, PARTITION 1, PARTITION ID '2' CASCADE");
+            steps = traffic.finish();
+        }
+
+        for (int writer = 0; writer < steps.size(); writer++) {
+            long count = steps.get(writer);
+            String own = " WHERE writer = " + writer;
+            one().await(all("uniqExact(key, step), sum(worth)", "clean" + own), 6 * count + "\t" + 12 * count);
+            one().await(all("sum(c)", "sums" + own), Long.toString(12 * count));
+            one().await(all("sumMerge(s)", "states" + own), Long.toString(12 * count));
+            one().await(all("count(), min(step)", "latest FINAL" + own), "6\t" + (count - 1));
+            one().await(all("count(), min(s)", "signed FINAL" + own), "6\t" + (count - 1));
+        }
+    }
+
+    @Test
+    void rowsOfAPartitionThatWasEmptyRankBeforeTheLiveOnes() throws Exception {
+        one().run("CREATE TABLE versions (k UInt8, v UInt32) ENGINE = MergeTree ORDER BY v",
+                "INSERT INTO versions SELECT 1, number FROM numbers(9000)",
+                "CREATE MATERIALIZED VIEW last ENGINE = ReplacingMergeTree ORDER BY k AS SELECT * FROM versions",
+                "REPROCESS VIEW last PARTITION ALL SETTINGS wait_for_job = 0, max_job_rows_per_second = 5000");
+        one().await(job("read_rows > 0", "last"), "1");
+        one().run("INSERT INTO versions VALUES (1, 9000)");
+        one().await(job("status", "last"), "done");
+
+        for (String replica : List.of("s1r1", "s1r2")) {
+            cluster.node(replica).await("SELECT v FROM last FINAL", "9000");
+        }
+        one().run("OPTIMIZE TABLE last FINAL");
+        assertThat(one().ask("SELECT v FROM last")).isEqualTo("9000");
+    }
+
+    @Test
+    void rowsThatWouldBeLostAreRefused() throws Exception {
+        one().run("CREATE TABLE short " + DAYS, "CREATE TABLE long " + DAYS,
+                "CREATE TABLE long_all AS long ENGINE = Distributed(default, default, long, n)",
+                "CREATE MATERIALIZED VIEW long_mv TO long_all AS SELECT * FROM short", "INSERT INTO short" + ROWS,
+                "DELETE FROM short WHERE n = 1");
+        String rows = all("arraySort(groupArray(n))", "long");
+
+        assertThat(one().ask("EXPLAIN REPROCESS VIEW long_mv PARTITION 202601"))
+                .contains("Replaces: default.long, partitions 202601, now 2 rows");
+        assertThat(one().ask("REPROCESS VIEW long_mv PARTITION 202601")).contains("Code: 117",
+                "default.long_mv is not reprocessed",
+                "the number of rows is 2, and would be 1",
+                "the earliest day is 2026-01-05T00:00:00Z, and would be 2026-01-20T00:00:00Z");
+        one().run("REPROCESS VIEW long_mv PARTITION 202602", "INSERT INTO long VALUES ('2026-03-01', 4)");
+        assertThat(one().ask("REPROCESS VIEW long_mv PARTITION 202603"))
+                .contains("partition 202603 of default.long would have no rows");
+        one().await(rows, "[1,2,3,4]");
+
+        one().run("CREATE TABLE side " + DAYS, "CREATE MATERIALIZED VIEW side_mv TO long AS SELECT * FROM side");
+        assertThat(one().ask("REPROCESS VIEW long_mv PARTITION 202602")).contains("Code: 36",
+                "another view has written would be lost: default.side_mv");
+        assertThat(one().ask("REPROCESS VIEW long PARTITION ALL")).contains("is not a materialized view");
+        one().run("CREATE USER bob", "GRANT SELECT, INSERT, ALTER VIEW ON default.* TO bob");
+        assertThat(one().ask("user=bob", "REPROCESS VIEW long_mv PARTITION ALL")).contains("Code: 497",
+                "ALTER DELETE ON default.long");
+        one().run("REPROCESS VIEW long_mv PARTITION ALL SETTINGS compare_before_swap = 0");
+        one().await(rows, "[2,3]");
+    }
+
+    @Test
+    void aRunningJobKeepsItsTablesAndCanBeCancelled() throws Exception {
+        one().run("CREATE TABLE from_t " + DAYS, "CREATE TABLE to_t " + DAYS,
+                "CREATE MATERIALIZED VIEW held TO to_t AS SELECT * FROM from_t",
+                "INSERT INTO from_t SELECT '2026-01-01', number FROM numbers(20000)",
+                "ALTER TABLE held MODIFY QUERY SELECT day, 0 AS n FROM from_t",
+                "REPROCESS VIEW held PARTITION ALL SETTINGS wait_for_job = 0, max_job_rows_per_second = 1");
+        two().await(job("kind, read_rows", "held"), "reprocess\t8192");
+
+        for (String statement : List.of("DROP VIEW held", "DROP TABLE from_t", "TRUNCATE TABLE to_t",
+                "ALTER TABLE held MODIFY QUERY SELECT * FROM from_t",
+                "REPROCESS VIEW held PARTITION 202601", "REBUILD TABLE from_t ORDER BY n",
+                "ALTER TABLE from_t DROP PARTITION 202601")) {
+            assertThat(two().ask(statement)).as(statement).contains("Code: 630", "while a job uses it");
+        }
+        two().run("CANCEL JOB '" + one().ask(job("id", "held")) + "'");
+        assertThat(one().ask("SELECT uniqExact(n) FROM to_t")).isEqualTo("20000");
+        one().run("TRUNCATE TABLE to_t");
+    }
+
+    @Test
+    void eachMessageReachesAPopulatedAndAReprocessedViewOnce() throws Exception {
+        createQueue("stream", "");
+        one().run(
+                "CREATE MATERIALIZED VIEW first ENGINE = MergeTree ORDER BY (k, v) AS SELECT k, v, 1 AS worth FROM stream");
+        AtomicBoolean isOver = new AtomicBoolean();
+        FutureTask<Long> producer = produce("stream", isOver::get);
+        try {
+            one().await(all("uniqExact(k) = 8 AND count() > 200", "first"), "1");
+            one().run(
+                    "CREATE MATERIALIZED VIEW counts ENGINE = SummingMergeTree ORDER BY k POPULATE AS SELECT k, count() AS c, sum(_offset) AS o FROM stream GROUP BY k");
+            two().run(
+                    "CREATE MATERIALIZED VIEW newest ENGINE = ReplacingMergeTree ORDER BY k POPULATE AS SELECT k, v FROM stream",
+                    "ALTER TABLE first MODIFY QUERY SELECT k, v, 2 AS worth FROM stream",
+                    "REPROCESS VIEW first PARTITION ALL", "REBUILD TABLE first ORDER BY (v, k)");
+        } finally {
+            isOver.set(true);
+        }
+
+        long count = 8 * producer.get();
+        one().await(all("uniqExact(k, v), sum(worth)", "first"), count + "\t" + 2 * count);
+        one().await(all("sum(c), sum(o)", "counts"), count + "\t" + count * (count / 4 - 1) / 2);
+        one().await(all("count(), min(v)", "newest FINAL"), "8\t" + (count / 8 - 1));
+        assertThat(one().ask(job("read_rows > 200", "counts"))).isEqualTo("1");
+    }
+
+    @Test
+    void aTopicThatHasLostMessagesIsRefusedAndABrokenOneIsNamed() throws Exception {
+        createQueue("worn", ", kafka_skip_broken_messages = 1");
+        produce("worn", () -> true).get();
+        try (KafkaProducer<String, byte[]> producer = broker.producer(Map.of())) {
+            var _ = producer.send(new ProducerRecord<>("worn", 1, null, "x,y".getBytes(StandardCharsets.UTF_8)));
+        }
+        one().run(
+                "CREATE MATERIALIZED VIEW worn_mv ENGINE = AggregatingMergeTree ORDER BY k POPULATE AS SELECT k, countState() AS c FROM worn GROUP BY k");
+        one().await(all("countMerge(c)", "worn_mv") + " SETTINGS wait_for_kafka = 1", "8");
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+            admin.deleteRecords(Map.of(new TopicPartition("worn", 0), RecordsToDelete.beforeOffset(1))).all().get();
+        }
+
+        assertThat(one().ask("REPROCESS VIEW worn_mv PARTITION ALL")).contains("Code: 117",
+                "the first offset of worn-0 is 0, and would be 1");
+        String populate = "CREATE MATERIALIZED VIEW worn_rest ENGINE = MergeTree ORDER BY k POPULATE AS SELECT k FROM worn";
+        assertThat(one().ask("EXPLAIN " + populate)).contains("up to 8 messages in 4 topic partitions");
+        one().run("ALTER TABLE worn MODIFY SETTING kafka_skip_broken_messages = 0");
+        assertThat(one().ask(populate)).contains("Code: 117", "offset 2 of worn-1");
+        one().run("ALTER TABLE worn MODIFY SETTING kafka_skip_broken_messages = 1", populate);
+        one().await(all("count()", "worn_rest"), "7");
+    }
+}
