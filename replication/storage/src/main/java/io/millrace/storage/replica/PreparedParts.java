@@ -4,6 +4,7 @@ import io.millrace.coordination.commit.BlockCommit;
 import io.millrace.coordination.commit.CommitGuard;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.LedgerAdvance;
+import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.commit.TargetCommit;
 import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.commit.TruncatedOutcomeException;
@@ -199,6 +200,11 @@ public final class PreparedParts implements AutoCloseable {
             context.fence().rescue().requireOff();
         }
         String notRegistered = whyNotRegistered(wanted);
+        // A closed replica never opens again. Should an earlier attempt be applied, the ledgers' versions keep the next block out.
+        if (!ledgers.isEmpty()
+                && wanted.stream().anyMatch(each -> each.target().table().view().phase() == ReplicaPhase.CLOSED)) {
+            throw new StaleBlockException(notRegistered);
+        }
         if (!notRegistered.isEmpty() && fate != Fate.ABSENT) {
             throw new UnknownOutcomeException("the outcome of an earlier attempt is unknown, and "
                     + notRegistered);
