@@ -124,7 +124,7 @@ class GoldenTest {
                 of("log-head-with-jobs",
                         new LogHead("5f2c", 1, false, new JobMarks(12, List.of(new JobCursor("j1", 3, 9,
                                 new JobCursor.Place(4, "202603", 2), "j1/f", true,
-                                new JobCursor.Report("n1", 5, 6, 7, 8, "room"))), "j1/f")),
+                                new JobCursor.Report("n1", 5, 6, 7, 8, "room"))), "j1/f", "j0")),
                         LogHead.CODEC::text, LogHead.CODEC::parse),
                 of("truncation", new TruncationMark(99), TruncationMark.CODEC::text, TruncationMark.CODEC::parse),
                 of("schema", new TableSchema(3, "a UInt8"), TableSchema.CODEC::text, TableSchema.CODEC::parse),

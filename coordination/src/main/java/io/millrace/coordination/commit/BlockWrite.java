@@ -1,6 +1,7 @@
 package io.millrace.coordination.commit;
 
 import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.FencedWrite;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.log.BlockHash;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -161,18 +161,22 @@ final class BlockWrite implements FencedWrite<List<Long>> {
         }
         Map<TablePath, LogSearch.Found> byTable = new HashMap<>();
         boolean isWhole = true;
-        try {
-            for (TargetCommit target : wanted) {
-                TablePath table = target.table();
-                if (!byTable.containsKey(table)) {
-                    LogSearch.Found found = search.find(table, lowerBounds.getOrDefault(table, -1L), commit.token());
-                    byTable.put(table, found);
-                    isWhole &= found.isWhole();
-                }
+        TableGoneException gone = null;
+        for (TablePath table : wanted.stream().map(TargetCommit::table).distinct().toList()) {
+            try {
+                LogSearch.Found found = search.find(table, lowerBounds.getOrDefault(table, -1L), commit.token());
+                byTable.put(table, found);
+                isWhole &= found.isWhole();
+            } catch (TableGoneException e) {
+                gone = e;
             }
-        } catch (TableGoneException e) {
-            // Applied or not, its entry is gone with the table; the next attempt reports the table.
-            return Optional.empty();
+        }
+        if (gone != null && byTable.isEmpty()) {
+            if (commit.ledgers().isEmpty()) { // a job may have copied its rows into the table that has taken this one's place
+                throw new UnknownOutcomeException(
+                        "the tables of commit " + commit.token() + " were dropped before its outcome was known", gone);
+            }
+            return Optional.empty(); // the next attempt reports the tables, and the ledgers decide
         }
         // Two targets in one table: their entries follow each other in the commit's order.
         Map<TablePath, Integer> taken = new HashMap<>();
@@ -180,7 +184,11 @@ final class BlockWrite implements FencedWrite<List<Long>> {
         boolean isFound = false;
         boolean isMissing = false;
         for (TargetCommit target : wanted) {
-            LogSearch.Found found = Objects.requireNonNull(byTable.get(target.table()));
+            LogSearch.Found found = byTable.get(target.table());
+            if (found == null) { // the other logs decide for one that is gone
+                indexes.add(Math.max(0, lowerBounds.getOrDefault(target.table(), 0L)));
+                continue;
+            }
             int at = taken.merge(target.table(), 1, Integer::sum) - 1;
             boolean isThere = at < found.logIndexes().size();
             isFound |= isThere;

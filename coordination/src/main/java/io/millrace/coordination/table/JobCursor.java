@@ -15,6 +15,8 @@ public record JobCursor(String job, long doneUpTo, long upTo, Place next, String
     public static final long OPEN = Long.MAX_VALUE;
     /** Below all block numbers. */
     private static final long NOTHING = -1;
+    /** No freeze has this name. */
+    private static final String SEALED = "sealed";
 
     /** A granule of a part. Parts are read by their first block, then by table partition. */
     public record Place(long minBlock, String partition, int granule) implements Comparable<Place> {
@@ -74,6 +76,29 @@ public record JobCursor(String job, long doneUpTo, long upTo, Place next, String
 
     public boolean isMirroring() {
         return doneUpTo == OPEN;
+    }
+
+    /** For a table whose parts up to this cursor are being replaced. Until then they keep their ids, also if they are damaged. */
+    public JobCursor sealed() {
+        return new JobCursor(job, NOTHING, upTo, Place.FIRST, SEALED, false, report);
+    }
+
+    public boolean holdsPart(long minBlock) {
+        return freeze.equals(SEALED) && minBlock <= upTo;
+    }
+
+    /** A node may still report on a rebuild after its swap. That is left out, because it would count as {@link #broken}. */
+    public JobCursor waiting(String node, String reason) {
+        return isMirroring() ? this : with(report.waiting(node, reason));
+    }
+
+    /** For a former table that lacks rows. */
+    public JobCursor broken(String reason) {
+        return with(report.waiting("", reason));
+    }
+
+    public boolean isBroken() {
+        return isMirroring() && !report.waitsFor().isEmpty();
     }
 
     public boolean isInFirstRound() {

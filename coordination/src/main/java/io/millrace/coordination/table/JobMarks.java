@@ -83,6 +83,11 @@ public record JobMarks(@Stored(orElse = "0", omitDefault = true) long viewsSince
         return cursors.stream().allMatch(cursor -> cursor.allowsMerge(minBlock, maxBlock));
     }
 
+    /** Whether a part may be repaired or given up. */
+    public boolean allowsRepair(long minBlock) {
+        return cursors.stream().noneMatch(cursor -> cursor.holdsPart(minBlock));
+    }
+
     /** Whether all jobs have read a part that ends at this block. */
     public boolean allowsDrop(long maxBlock) {
         return cursors.stream().allMatch(cursor -> maxBlock <= cursor.doneUpTo());

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The pure step of the catalog. Statements are complete: every name has its database, every CREATE its UUID. Depends on nothing
@@ -69,11 +70,22 @@ public final class CatalogMachine {
             // ATTACH and UNDROP bring back what was there before.
             if (effect instanceof Effect.Appeared(TableEntry table) && catalog.earlier(table).isEmpty()) {
                 TableRules.checkColumns(table, Optional.empty());
+                requireOwnUuid(table, step.next());
             } else if (effect instanceof Effect.Altered(TableEntry before, TableEntry after)) {
                 TableRules.checkColumns(after, Optional.of(before));
             }
         }
         return step;
+    }
+
+    /** A node finds its open tables by their UUIDs, so the second would get the rows of the first. */
+    private static void requireOwnUuid(TableEntry table, Catalog after) {
+        if (Stream.of(after.tables(), after.stagedTables(), after.shadows())
+                .flatMap(each -> each)
+                .filter(each -> each.uuid().equals(table.uuid()))
+                .count() > 1) {
+            throw new UserException(ErrorCode.TABLE_ALREADY_EXISTS, "Another table has the UUID " + table.uuid());
+        }
     }
 
     private static UserException unsupported(String what) {

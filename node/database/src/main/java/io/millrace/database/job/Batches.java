@@ -2,14 +2,17 @@ package io.millrace.database.job;
 
 import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.failure.RequestTooLargeException;
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.table.InsertPlans;
 import io.millrace.database.table.insert.HistoryWriter;
 import io.millrace.database.table.insert.InsertPlan;
 import io.millrace.database.table.insert.InsertPlanner;
+import io.millrace.database.table.insert.RetypedColumns;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.storage.store.DiskRoom;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -25,6 +28,8 @@ import java.util.stream.Collectors;
 /** Sizes, paces and commits the batches of one job on this node, whatever its source. Owned by the job's thread. */
 final class Batches {
     private static final long MOST_BATCH_BYTES = 64 << 20;
+    /** A job leaves a twentieth of the disk free, or this much. */
+    private static final long MOST_SPARED_BYTES = 4L << 30;
     /** The last round, during which ingestion waits, is about as long as the one before. */
     private static final Duration SHORT_ROUND = Duration.ofMillis(500);
 
@@ -71,6 +76,10 @@ final class Batches {
         if (!nextBatch.isPassed()) {
             return Duration.ofNanos(Math.clamp(nextBatch.remainingNs(), 0, JobTask.INTERVAL.toNanos()));
         }
+        DiskRoom room = shared.node().store().room();
+        room.refusal(MOST_BATCH_BYTES, Math.min(MOST_SPARED_BYTES, room.totalBytes() / 20)).ifPresent(why -> {
+            throw new RetriableException("the rest of the disk is left to ingestion. " + why);
+        });
         // Later rounds have no limit, or the job might never catch up.
         long limit = scene.job().terms().rowsPerSecond();
         long rate = isInFirstRound && limit > 0 ? limit : Long.MAX_VALUE;
@@ -107,7 +116,7 @@ final class Batches {
         HistoryWriter writer = writerOf(scene, context);
         Batch batch = reader.read(writer.sourceColumns(), limits, context);
         if (scene.job().kind() == Job.Kind.REBUILD && scene.job().terms().compares()) {
-            RetypedColumns.check(batch.rows(), scene.source(), scene.shadowOf(scene.source()), context);
+            requireSameValues(scene, batch.rows(), context);
         }
         shared.reach(JobFailpoints.BEFORE_BATCH);
         Function<HistoryWriter.Written, Optional<ZnodeOp>> advance = written -> batch.advance()
@@ -123,6 +132,17 @@ final class Batches {
         }
         shared.reach(JobFailpoints.AFTER_BATCH);
         return batch.pacedRows();
+    }
+
+    private static void requireSameValues(JobScene scene, Block rows, QueryContext context) {
+        try {
+            new RetypedColumns(scene.source(), rows.schema(), scene.shadowOf(scene.source()), () -> context)
+                    .check(rows);
+        } catch (UserException e) {
+            throw e.code() == ErrorCode.INCORRECT_DATA
+                    ? e.withDetail(". If that is intended, set " + QuerySettings.COMPARE_BEFORE_SWAP + " = 0")
+                    : e;
+        }
     }
 
     private HistoryWriter writerOf(JobScene scene, QueryContext context) {

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,6 +41,8 @@ record Comparison(JobServices shared, JobScene scene) {
     private static final Duration EXPIRY_MARGIN = Duration.ofMinutes(10);
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(5);
     private static final int MOST_SHOWN = 5;
+    private static final Pattern ADDITIVE = Pattern
+            .compile("(Simple)?AggregateFunction\\((count(, .*)?|sum, (U?Int\\d+|Decimal.*))\\)");
 
     private record Question(String name, Totals.Kind kind, String sql) {}
 
@@ -47,9 +50,8 @@ record Comparison(JobServices shared, JobScene scene) {
      * Also waits until the other live replicas have the shadow's parts.
      *
      * @param isReplaced whether the shadow takes the place of this part
-     * @return none if the job does not compare
      */
-    List<Totals> take(TableEntry table, Predicate<PartFact> isReplaced) {
+    Totals take(TableEntry table, Predicate<PartFact> isReplaced) {
         TableEntry shadow = scene.shadowOf(table);
         String name = JobProposal.nameOf(table, scene.catalog()).toString();
         shared.tables().catchUp(table);
@@ -57,12 +59,10 @@ record Comparison(JobServices shared, JobScene scene) {
         if (scene.job().kind() == Job.Kind.REBUILD) {
             awaitPeers(shadow);
         }
-        if (!scene.job().terms().compares()) {
-            return List.of();
-        }
         MergeTreeSource old = shared.mergeTree(table);
         MergeTreeSource next = shared.mergeTree(shadow);
-        List<Question> questions = questions(table, shadow, next.meaning());
+        List<Question> questions = scene.job().terms().compares() ? questions(table, shadow, next.meaning())
+                : List.of();
         String where = unexpired(table, shared.node().clock().instant().plus(EXPIRY_MARGIN));
         try (PartSnapshot all = old.replica().storage().snapshot();
                 PartSnapshot before = all.only(part -> isReplaced.test(part.fact()));
@@ -74,12 +74,12 @@ record Comparison(JobServices shared, JobScene scene) {
                             ofShadow.get(i)))
                     .toList();
             if (scene.job().kind() == Job.Kind.REBUILD) {
-                return List.of(new Totals(name, measures, List.of(), List.of()));
+                return new Totals(table.uuid(), name, measures, List.of(), List.of());
             }
             Set<String> filled = partitionsOf(after);
-            return List.of(new Totals(name, Stream.concat(measures.stream(), offsets(before)).toList(),
+            return new Totals(table.uuid(), name, Stream.concat(measures.stream(), offsets(before)).toList(),
                     partitionsOf(before).stream().filter(partition -> !filled.contains(partition)).toList(),
-                    List.copyOf(filled)));
+                    List.copyOf(filled));
         }
     }
 
@@ -122,13 +122,10 @@ record Comparison(JobServices shared, JobScene scene) {
                         .stream());
     }
 
-    /** Only what merges leave as it is. Tables that sum or aggregate have more or fewer rows with another key, or in other shards. */
+    /** Only what merges leave as it is. Totals are better than rows, whose number changes with the key or the shard. */
     private static List<Question> questions(TableEntry table, TableEntry shadow, MergeTreeDefinition keys) {
         EngineArguments engine = EngineArguments.of(shadow.engine().orElseThrow());
         List<Question> questions = new ArrayList<>();
-        if (engine.variant() != MergeVariant.SUMMING && engine.variant() != MergeVariant.AGGREGATING) {
-            questions.add(new Question("the number of rows", Totals.Kind.SUM, "count()"));
-        }
         for (CatalogColumn column : shadow.columns()) {
             if (!column.isStored() || shadow.retypedSince(table).contains(column)) {
                 continue;
@@ -143,7 +140,16 @@ record Comparison(JobServices shared, JobScene scene) {
                                 + "), 0, 'UTC')))"));
             } else if (isSummed && (Takes.INTEGER.test(column.type()) || column.type() instanceof DecimalType)) { // sums of floats depend on the order
                 questions.add(new Question("the sum of " + column.name(), Totals.Kind.SUM, "sum(" + name + ")"));
+            } else if (engine.variant() == MergeVariant.AGGREGATING
+                    && ADDITIVE.matcher(column.declaredType().text()).matches()) {
+                String type = column.declaredType().text();
+                questions.add(new Question("the total of " + column.name(), Totals.Kind.SUM,
+                        (type.startsWith("Simple") ? "sum(" : type.contains("(count") ? "countMerge(" : "sumMerge(")
+                                + name + ")"));
             }
+        }
+        if (questions.stream().noneMatch(question -> question.kind() == Totals.Kind.SUM)) {
+            questions.addFirst(new Question("the number of rows", Totals.Kind.SUM, "count()"));
         }
         return questions;
     }
@@ -182,7 +188,7 @@ record Comparison(JobServices shared, JobScene scene) {
         boolean isReprocessing = scene.job().kind() == Job.Kind.REPROCESS;
         List<String> found = Totals.differences(
                 scene.job().progress().totals().values().stream().flatMap(List::stream).toList(), isReprocessing);
-        if (!found.isEmpty()) {
+        if (!found.isEmpty() && scene.job().terms().compares()) {
             throw new UserException(ErrorCode.INCORRECT_DATA, (isReprocessing
                     ? "The source may no longer have all rows, or another writer has added some: "
                     : "The new key or engine changes the rows that FINAL shows: ")

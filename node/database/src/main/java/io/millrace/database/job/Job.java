@@ -74,11 +74,25 @@ record Job(UUID id, Subject subject, Terms terms, Progress progress, Optional<En
      * @param shares   by shard, if the source is a Kafka table
      * @param hold     while it is not empty, the consumers of that table fetch nothing. It is never used again
      * @param totals   by log for REBUILD, and by shard for REPROCESS
-     * @param isSealed table partitions are being replaced, so the job can no longer be cancelled
+     * @param sealed   once table partitions are being replaced. Then the job can no longer be cancelled
      */
     record Progress(List<String> logs, Map<String, TopicShare> shares, String hold, Map<String, List<Totals>> totals,
-            boolean isSealed) {
-        static final Progress NONE = new Progress(List.of(), Map.of(), "", Map.of(), false);
+            Optional<Sealed> sealed) {
+        static final Progress NONE = new Progress(List.of(), Map.of(), "", Map.of(), Optional.empty());
+
+        boolean isSealed() {
+            return sealed.isPresent();
+        }
+    }
+
+    /**
+     * @param rest   the table partitions that are still to be replaced
+     * @param offers by shard, for the first of them
+     */
+    record Sealed(List<Target> rest, Map<String, PartitionSwap.Offer> offers) {
+        Sealed with(String shard, PartitionSwap.Offer offer) {
+            return new Sealed(rest, plus(offers, shard, offer));
+        }
     }
 
     /**
@@ -123,11 +137,11 @@ record Job(UUID id, Subject subject, Terms terms, Progress progress, Optional<En
     Job withLogs(Stream<TablePath> more) {
         return with(new Progress(Stream.concat(progress.logs().stream(), more.map(TablePath::path)).distinct().toList(),
                 progress.shares(),
-                progress.hold(), progress.totals(), progress.isSealed()));
+                progress.hold(), progress.totals(), progress.sealed()));
     }
 
     Job withShares(Map<String, TopicShare> shares, String hold) {
-        return with(new Progress(progress.logs(), shares, hold, progress.totals(), progress.isSealed()));
+        return with(new Progress(progress.logs(), shares, hold, progress.totals(), progress.sealed()));
     }
 
     Job withShare(String shard, TopicShare share) {
@@ -136,11 +150,11 @@ record Job(UUID id, Subject subject, Terms terms, Progress progress, Optional<En
 
     Job withTotals(String place, List<Totals> found) {
         return with(new Progress(progress.logs(), progress.shares(), progress.hold(),
-                plus(progress.totals(), place, found), progress.isSealed()));
+                plus(progress.totals(), place, found), progress.sealed()));
     }
 
-    Job sealed() {
-        return with(new Progress(progress.logs(), progress.shares(), progress.hold(), Map.of(), true));
+    Job with(Sealed sealed) {
+        return with(new Progress(progress.logs(), progress.shares(), progress.hold(), Map.of(), Optional.of(sealed)));
     }
 
     private Job with(Progress next) {

@@ -33,7 +33,10 @@ record JobEnding(JobServices shared, DdlService ddl) {
     private static final int MOST_ERROR_CHARS = 2000;
 
     boolean cancel(Versioned<Job> running) {
-        return end(running, Job.Outcome.CANCELLED, 0, "");
+        return end(running, Job.Outcome.CANCELLED, 0,
+                running.value().progress().isSealed()
+                        ? "Its tables were dropped or restored while table partitions were being replaced"
+                        : "");
     }
 
     boolean fail(Versioned<Job> running, UserException cause) {
@@ -86,12 +89,27 @@ record JobEnding(JobServices shared, DdlService ddl) {
         Job job = ended.value();
         List<ZnodeOp> ops = new ArrayList<>(
                 shared.znodes().heads(job.id(), job.paths()).marking(marks -> marks.without(job.mark())).toList());
-        ops.add(shared.znodes().replacement(ended, job.ended(job.end().orElseThrow())));
+        Job.End end = job.end().orElseThrow();
+        ops.add(shared.znodes()
+                .replacement(ended, job.ended(breakOf(job)
+                        .map(reason -> new Job.End(end.outcome(), end.atMs(), end.report(), 0,
+                                "The former table was dropped early: " + reason, 0))
+                        .orElse(end))));
         if (job.kind() != Job.Kind.POPULATE) {
             return ddl.log(catalog, new ShadowStep.Drop(job.id()), ops, shared.ddlDeadline());
         }
         catalog.byUuid(job.id()).filter(TableEntry::isFilling).ifPresent(this::drop);
         return true;
+    }
+
+    /** Why the former table of a rebuild lacks rows, if it does. */
+    Optional<String> breakOf(Job job) {
+        return shared.znodes()
+                .heads(job.id(), job.paths())
+                .cursors()
+                .filter(JobCursor::isBroken)
+                .map(cursor -> cursor.report().waitsFor())
+                .findFirst();
     }
 
     private void drop(TableEntry view) {

@@ -13,12 +13,12 @@ public final class JobFailpoints {
     /** A batch is committed. */
     public static final String AFTER_BATCH = "job.3.after";
     /** A shard has compared a table with its shadow, and has not written the result. */
-    public static final String AFTER_COMPARISON = "job.3.compared";
+    public static final String AFTER_COMPARISON = "job.4.before";
     /** Inserts wait. */
     public static final String AFTER_FREEZE = "job.4.after";
-    /** All rows are read. For REPROCESS, the parts of a shard are copied too. */
+    /** All rows are read. For REPROCESS, all shards have offered their parts. */
     public static final String BEFORE_CUT = "job.5.before";
-    /** The cut or the swap is committed. For REPROCESS, that of one shard. */
+    /** The cut or the swap is committed. */
     public static final String AFTER_CUT = "job.5.after";
 
     private JobFailpoints() {}

@@ -55,10 +55,11 @@ final class JobTask implements Loop.Step {
     private final UUID id;
     private final Supplier<Catalog> followed;
     private final LogReading log;
-    private final TopicReading topics;
+    private final TopicBatches topics;
     private final LogRounds logRounds;
     private final TopicRounds topicRounds;
     private final Reprocessing reprocessing;
+    private final PartitionSwap swap;
     private final Deadline quickUntil;
     /** The tables whose merges know the job's cursor. */
     private final Set<TableMerges> told = new HashSet<>();
@@ -72,10 +73,11 @@ final class JobTask implements Loop.Step {
         this.id = id;
         this.followed = followed;
         this.log = new LogReading(shared, batches, id.toString());
-        this.topics = new TopicReading(shared, batches);
+        this.topics = new TopicBatches(shared, batches);
         this.logRounds = new LogRounds(shared, ddl, log);
         this.topicRounds = new TopicRounds(shared, ddl, topics);
-        this.reprocessing = new Reprocessing(shared, ddl, log, topics);
+        this.swap = new PartitionSwap(shared, ddl);
+        this.reprocessing = new Reprocessing(shared, log, topics);
         this.quickUntil = shared.deadline(QUICK_START);
     }
 
@@ -113,7 +115,7 @@ final class JobTask implements Loop.Step {
             var _ = ending.recordLoss(id, catalog);
         } else if (job.isRunning()) {
             var _ = isInCatalog || ending.cancel(stored.orElseThrow());
-        } else if (isInCatalog && keptMs > 0) {
+        } else if (isInCatalog && keptMs > 0 && ending.breakOf(job).isEmpty()) {
             loop.pauseFor(Duration.ofMillis(Math.min(keptMs, KEEPING.toMillis())));
         } else {
             var _ = ending.remove(stored.orElseThrow(), catalog);
@@ -126,12 +128,17 @@ final class JobTask implements Loop.Step {
             Leases leases = new Leases(shared.node().znodes(), shared.node().ephemerals());
             if (loop.holdsLease(
                     () -> leases.contend("job-" + id + "-" + placeOf(scene), shared.storage().nodeName()))) {
-                loop.pauseFor(scene.job().kind() == Job.Kind.REPROCESS ? reprocessing.advance(scene)
-                        : scene.readsTopics() ? topicRounds.advance(scene) : logRounds.advance(scene));
+                loop.pauseFor(scene.job().progress().isSealed() ? swap.advance(scene)
+                        : scene.job().kind() == Job.Kind.REPROCESS ? reprocessing.advance(scene)
+                                : scene.readsTopics() ? topicRounds.advance(scene) : logRounds.advance(scene));
             } else {
+                swap.close();
                 loop.pauseFor(quickUntil.isPassed() ? INTERVAL : SOON);
             }
         } catch (RequestTooLargeException e) {
+            if (scene.job().progress().isSealed()) {
+                throw waiting(loop, scene, e);
+            }
             fail(loop, scene, new UserException(ErrorCode.LIMIT_EXCEEDED,
                     "A step of the job is too large for ZooKeeper: " + e.getMessage(), e));
         } catch (UserException e) {
@@ -211,6 +218,7 @@ final class JobTask implements Loop.Step {
         watches.forEach(Watch::close);
         watches.clear();
         topicRounds.release();
+        swap.close();
         topics.close();
     }
 }

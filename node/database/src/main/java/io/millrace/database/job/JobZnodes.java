@@ -113,6 +113,10 @@ record JobZnodes(Znodes znodes, WriterFence fence) {
         return new ZnodeOp.SetData(path(after.id()), Job.CODEC.text(after), before.version());
     }
 
+    ZnodeOp check(Versioned<Job> read) {
+        return new ZnodeOp.Check(path(read.value().id()), read.version());
+    }
+
     /** Does nothing if the job has changed since it was read. The next step then decides anew. */
     void tryReplace(Versioned<Job> before, Job after) {
         if (!after.equals(before.value())) {

@@ -71,7 +71,7 @@ record LogReading(JobServices shared, Batches batches, String job) {
         seen.marks()
                 .cursorOf(job)
                 .ifPresent(cursor -> write(seen,
-                        cursor.with(cursor.report().waiting(shared.storage().nodeName(), reason))));
+                        cursor.waiting(shared.storage().nodeName(), reason)));
     }
 
     /** If the head has changed, nothing is written, and the next step decides anew. */

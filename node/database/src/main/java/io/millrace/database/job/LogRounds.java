@@ -77,7 +77,7 @@ final class LogRounds {
 
     /** The shadow has exactly the rows up to the cursor. The totals count only if that has not moved, and it must catch up again. */
     private void compare(JobScene scene, LogReading.Seen seen, JobCursor cursor) {
-        List<Totals> totals = new Comparison(shared, scene).take(scene.source(),
+        Totals totals = new Comparison(shared, scene).take(scene.source(),
                 part -> part.maxBlock() <= cursor.doneUpTo());
         shared.reach(JobFailpoints.AFTER_COMPARISON);
         Supplier<Optional<Versioned<Job>>> running = () -> shared.znodes()
@@ -88,7 +88,8 @@ final class LogRounds {
             var _ = shared.znodes()
                     .write(Stream.of(
                             shared.znodes()
-                                    .replacement(now.get(), now.get().value().withTotals(seen.log().path(), totals)),
+                                    .replacement(now.get(),
+                                            now.get().value().withTotals(seen.log().path(), List.of(totals))),
                             LogHead.mark(seen.log(), seen.head(), seen.marks().with(cursor.notNear()))));
         }
     }

@@ -13,6 +13,8 @@ import io.millrace.coordination.table.JobMarks;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.table.distributed.TablePlacements;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,6 +81,7 @@ record TableSwap(JobServices shared, DdlService ddl, UUID job) {
         if (!ofShadow.byLog().keySet().containsAll(shared.logsOf(pair.shadow()))) {
             throw new RetriableException("a shard has not opened the new table yet");
         }
+        requireWhole(pair, ofShadow);
         List<ZnodeOp> ops = new ArrayList<>(alongside);
         Stream.of(frozen, ofShadow)
                 .flatMap(heads -> heads.marking(marks -> marks.without(job.toString())
@@ -99,17 +102,25 @@ record TableSwap(JobServices shared, DdlService ddl, UUID job) {
         return isDone;
     }
 
+    private static void requireWhole(Pair pair, JobZnodes.Heads ofShadow) {
+        ofShadow.cursors().filter(JobCursor::isBroken).findFirst().ifPresent(cursor -> {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "The former table of " + pair.table().name()
+                    + " cannot be brought back: " + cursor.report().waitsFor());
+        });
+    }
+
     /** Both tables have all rows. Inserts wait only so that no block hash is missed. Returns false if it has to be repeated. */
     boolean rollBack(JobScene scene) {
+        requireWhole(pairIn(scene.catalog()), shared.znodes().heads(job, scene.job().paths()));
         prepare(scene.catalog());
         List<ZnodeOp> ops = new ArrayList<>();
         var _ = shared.shardsFor(ops);
         List<TablePath> logs = shared.logsOf(pairIn(scene.catalog()).table());
         String token = UUID.randomUUID().toString();
-        if (!shared.znodes()
-                .write(shared.znodes()
-                        .heads(job, logs)
-                        .marking(marks -> marks.frozen(JobCursor.mirroring(job.toString()), token)))) {
+        Stream<ZnodeOp> freeze = shared.znodes()
+                .heads(job, logs)
+                .marking(marks -> marks.frozen(JobCursor.mirroring(job.toString()), token));
+        if (!shared.znodes().write(Stream.concat(freeze, Stream.of(shared.znodes().check(scene.stored()))))) {
             return false;
         }
         shared.reach(JobFailpoints.AFTER_FREEZE);

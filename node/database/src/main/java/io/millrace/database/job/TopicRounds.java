@@ -31,14 +31,14 @@ final class TopicRounds {
 
     private final JobServices shared;
     private final DdlService ddl;
-    private final TopicReading reading;
+    private final TopicBatches reading;
     private Deadline nextRound;
     /** When this node ends the hold, whatever the job says. */
     private Deadline heldUntil;
     private String lastHold = "";
     private Optional<UUID> held = Optional.empty();
 
-    TopicRounds(JobServices shared, DdlService ddl, TopicReading reading) {
+    TopicRounds(JobServices shared, DdlService ddl, TopicBatches reading) {
         this.shared = shared;
         this.ddl = ddl;
         this.reading = reading;
@@ -91,7 +91,7 @@ final class TopicRounds {
         nextRound = shared.deadline(JobTask.INTERVAL);
         reading.beginRound();
         TopicShare claimed = isHeld ? share : reading.claimed(scene);
-        TopicShare round = TopicReading.roundOf(claimed, reading.ledgersOf(Stream.of(claimed)));
+        TopicShare round = TopicBatches.roundOf(claimed, reading.ledgersOf(Stream.of(claimed)));
         reading.write(scene, round.isBetweenRounds() && !isHeld ? round.near(true) : round);
         return round.equals(share) && isHeld ? HELD_INTERVAL : Duration.ZERO;
     }
@@ -111,12 +111,14 @@ final class TopicRounds {
         Map<String, Versioned<LedgerState>> ledgers = reading.ledgersOf(shares.values().stream());
         List<TopicShare.Cursor> cursors = shares.values().stream().flatMap(share -> share.cursors().stream()).toList();
         if (cursors.stream()
-                .allMatch(cursor -> cursor.next() == TopicReading.ledgerOf(cursor, ledgers).value().nextOffset())) {
-            cut(new JobScene(scene.stored(), shared.catalog().require()), ledgers);
+                .allMatch(cursor -> cursor.next() == TopicBatches.ledgerOf(cursor, ledgers).value().nextOffset())) {
+            if (reading.isStillComplete(scene)) {
+                cut(new JobScene(scene.stored(), shared.catalog().require()), ledgers);
+            }
             return true;
         }
         boolean mayMeet = cursors.stream()
-                .allMatch(cursor -> cursor.next() <= TopicReading.ledgerOf(cursor, ledgers).value().nextOffset());
+                .allMatch(cursor -> cursor.next() <= TopicBatches.ledgerOf(cursor, ledgers).value().nextOffset());
         if (job.progress().hold().isEmpty() && mayMeet && shares.values().stream().allMatch(TopicShare::isNear)) {
             Map<String, TopicShare> next = new TreeMap<>(shares);
             next.replaceAll((_, share) -> share.near(false));
@@ -138,7 +140,7 @@ final class TopicRounds {
                 && ShardNeeds.of(scene.source(), new KeyedTables(scene.catalog())).pinnedBy().isPresent();
         Set<String> groups = new TreeSet<>();
         scene.job().progress().shares().forEach((shard, share) -> share.cursors().forEach(cursor -> {
-            Versioned<LedgerState> ledger = TopicReading.ledgerOf(cursor, ledgers);
+            Versioned<LedgerState> ledger = TopicBatches.ledgerOf(cursor, ledgers);
             LedgerState next = ledger.value().takenBy(TableSeek.OWNER, all.newToken());
             ops.add(new ZnodeOp.SetData(cursor.ledger(),
                     (isPinned && cursor.next() > cursor.first() ? pinned(next, shard, cursor) : next).encode(),

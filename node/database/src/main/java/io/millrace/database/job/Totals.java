@@ -5,9 +5,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a table and its shadow have in one shard. Pure.
@@ -15,7 +19,7 @@ import java.util.stream.Collectors;
  * @param emptied the table partitions that only the table has rows in
  * @param filled  those that the shadow has rows in
  */
-record Totals(String table, List<Measure> measures, List<String> emptied, List<String> filled) {
+record Totals(UUID id, String table, List<Measure> measures, List<String> emptied, List<String> filled) {
     /** The least value of no rows. */
     static final double NO_ROWS = Double.MAX_VALUE;
 
@@ -25,6 +29,14 @@ record Totals(String table, List<Measure> measures, List<String> emptied, List<S
         /** The least counts. It is in seconds since 1970. */
         FIRST_TIME,
         FIRST_OFFSET
+    }
+
+    /** The table partitions that either table has in some shard. */
+    static List<Job.Target> partitionsOf(List<Totals> all) {
+        Map<UUID, Set<String>> found = new TreeMap<>();
+        all.forEach(each -> Stream.concat(each.emptied().stream(), each.filled().stream())
+                .forEach(partition -> found.computeIfAbsent(each.id(), _ -> new TreeSet<>()).add(partition)));
+        return found.entrySet().stream().map(each -> new Job.Target(each.getKey(), each.getValue())).toList();
     }
 
     record Measure(String name, Kind kind, double before, double after) {

@@ -29,8 +29,8 @@
  * After the swap, inserts feed the former table too. A rollback is steps 4 and 5 again, without a round.
  *
  * <p>The view of REPROCESS is live, so its cut comes first: freeze the targets, read where they and the source end, and give each a cursor
- * there. One round fills the shadows. All shards compare, and one transaction <i>seals</i> the job. Then each shard replaces the parts up to
- * its cursor by copies of the shadow's table partitions, and the last drops the shadows.
+ * there. One round fills the shadows. All shards compare, and one transaction <i>seals</i> the job. Then copies of the shadows' table
+ * partitions replace the parts up to the cursors, in all shards at once.
  *
  * <h2>Guarantees</h2>
  * Every commit to a table checks its log head, and every commit from a topic its ledgers. So a block is committed either before the cut,

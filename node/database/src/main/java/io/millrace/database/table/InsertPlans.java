@@ -144,7 +144,7 @@ public final class InsertPlans {
 
     private InsertPlanner planner(Catalog catalog, Definers definers) {
         return new InsertPlanner(catalog, this::writable, tables, services.server().zone(), services.contexts(),
-                definers);
+                definers).telling(shards::giveUpFormer);
     }
 
     public InsertPlanner planner() {

@@ -95,6 +95,7 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
         byParts.getOrDefault(false, List.of()).forEach(this::openAtStart);
         followStaged(initial);
         initial.tables().forEach(table -> fillOf(table).ifPresent(FirstFill::show));
+        followSwaps(initial);
         hideShadows(initial);
         KafkaEngine.startOutboxes(tables.catalog(), engines);
         consumption.follow(initial, engines);

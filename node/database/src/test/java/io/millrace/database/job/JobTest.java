@@ -3,9 +3,11 @@ package io.millrace.database.job;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.coordination.fence.FenceToken;
 import io.millrace.coordination.log.ContentChecksum;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.table.JobCursor;
 import io.millrace.coordination.table.JobMarks;
 import io.millrace.values.text.Utf8;
@@ -18,6 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -38,6 +41,13 @@ final class JobTest {
     private static JobMarks afterLastRound(JobMarks frozen) {
         JobCursor cursor = frozen.cursorOf(JOB).orElseThrow();
         return frozen.with(cursor.roundUpTo(12, frozen.freezeOf(JOB)).afterRound(true));
+    }
+
+    @Test
+    void aLateReportOfWaitingDoesNotEndTheChanceToRollBack() {
+        assertThat(JobCursor.start("j", "n1").waiting("n2", "room").report().waitsFor()).isEqualTo("room");
+        assertThat(JobCursor.mirroring("j").waiting("n2", "room").isBroken()).isFalse();
+        assertThat(JobCursor.mirroring("j").broken("too large").waiting("n2", "").isBroken()).isTrue();
     }
 
     @Test
@@ -112,6 +122,48 @@ final class JobTest {
     }
 
     @Test
+    void theTotalsOfAllShardsAreJudgedTogether() {
+        BiFunction<Double, Double, Totals.Measure> rows = (before, after) -> new Totals.Measure("rows", Totals.Kind.SUM,
+                before, after);
+        BiFunction<Double, Double, Totals.Measure> first = (before, after) -> new Totals.Measure("first",
+                Totals.Kind.FIRST_OFFSET, before, after);
+        Totals gives = new Totals(new UUID(0, 1), "t", List.of(rows.apply(5.0, 0.0), first.apply(3.0, Totals.NO_ROWS)),
+                List.of("a"), List.of());
+        Totals takes = new Totals(new UUID(0, 1), "t", List.of(rows.apply(1.0, 7.0), first.apply(9.0, 3.0)), List.of(),
+                List.of("a", "b"));
+
+        assertThat(Totals.differences(List.of(gives, takes), true)).isEmpty();
+        assertThat(Totals.differences(List.of(gives, takes), false)).containsExactly("in t, rows is 6, and would be 7");
+        assertThat(Totals.differences(List.of(gives), true)).containsExactly("partition a of t would have no rows",
+                "in t, rows is 5, and would be 0", "in t, first is 3, and would be none");
+    }
+
+    @Test
+    void tablePartitionsAreReplacedOnceEach() {
+        List<Job.Target> rest = List.of(new Job.Target(new UUID(0, 1), Set.of("c", "a", "b")),
+                new Job.Target(new UUID(0, 2), Set.of("b", "a")));
+        List<List<Set<String>>> turns = new ArrayList<>();
+        for (; !rest.isEmpty(); rest = PartitionSwap.split(rest, 2, false)) {
+            turns.add(PartitionSwap.split(rest, 2, true).stream().map(Job.Target::partitions).toList());
+        }
+
+        assertThat(turns).containsExactly(List.of(Set.of("a", "b")), List.of(Set.of("c"), Set.of("a")),
+                List.of(Set.of("b")));
+    }
+
+    @Test
+    void retentionMovesOnlyACursorThatHasReadNothing() {
+        List<SourceRange> held = List.of(new SourceRange("id", "t", 0, 50, 200));
+
+        assertThat(new TopicShare.Cursor("/kafka/g/t/0", "id", 10, 10, 100).within(held))
+                .isEqualTo(new TopicShare.Cursor("/kafka/g/t/0", "id", 50, 50, 100));
+        assertThatThrownBy(() -> new TopicShare.Cursor("/kafka/g/t/0", "id", 10, 20, 100).within(held))
+                .hasMessageContaining("deleted the offsets 20 to 49 of t-0");
+        assertThatThrownBy(() -> new TopicShare.Cursor("/kafka/g/t/0", "old", 60, 60, 100).within(held))
+                .hasMessageContaining("Topic t was deleted");
+    }
+
+    @Test
     void storedJobsStayReadable() {
         JobCursor.Report report = new JobCursor.Report("n1", 7, 8, 9, 10, "");
         Job.Progress progress = new Job.Progress(List.of("/tables/t/01"),
@@ -120,10 +172,13 @@ final class JobTest {
                                 report)),
                 "hold",
                 Map.of("01",
-                        List.of(new Totals("db.t",
+                        List.of(new Totals(new UUID(0, 5), "db.t",
                                 List.of(new Totals.Measure("rows", Totals.Kind.SUM, 1, Totals.NO_ROWS)), List.of("a"),
                                 List.of("b")))),
-                true);
+                Optional.of(new Job.Sealed(List.of(new Job.Target(new UUID(0, 5), Set.of("b"))),
+                        Map.of("01", new PartitionSwap.Offer(new FenceToken("n1", 2),
+                                List.of(new PartitionSwap.Change("/tables/t/01", new UUID(0, 5), Map.of("b", 3),
+                                        List.of("entry"))))))));
         List<Job> jobs = Stream.<Job.Work> of(
                 new Job.Populate(Optional.of(new UUID(0, 2)), List.of("/tables/u/01"), true), new Job.Rebuild(60),
                 new Job.Reprocess(new UUID(0, 4), List.of(new Job.Target(new UUID(0, 5), Set.of("202603")))))

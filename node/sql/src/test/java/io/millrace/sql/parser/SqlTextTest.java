@@ -50,6 +50,19 @@ class SqlTextTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"rebuild table db.`a b` order by (a, b)",
+        "rebuild table t modify column a UInt64, modify column `order` Nullable(String) engine = ReplacingMergeTree(v) "
+                + "partition by a % 2 primary key a order by (a, b) sample by a",
+        "rebuild table commit commit", "rebuild table t rollback", "reprocess view v partition all",
+        "reprocess materialized view db.cascade partition (1, 'a'), partition id '202603' cascade",
+        "cancel job 'it\\'s'", "explain rebuild table t order by a",
+        "select rebuild, reprocess, cancel job, commit, rollback cascade from job"})
+    void readsTheStatementsOfJobsAsItWritesThem(String statement) {
+        Statement tree = SqlParser.parse(statement).statement();
+        assertThat(SqlParser.parse(SqlText.format(tree)).statement()).isEqualTo(tree);
+    }
+
+    @ParameterizedTest
     @MethodSource("columnNames")
     void namesColumnsAsClickHouse(String expression, String expected) {
         assertThat(SqlText.expression(SqlParser.parseExpression(expression))).isEqualTo(expected);

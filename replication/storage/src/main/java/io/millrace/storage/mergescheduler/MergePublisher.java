@@ -119,8 +119,9 @@ final class MergePublisher {
     /** A job finds its place in a copy with the same rows too, such as the result of a repair. */
     private static boolean mayReplace(JobMarks jobs, List<PartFact> sources, Optional<PartFact> result) {
         PartFact first = sources.getFirst();
-        return jobs.allowsMerge(first.minBlock(), sources.getLast().maxBlock()) || (sources.size() == 1
-                && result.filter(copy -> copy.contentChecksum().equals(first.contentChecksum())).isPresent());
+        return jobs.allowsMerge(first.minBlock(), sources.getLast().maxBlock())
+                || (sources.size() == 1 && jobs.allowsRepair(first.minBlock())
+                        && result.filter(copy -> copy.contentChecksum().equals(first.contentChecksum())).isPresent());
     }
 
     /** An operation that fails if the marks of jobs change after they have allowed this entry. */
@@ -143,8 +144,12 @@ final class MergePublisher {
         }
     }
 
-    /** Returns the dropped parts. */
-    List<PartFact> drop(Predicate<PartFact> which, Runnable confirmation, String reason) {
+    /**
+     * Returns the dropped parts.
+     *
+     * @param isByRule a job's copies of the rows go by the same rule, as by TTL
+     */
+    List<PartFact> drop(Predicate<PartFact> which, Runnable confirmation, boolean isByRule, String reason) {
         context.reach(MergeFailpoints.BEFORE_CHOICE);
         sync();
         List<PartFact> dropped = new ArrayList<>();
@@ -154,7 +159,7 @@ final class MergePublisher {
                 .toList()) {
             List<PartFact> some;
             do {
-                some = repeat(() -> tryDrop(partitions, which, confirmation, reason));
+                some = repeat(() -> tryDrop(partitions, which, confirmation, isByRule, reason));
                 dropped.addAll(some);
                 context.reach(MergeFailpoints.AFTER_DROP);
             } while (some.size() == MAX_DROPPED_PARTS);
@@ -163,6 +168,7 @@ final class MergePublisher {
     }
 
     private Optional<List<PartFact>> tryDrop(List<String> partitions, Predicate<PartFact> which, Runnable confirmation,
+            boolean isByRule,
             String reason) {
         Map<String, Integer> versions = catchUp(partitions); // step 1
         List<PartFact> parts = replica.storage()
@@ -177,9 +183,11 @@ final class MergePublisher {
         if (parts.isEmpty()) {
             return Optional.of(parts);
         }
-        ZnodeOp jobs = checkOfJobs(marks -> parts.stream().allMatch(part -> marks.allowsDrop(part.maxBlock())),
+        ZnodeOp jobs = checkOfJobs(
+                marks -> isByRule ? parts.stream().allMatch(part -> marks.allowsDrop(part.maxBlock()))
+                        : marks.cursors().isEmpty(),
                 () -> new UserException(ErrorCode.HAVE_DEPENDENT_OBJECTS,
-                        "The parts are not dropped, because a job has still to read them; see system.jobs"));
+                        "The parts are not dropped, because a job uses the table; see system.jobs"));
         confirmation.run();
         context.reach(MergeFailpoints.AFTER_CHOICE);
         String token = "drop-" + context.replicas().partIds().get();
@@ -230,8 +238,9 @@ final class MergePublisher {
             if (replica.storage().index().describe(missing.partId()).isPresent()) {
                 throw new SourcesGoneException();
             }
+            ZnodeOp jobs = checkOfJobs(marks -> marks.allowsRepair(missing.minBlock()), SourcesGoneException::new);
             confirmation.run();
-            return append(entry, versions);
+            return append(entry, versions, List.of(jobs));
         }));
     }
 

@@ -85,12 +85,16 @@ public final class TableMerges implements AutoCloseable {
      * @return the dropped parts
      */
     public List<PartFact> drop(Predicate<PartFact> which, String reason, Duration timeout) {
-        return drop(which, () -> {}, reason, timeout);
+        return publisher(timeout).drop(which, () -> {}, false, reason);
     }
 
-    /** @param confirmation as {@link MergeRecipe#confirm} */
+    /**
+     * For TTL, which goes on beside a job.
+     *
+     * @param confirmation as {@link MergeRecipe#confirm}
+     */
     public List<PartFact> drop(Predicate<PartFact> which, Runnable confirmation, String reason, Duration timeout) {
-        return publisher(timeout).drop(which, confirmation, reason);
+        return publisher(timeout).drop(which, confirmation, true, reason);
     }
 
     /**

@@ -3,11 +3,13 @@ package io.millrace.storage.partition;
 import io.millrace.coordination.commit.JointCommit;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.znode.Znodes;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.values.allowance.Allowance;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,12 +44,13 @@ public final class PartitionOverwrite implements AutoCloseable {
     }
 
     /**
-     * The entries for one try.
+     * The entries. They stay valid, so the caller must keep the old parts from changing.
      *
      * @param lastBlock the parts up to it go. None may span it, and no insert may have it
      */
     public JointCommit.Entries entries(long lastBlock) {
-        Map<String, Integer> versions = handover.catchUp(written.keySet().stream());
+        Map<String, Integer> versions = new HashMap<>(handover.catchUp(written.keySet().stream()));
+        versions.replaceAll((_, _) -> Znodes.ANY_VERSION); // merges of later parts go on
         List<LogEntry> entries = new ArrayList<>();
         written.forEach((partition, copy) -> {
             List<PartFact> old = target.parts(PartChoice.in(Optional.of(partition)), lastBlock);

@@ -3,9 +3,11 @@ package io.millrace.database.table.insert;
 import io.millrace.coordination.commit.CommitGuard;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.database.table.distributed.ShardChoice;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.mergetree.InsertLimits;
+import io.millrace.sql.execution.CompiledView;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.UserException;
@@ -17,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -55,7 +58,12 @@ public record HistoryWriter(String job, InsertPlan plan, Map<UUID, Redirect> red
      */
     public Written write(Block rows, Function<Written, CommitGuard> progress) {
         List<InsertPlan.Routed> routed = new ArrayList<>();
-        shards.route(plan, ShardChoice.BY_KEY_OR_OWN).pass(rows, each -> redirected(each).ifPresent(routed::add));
+        ThreadPool pool = shards.storage().context().store().pool();
+        Supplier<Block> pass = () -> {
+            shards.route(plan, ShardChoice.BY_KEY_OR_OWN).pass(rows, each -> redirected(each).ifPresent(routed::add));
+            return rows;
+        };
+        var _ = pool.threadCount() == 0 ? pass.get() : CompiledView.sharing(pool::map, pass);
         List<Block> own = routed.stream()
                 .filter(each -> each.viewCount() == 1 || !redirects.isEmpty())
                 .map(InsertPlan.Routed::block)

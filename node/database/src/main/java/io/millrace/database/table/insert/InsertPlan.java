@@ -51,12 +51,13 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
      *
      * @param distributed only for the way from a Distributed table to its destination, where the splitter divides the rows
      * @param isFilled    a job has given it the rows that its source had before
+     * @param former      only for the way from a rebuilt table to the one before it
      */
     record View(String name, String id, int version, CompiledView program, InsertPlan target,
             Optional<ErrorPolicy> policy, Optional<DistributedTarget> distributed, Splitter splitter,
-            boolean isFilled) {
+            boolean isFilled, Optional<FormerTable> former) {
         View withTarget(InsertPlan other) {
-            return new View(name, id, version, program, other, policy, distributed, splitter, isFilled);
+            return new View(name, id, version, program, other, policy, distributed, splitter, isFilled, former);
         }
 
         /** @param route of all the rows so far */
@@ -136,13 +137,28 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
     InsertPlan splitBy(Splitter splitter) {
         return withViews(views.stream()
                 .map(view -> new View(view.name(), view.id(), view.version(), view.program(),
-                        view.target().splitBy(splitter), view.policy(), view.distributed(), splitter, view.isFilled()))
+                        view.target().splitBy(splitter), view.policy(), view.distributed(), splitter, view.isFilled(),
+                        view.former()))
                 .toList());
     }
 
     /** All that rows can reach. */
     public Stream<TableEngine> tables() {
-        return Stream.concat(Stream.of(table), views.stream().flatMap(view -> view.target().tables()));
+        return plans().map(InsertPlan::table);
+    }
+
+    /** If this path of views leads to a former table, the path and the table that it gets its rows from. */
+    Optional<Map.Entry<String, TableEngine>> copiedAt(String viewPath) {
+        int slash = viewPath.lastIndexOf('/');
+        String last = viewPath.substring(slash + 1);
+        return plans().filter(
+                each -> each.views.stream().anyMatch(view -> view.former().isPresent() && view.id().equals(last)))
+                .findFirst()
+                .map(each -> Map.entry(viewPath.substring(0, Math.max(0, slash)), each.table));
+    }
+
+    private Stream<InsertPlan> plans() {
+        return Stream.concat(Stream.of(this), views.stream().flatMap(view -> view.target().plans()));
     }
 
     /** Without the views that lead to none of these tables. */
@@ -215,6 +231,13 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
             @Nullable List<ViewFailure> failures) {
         for (View view : views) {
             List<View> path = Stream.concat(before.stream(), Stream.of(view)).toList();
+            if (view.former().isPresent()) {
+                view.former()
+                        .get()
+                        .feed(block, copies -> view.target()
+                                .insert(view.program().apply(block), null, path, route, copies, null), out);
+                continue;
+            }
             try {
                 view.split(block, route).forEach((onward, piece) -> {
                     Block result = view.program().apply(piece);

@@ -35,6 +35,7 @@ import io.millrace.values.type.Schema;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -51,6 +52,13 @@ public final class InsertPlanner {
     private final Supplier<QueryContext> contexts;
     private final Definers definers;
     private boolean isForChecks;
+    private FormerTables formerTables = (_, _, _) -> {};
+
+    /** Is told of a former table that goes without rows. */
+    @FunctionalInterface
+    public interface FormerTables {
+        void giveUp(UUID job, TableEntry former, UserException cause);
+    }
 
     public InsertPlanner(Catalog catalog, Function<TableEntry, TableEngine> live, TableResolver resolver, ZoneId zone,
             Supplier<QueryContext> contexts, Definers definers) {
@@ -68,6 +76,12 @@ public final class InsertPlanner {
      */
     public InsertPlanner forChecks() {
         isForChecks = true;
+        return this;
+    }
+
+    /** For plans whose rows are committed. Returns this. */
+    public InsertPlanner telling(FormerTables others) {
+        formerTables = others;
         return this;
     }
 
@@ -144,7 +158,7 @@ public final class InsertPlanner {
     /** For stored rows of a table, which go into its shadow alone. */
     public InsertPlan planCopy(TableEntry table, TableEntry shadow) {
         TableEngine source = live.apply(table);
-        return new InsertPlan(source, null, null, List.of(copy(source, shadow)), catalog.ddlIndex());
+        return new InsertPlan(source, null, null, List.of(copy(source, shadow, Optional.empty())), catalog.ddlIndex());
     }
 
     /** Where the rows of a refreshable view go. As in ClickHouse, the views of its target see them only with APPEND. */
@@ -187,14 +201,22 @@ public final class InsertPlanner {
         Stream<InsertPlan.View> former = catalog.jobs()
                 .stream()
                 .filter(ShadowJob::isSwapped)
-                .flatMap(job -> job.shadowOf(table.uuid()).stream())
-                .map(shadow -> copy(engine, shadow));
+                .flatMap(job -> job.shadowOf(table.uuid())
+                        .stream()
+                        .map(shadow -> copy(engine, shadow, Optional.of(formerTable(job, engine, shadow)))));
         return new InsertPlan(engine, columns, new Constraints(table, contexts),
                 Stream.of(onward.stream(), views.stream(), former).flatMap(each -> each).toList(), catalog.ddlIndex());
     }
 
+    private FormerTable formerTable(ShadowJob job, TableEngine table, TableEntry former) {
+        // Compiled for each block, because types that cannot be compared must fail only the copy.
+        return new FormerTable(
+                () -> new RetypedColumns(table.entry(), table.describe().storedSchema(), former, contexts),
+                cause -> formerTables.giveUp(job.id(), former, cause));
+    }
+
     /** A shadow works like the target of a view that selects all stored columns. It has no constraints and no views. */
-    private InsertPlan.View copy(TableEngine source, TableEntry shadow) {
+    private InsertPlan.View copy(TableEngine source, TableEntry shadow, Optional<FormerTable> former) {
         TableEntry table = source.entry();
         TableEngine target = live.apply(shadow);
         return new InsertPlan.View("(the other table of REBUILD TABLE " + table.name() + ")", table.uuid().toString(),
@@ -202,7 +224,7 @@ public final class InsertPlanner {
                 passing(source, target.describe()),
                 new InsertPlan(target, new TargetColumns(target.describe(), zone, contexts, true), null, List.of(),
                         catalog.ddlIndex()),
-                Optional.empty(), Optional.empty(), Splitter.NONE, true);
+                Optional.empty(), Optional.empty(), Splitter.NONE, true, former);
     }
 
     /** Buffer and Distributed work like a view that selects the columns which their destination takes. */
@@ -214,7 +236,7 @@ public final class InsertPlanner {
                 Optional.of(table)
                         .filter(it -> it.kind() == TableKind.DISTRIBUTED)
                         .map(it -> new DistributedTarget(catalog, it, contexts)),
-                Splitter.NONE, false);
+                Splitter.NONE, false, Optional.empty());
     }
 
     /** Selects the stored columns that the destination has too. */
@@ -257,7 +279,7 @@ public final class InsertPlanner {
         }
         return new InsertPlan.View(view.name().toString(), view.uuid().toString(), view.schemaVersion(), program,
                 target, view.query().flatMap(ViewErrorMode::of), Optional.empty(), Splitter.NONE,
-                view.history() == TableEntry.History.FILLED);
+                view.history() == TableEntry.History.FILLED, Optional.empty());
     }
 
     private static boolean selectsByPattern(Record node) {

@@ -3,8 +3,16 @@ package io.millrace.database.table.insert;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.commit.ViewsGuard;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.shard.Placement;
+import io.millrace.coordination.table.JobCursor;
+import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.table.Tables;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.ShardChoice;
 import io.millrace.database.table.distributed.ShardPaths;
@@ -12,8 +20,10 @@ import io.millrace.database.table.distributed.ShardRouter;
 import io.millrace.database.table.distributed.ShardingKey;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +32,14 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What all writers of a node share to get rows into their shards. Any thread. */
 public final class ShardWrites {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardWrites.class);
+    private static final Duration GIVE_UP_TIMEOUT = Duration.ofSeconds(10);
+
     private final StorageServices storage;
     private final Supplier<QueryContext> contexts;
     private final ShardRouter router;
@@ -96,6 +111,39 @@ public final class ShardWrites {
     /** @param job empty for other writers */
     ViewsGuard viewsGuard(long ddlIndex, String job) {
         return new ViewsGuard(storage.context().znodes(), storage.ticker(), ddlIndex, job);
+    }
+
+    /** Writes into the head of a former table's log that it lacks rows. A rollback checks that head. */
+    public void giveUpFormer(UUID job, TableEntry former, UserException cause) {
+        TablePath log = logsOf(former).getFirst();
+        String reason = "it cannot hold a new row (" + cause.code().name() + ")";
+        try {
+            Retry.every(Duration.ofMillis(10))
+                    .call(Deadline.after(storage.ticker(), GIVE_UP_TIMEOUT), List.of(ZnodeConflictException.class,
+                            UnknownOutcomeException.class, RetriableException.class), () -> {
+                                new Tables(storage.context().znodes()).head(log)
+                                        .filter(head -> head.value()
+                                                .jobs()
+                                                .cursorOf(job.toString())
+                                                .filter(JobCursor::isBroken)
+                                                .isEmpty())
+                                        .ifPresent(head -> {
+                                            storage.context()
+                                                    .fence()
+                                                    .writeOnce(List.of(LogHead.mark(log, head,
+                                                            head.value()
+                                                                    .jobs()
+                                                                    .with(JobCursor.mirroring(job.toString())
+                                                                            .broken(reason)))));
+                                            LOG.warn("The rebuild of {} can no longer be rolled back: {}",
+                                                    former.name(), cause.describe());
+                                        });
+                                return log;
+                            }, (last, _) -> last);
+        } catch (ZnodeConflictException | UnknownOutcomeException | RetriableException e) {
+            throw new UserException(ErrorCode.TABLE_IS_READ_ONLY,
+                    "The rows were not inserted, they may be sent again: " + e.getMessage(), e);
+        }
     }
 
     /** The log that gets these rows. */

@@ -17,7 +17,9 @@ import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.table.distributed.Route;
 import io.millrace.database.table.distributed.ShardChoice;
+import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.mergetree.InsertLimits;
+import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.formats.input.OmittedMask;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.storage.part.ContentHash;
@@ -30,6 +32,7 @@ import io.millrace.values.type.Block;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -333,6 +336,13 @@ public final class TableWriter implements InsertWriter {
     }
 
     private Optional<BlockHash> hash(String viewPath, boolean isDeduplicating, String source, long number) {
+        // A former table must drop exactly the blocks that its table drops.
+        Optional<Map.Entry<String, TableEngine>> copied = plan.copiedAt(viewPath);
+        if (copied.isPresent()) {
+            return hash(copied.get().getKey(),
+                    ((MergeTreeSource) copied.get().getValue().rows()).meaning().isDeduplicating(), source, number)
+                    .map(_ -> BlockHashes.ofInsert(source, number, viewPath));
+        }
         boolean isWanted = options.deduplicate() && (viewPath.isEmpty() || options.deduplicateInViews())
                 && (isDeduplicating || !options.token().isEmpty());
         return isWanted ? Optional.of(BlockHashes.ofInsert(source, number, viewPath)) : Optional.empty();

@@ -100,6 +100,24 @@ class ColdStorageIT {
         assertThat(first.ask(warnings)).isEmpty();
     }
 
+    @Test
+    void jobsReadAndReplaceColdParts() throws Exception {
+        String tiered = "TTL d + INTERVAL 1 YEAR TO VOLUME 'cold' SETTINGS storage_policy = 'tiers'";
+        first.run(create("aged", tiered), create("aged_copy", tiered), fill("aged"));
+        nodes.awaitDisks("aged", "cached default");
+        first.run("CREATE MATERIALIZED VIEW aged_mv TO aged_copy POPULATE AS SELECT * FROM aged");
+        nodes.awaitDisks("aged_copy", "cached default");
+
+        second.run("ALTER TABLE aged_mv MODIFY QUERY SELECT p, 2 * aged.k AS k, d FROM aged",
+                "REPROCESS VIEW aged_mv PARTITION ALL", "REBUILD TABLE aged ORDER BY (d, k)",
+                "REBUILD TABLE aged COMMIT");
+
+        for (String table : List.of("aged", "aged_copy")) {
+            nodes.awaitDisks(table, "cached default");
+            first.await("SELECT count(), sum(k) FROM " + table, table.equals("aged") ? "1000\t499500" : "1000\t999000");
+        }
+    }
+
     private static long event(String name) throws Exception {
         return Long.parseLong(first.ask("SELECT toUInt64(sum(value)) FROM system.events WHERE event = '" + name + "'"));
     }

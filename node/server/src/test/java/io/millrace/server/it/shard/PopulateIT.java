@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** POPULATE as a job, on two shards. {@code JobFaultsIT} kills its nodes. */
+/** POPULATE as a job, on two shards. {@code JobCellsIT} kills its nodes. */
 final class PopulateIT {
     private static final String SLOW = "wait_for_job=0&max_job_rows_per_second=1";
 
@@ -330,12 +330,16 @@ final class PopulateIT {
         String page = Files.readString(Path.of("../../docs/kafka/changing-a-pipeline.md"));
         for (MatchResult code : Pattern.compile("(?s)```sql\n(.*?);\n```").matcher(page).results().toList()) {
             for (String statement : code.group(1).split(";", -1)) {
-                assertThat(one().send("", statement).statusCode()).as(statement).isEqualTo(200);
+                HttpResponse<String> answer = one().send("", statement);
+                assertThat(answer.statusCode()).as("%s: %s", statement, answer.body()).isEqualTo(200);
             }
         }
 
         assertThat(ask("action, sum(events)", "daily GROUP BY action ORDER BY action")).isEqualTo("buy\t1\nview\t2");
-        one().await("SELECT status FROM system.jobs WHERE table = 'purchases_mv'", "done");
-        assertThat(ask("user_id", "purchases")).isEqualTo("1");
+        one().await("SELECT status FROM system.jobs WHERE table = 'purchases'", "done");
+        one().await(
+                "SELECT name, sorting_key FROM system.tables WHERE database = 'default' AND name IN ('events', 'purchases') ORDER BY name",
+                "events\taction, time\npurchases\tuser_id, time");
+        assertThat(ask("user_id, price", "purchases")).isEqualTo("1\t12");
     }
 }

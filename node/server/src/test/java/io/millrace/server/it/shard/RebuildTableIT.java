@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** REBUILD TABLE on two shards. {@code JobFaultsIT} kills its nodes. */
+/** REBUILD TABLE on two shards. {@code JobCellsIT} kills its nodes. */
 final class RebuildTableIT {
     private static final String SLOW = " SETTINGS wait_for_job = 0, max_job_rows_per_second = 1";
 
@@ -150,6 +150,39 @@ final class RebuildTableIT {
 
         one().run("REBUILD TABLE narrow ORDER BY a SETTINGS compare_before_swap = 0");
         assertThat(one().ask("SELECT b FROM narrow FINAL")).isEqualTo("4000000000");
+    }
+
+    @Test
+    void aValueThatTheFormerTableCannotHoldEndsOnlyTheRollback() throws Exception {
+        one().run("CREATE TABLE wide (n UInt32) ENGINE = MergeTree ORDER BY n", "CREATE TABLE texts AS wide",
+                "REBUILD TABLE wide MODIFY COLUMN n UInt64", "REBUILD TABLE texts MODIFY COLUMN n String");
+
+        two().run("INSERT INTO wide VALUES (5000000000)", "INSERT INTO texts VALUES ('abc')");
+
+        for (String table : List.of("wide", "texts")) {
+            assertThat(one().ask("REBUILD TABLE " + table + " ROLLBACK")).containsAnyOf("cannot be brought back",
+                    "has no former table");
+        }
+        assertThat(two().ask("SELECT * FROM wide, texts")).isEqualTo("5000000000\tabc");
+    }
+
+    @Test
+    void theFormerTableDropsTheRepeatsThatTheNewOneDrops() throws Exception {
+        one().run("CREATE TABLE twice (n UInt8) ENGINE = MergeTree ORDER BY n");
+        String former = one().ask("SELECT uuid FROM system.tables WHERE name = 'twice'");
+        one().run("REBUILD TABLE twice ENGINE = ReplicatedMergeTree");
+        for (int i = 0; i < 2; i++) {
+            assertThat(two().ask(
+                    "async_insert=1&wait_for_async_insert=0&async_insert_deduplicate=1&async_insert_use_adaptive_busy_timeout=0&async_insert_busy_timeout_max_ms=60000",
+                    "INSERT INTO twice VALUES (1)")).isEmpty();
+        }
+        two().run("SYSTEM FLUSH ASYNC INSERT QUEUE");
+
+        assertThat(one().ask("CREATE TABLE thief UUID '" + former + "' (n UInt8) ENGINE = Memory"))
+                .contains("Another table has the UUID");
+        assertThat(two().ask("SELECT count() FROM twice")).isEqualTo("1");
+        two().run("REBUILD TABLE twice ROLLBACK");
+        assertThat(two().ask("SELECT count() FROM twice")).isEqualTo("1");
     }
 
     @Test

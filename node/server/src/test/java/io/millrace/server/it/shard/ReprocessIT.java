@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** REPROCESS on two shards, and the jobs that read a topic. {@code JobFaultsIT} kills their nodes. */
+/** REPROCESS on two shards, and the jobs that read a topic. {@code JobCellsIT} kills their nodes. */
 final class ReprocessIT {
     private static final String DAYS = "(day Date, n UInt64) ENGINE = MergeTree PARTITION BY toYYYYMM(day) ORDER BY (day, n)";
     private static final String ROWS = " VALUES ('2026-01-05', 1), ('2026-01-20', 2), ('2026-02-05', 3)";
@@ -204,7 +204,8 @@ final class ReprocessIT {
             two().run(
                     "CREATE MATERIALIZED VIEW newest ENGINE = ReplacingMergeTree ORDER BY k POPULATE AS SELECT k, v FROM stream",
                     "ALTER TABLE first MODIFY QUERY SELECT k, v, 2 AS worth FROM stream",
-                    "REPROCESS VIEW first PARTITION ALL", "REBUILD TABLE first ORDER BY (v, k)");
+                    "REPROCESS VIEW first PARTITION ALL", "REBUILD TABLE first ORDER BY (v, k)",
+                    "REBUILD TABLE first COMMIT", "REBUILD TABLE first ORDER BY k", "REBUILD TABLE first ROLLBACK");
         } finally {
             isOver.set(true);
         }
@@ -231,7 +232,7 @@ final class ReprocessIT {
         }
 
         assertThat(one().ask("REPROCESS VIEW worn_mv PARTITION ALL")).contains("Code: 117",
-                "the first offset of worn-0 is 0, and would be 1");
+                "the first offset of worn-0 is 0, and would be 1", "the total of c is 8, and would be 7");
         String populate = "CREATE MATERIALIZED VIEW worn_rest ENGINE = MergeTree ORDER BY k POPULATE AS SELECT k FROM worn";
         assertThat(one().ask("EXPLAIN " + populate)).contains("up to 8 messages in 4 topic partitions");
         one().run("ALTER TABLE worn MODIFY SETTING kafka_skip_broken_messages = 0");

@@ -31,14 +31,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Steps 2 and 3 of a job whose source is a Kafka table, for the share of this node's shard. Owned by the job's thread. */
-final class TopicReading implements AutoCloseable {
+final class TopicBatches implements AutoCloseable {
     private final JobServices shared;
     private final Batches batches;
     private @Nullable HistoryReader reader;
     /** What the reader was made of. */
     private @Nullable KafkaAccess opened;
 
-    TopicReading(JobServices shared, Batches batches) {
+    TopicBatches(JobServices shared, Batches batches) {
         this.shared = shared;
         this.batches = batches;
     }
@@ -106,6 +106,17 @@ final class TopicReading implements AutoCloseable {
                 share.report()
                         .waiting(shared.storage().nodeName(),
                                 unowned.isEmpty() ? "" : "no consumer has taken " + unowned.getFirst() + " yet"));
+    }
+
+    /** Claims what is new, and returns whether that was nothing. Ask just before a cut, since a topic may have got partitions. */
+    boolean isStillComplete(JobScene scene) {
+        TopicShare share = shareOf(scene.job());
+        TopicShare now = claimed(scene);
+        boolean isSame = share.isComplete() && now.isComplete() && now.cursors().equals(share.cursors());
+        if (!isSame) {
+            write(scene, now);
+        }
+        return isSame;
     }
 
     /** The rows of a topic partition belong where its consumer puts them. */
