@@ -2,6 +2,7 @@ import { h } from 'preact';
 import { session } from '../../node/session.js';
 import { PageHead } from '../../parts/layout.js';
 import { Backups, Merges, Rebalance } from './jobs.js';
+import { Changes } from './changes.js';
 import { Disks, Replicas, Shards } from './holdings.js';
 import { RunningQueries } from './running-queries.js';
 
@@ -13,6 +14,7 @@ export function Page() {
     h(PageHead, { title: 'Cluster', about: `All shards, and what the node ${session.value?.node} holds and does.` }),
     h('div', { class: 'grid' }, h(Shards, null), h(Disks, null)),
     h(RunningQueries, null),
+    h(Changes, null),
     h(Replicas, null),
     h('div', { class: 'grid' }, h(Merges, null), h(Rebalance, null)),
     h(Backups, null),

@@ -105,7 +105,9 @@ async function runChosen(editor) {
   remember(text);
   await ending;
   if (
-    statements.some((statement) => /^(?:CREATE|DROP|ALTER|RENAME|ATTACH|DETACH|UNDROP|RESTORE)\b/i.test(statement.text))
+    statements.some((statement) =>
+      /^(?:CREATE|DROP|ALTER|RENAME|ATTACH|DETACH|UNDROP|RESTORE|REBUILD)\b/i.test(statement.text),
+    )
   ) {
     editor.forgetNames();
   }

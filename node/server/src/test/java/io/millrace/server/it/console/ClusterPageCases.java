@@ -40,6 +40,21 @@ final class ClusterPageCases {
         assertThat(endless.get(60, TimeUnit.SECONDS).body()).startsWith("Code: 394");
     }
 
+    void showsAndCancelsAJob() throws Exception {
+        node.run("CREATE DATABASE works",
+                "CREATE TABLE works.`<b>` ENGINE = MergeTree ORDER BY n AS SELECT number AS n FROM numbers(20000)",
+                "REBUILD TABLE works.`<b>` ORDER BY -n SETTINGS wait_for_job = 0, max_job_rows_per_second = 1");
+
+        browser.open("cluster");
+        browser.see("REBUILD works.<b>", "Reading");
+        browser.inspect("cluster-job");
+        browser.click("Cancel job");
+        browser.click("Cancel the job");
+
+        browser.see("Cancelled");
+        assertThat(node.ask("SELECT status FROM system.jobs WHERE database = 'works'")).isEqualTo("cancelled");
+    }
+
     void showsAReaderOnlyWhatIsGranted() throws Exception {
         node.run("CREATE USER watcher IDENTIFIED WITH plaintext_password BY 'pw' SETTINGS readonly = 1",
                 "GRANT SELECT ON system.disks TO watcher");

@@ -85,6 +85,11 @@ final class ConsoleIT {
     }
 
     @Test
+    void theClusterPageShowsAndCancelsAJob() throws Exception {
+        new ClusterPageCases(rig).showsAndCancelsAJob();
+    }
+
+    @Test
     void theClusterPageShowsAReaderOnlyWhatIsGranted() throws Exception {
         new ClusterPageCases(rig).showsAReaderOnlyWhatIsGranted();
     }
