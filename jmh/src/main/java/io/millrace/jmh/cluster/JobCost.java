@@ -22,12 +22,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Measures POPULATE against INSERT … SELECT, and beside ingestion. See {@code jmh/README.md}. Owned by one thread. */
+/** Measures jobs against INSERT … SELECT, and beside ingestion. See {@code jmh/README.md}. Owned by one thread. */
 public final class JobCost {
     private static final Workload WORKLOAD = Workload.GITHUB;
     private static final String TOPIC = "events";
     private static final Duration DEADLINE = Duration.ofMinutes(15);
     private static final int ROUNDS = 2;
+    /** A short job is repeated until it has given as many. */
+    private static final int HEAP_SAMPLES = 20;
+    private static final String NO_WAIT = " SETTINGS wait_for_job = 0";
+    private static final String REPROCESS = "REPROCESS VIEW filled PARTITION ALL";
+    private static final String REBUILD = "REBUILD TABLE $table ORDER BY (actor_login, created_at)";
+    private static final List<String> COPY_OF_HISTORY = List.of("CREATE TABLE filled AS history",
+            "ALTER TABLE filled ATTACH PARTITION tuple() FROM history");
 
     /** A view of {@code $source}. */
     private record Shape(String title, String engine, String query) {
@@ -42,9 +49,10 @@ public final class JobCost {
             "SELECT * FROM $source");
 
     @Command(name = "./jmh/jobs", description = """
-            One node fills a view with POPULATE, and a table with INSERT SELECT of the same rows.
+            One node runs POPULATE, REBUILD and REPROCESS, and an INSERT SELECT of the same rows.
+            It notes the memory of a job, and of one with a tenth of the rows.
             Then it reads a backlog from Kafka, alone and while a job copies that very table.
-            Last, it takes one small INSERT after the other while a job runs and ends.
+            Last, it takes one small INSERT after the other while each kind of job runs and ends.
             """)
     private static final class Options {
         @Option(names = "--count", paramLabel = "N", description = "GitHub events in the table, and in the backlog")
@@ -88,19 +96,32 @@ public final class JobCost {
         Verdicts verdicts = new Verdicts();
         var _ = ingest("history", false);
         for (Shape shape : List.of(ROLL_UP, COPY)) {
-            double inserted = Double.MAX_VALUE;
-            double populated = Double.MAX_VALUE;
-            for (int round = 0; round < ROUNDS; round++) {
-                inserted = Math.min(inserted,
-                        seconds("CREATE TABLE filled ENGINE = " + shape.engine() + " AS " + shape.of("history")));
-                populated = Math.min(populated, seconds(populate(shape, "history")));
-            }
+            String insert = "CREATE TABLE filled ENGINE = " + shape.engine() + " AS " + shape.of("history");
+            double inserted = bestSeconds(List.of(), insert);
             verdicts.add(shape.title() + ": seconds of INSERT SELECT", inserted);
-            verdicts.atMost(shape.title() + ": time of POPULATE by that", populated / inserted, 1.3);
+            verdicts.atMost(shape.title() + ": time of POPULATE by that",
+                    bestSeconds(List.of(), populate(shape, "history")) / inserted, 1.3);
+            verdicts.atMost(shape.title() + ": time of REPROCESS by that",
+                    bestSeconds(List.of(populate(shape, "history").replace("POPULATE", "")), REPROCESS) / inserted,
+                    1.3);
+            if (shape.equals(COPY)) {
+                verdicts.atMost(shape.title() + ": time of REBUILD by that",
+                        bestSeconds(COPY_OF_HISTORY, REBUILD.replace("$table", "filled")) / inserted, 1.3);
+            }
         }
+        sql.run("CREATE TABLE tenth AS history");
+        sql.run("INSERT INTO tenth SELECT * FROM history LIMIT " + rowCount / 10);
+        verdicts.atMost("memory of a job, by that with a tenth of the rows",
+                (double) peakBytes("history") / peakBytes("tenth"), 1.3);
         double alone = ingest("alone", false);
         verdicts.atLeast("rate of ingestion beside a job, by that alone", ingest("beside", true) / alone, 0.7);
-        verdicts.atMost("seconds of the slowest small INSERT during a job", slowestInsertSeconds(), 1);
+        sql.run("ALTER TABLE history RESET SETTING max_bytes_to_merge_at_max_space_in_pool");
+        for (String job : List.of(populate(ROLL_UP, "history"), REPROCESS, REBUILD.replace("$table", "history"))) {
+            verdicts.atMost(
+                    "seconds of the slowest small INSERT during "
+                            + (job.startsWith("CREATE") ? "POPULATE" : job.split(" ", 2)[0]),
+                    slowestInsertSeconds(job), 1);
+        }
         return verdicts.print();
     }
 
@@ -108,13 +129,37 @@ public final class JobCost {
         return "CREATE MATERIALIZED VIEW filled ENGINE = " + shape.engine() + " POPULATE AS " + shape.of(source);
     }
 
-    private double seconds(String fill) throws IOException, InterruptedException {
-        long startNs = System.nanoTime();
-        sql.run(fill);
-        double seconds = (System.nanoTime() - startNs) / 1e9;
-        System.err.println(Numbers.decimal(seconds) + " s: " + fill);
-        sql.run("DROP TABLE filled SYNC");
-        return seconds;
+    /** @param before are not timed */
+    private double bestSeconds(List<String> before, String fill) throws IOException, InterruptedException {
+        double best = Double.MAX_VALUE;
+        for (int round = 0; round < ROUNDS; round++) {
+            for (String statement : before) {
+                sql.run(statement);
+            }
+            long startNs = System.nanoTime();
+            sql.run(fill);
+            double seconds = (System.nanoTime() - startNs) / 1e9;
+            System.err.println(Numbers.decimal(seconds) + " s: " + fill);
+            sql.run("DROP TABLE filled SYNC");
+            best = Math.min(best, seconds);
+        }
+        return best;
+    }
+
+    /** The most heap that outlasts a full collection while a job copies the table, without merges. */
+    private long peakBytes(String source) throws IOException, InterruptedException {
+        long peak = 0;
+        for (int samples = 0; samples < HEAP_SAMPLES;) {
+            sql.run(populate(COPY, source).replace(" POPULATE",
+                    " SETTINGS max_bytes_to_merge_at_max_space_in_pool = 0 POPULATE") + NO_WAIT);
+            do {
+                peak = Math.max(peak, node.liveHeapBytes());
+                samples++;
+            } while (isJobRunning());
+            sql.run("DROP TABLE filled SYNC");
+        }
+        System.err.println(Numbers.whole(peak) + " bytes of live heap at most for " + source);
+        return peak;
     }
 
     /** Returns the steady rate. All tables but the first begin with the first one's rows. */
@@ -129,7 +174,7 @@ public final class JobCost {
             sql.run("ALTER TABLE " + table + " ATTACH PARTITION tuple() FROM history");
         }
         if (hasJob) {
-            sql.run(populate(COPY, table) + " SETTINGS wait_for_job = 0");
+            sql.run(populate(COPY, table) + NO_WAIT);
         }
         double rate = reading.read(sql, node::demandAlive, () -> count(table) - before).steadyRowsPerSecond();
         System.err.println(table + ": " + Numbers.whole(rate) + " rows/s");
@@ -142,15 +187,17 @@ public final class JobCost {
         return rate;
     }
 
-    private double slowestInsertSeconds() throws IOException, InterruptedException {
-        sql.run("ALTER TABLE history RESET SETTING max_bytes_to_merge_at_max_space_in_pool");
-        sql.run(populate(ROLL_UP, "history") + " SETTINGS wait_for_job = 0");
+    private double slowestInsertSeconds(String job) throws IOException, InterruptedException {
+        sql.run(job + NO_WAIT);
         long slowestNs = 0;
         do {
             long startNs = System.nanoTime();
             sql.run("INSERT INTO history (repo_name) VALUES ('small')");
             slowestNs = Math.max(slowestNs, System.nanoTime() - startNs);
         } while (isJobRunning());
+        if (count("system.jobs WHERE status != 'done'") > 0) {
+            throw new CommandException("a job has failed; the end of the log:\n" + node.explain());
+        }
         demandEqual(sql.numbers("SELECT sum(events) FROM filled").getFirst(), count("history"));
         return slowestNs / 1e9;
     }

@@ -9,6 +9,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -167,6 +168,18 @@ public final class FreshNode implements AutoCloseable {
 
     public ProcessUsage usage() throws IOException {
         return process.usage();
+    }
+
+    /** Makes the node collect all garbage, which stops it for a moment. */
+    public long liveHeapBytes() throws IOException, InterruptedException {
+        Process jcmd = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                Long.toString(pid()), "GC.class_histogram").redirectErrorStream(true).start();
+        String histogram = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        String lastLine = histogram.substring(histogram.lastIndexOf('\n') + 1);
+        if (jcmd.waitFor() != 0 || !lastLine.startsWith("Total")) {
+            throw new CommandException("jcmd could not measure the node's heap: " + lastLine);
+        }
+        return Long.parseLong(lastLine.substring(lastLine.lastIndexOf(' ') + 1));
     }
 
     /** Ends the node, then its ZooKeeper. */
