@@ -11,6 +11,8 @@ import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Catalogs made of statements, with UUIDs that count from 1. */
 public final class Catalogs {
@@ -23,7 +25,11 @@ public final class Catalogs {
     /** As a session in database {@code default} completes it; AS SELECT gives one column {@code x UInt8}, an expression UInt16. */
     static DdlStatement complete(Catalog catalog, String statement) {
         AtomicLong ids = new AtomicLong(catalog.tables().count());
-        return new Completion(catalog, "default", () -> new UUID(0, ids.incrementAndGet()), new ColumnTypes() {
+        Supplier<UUID> unused = () -> Stream.generate(() -> new UUID(0, ids.incrementAndGet()))
+                .filter(id -> catalog.byUuid(id).isEmpty())
+                .findFirst()
+                .orElseThrow();
+        return new Completion(catalog, "default", unused, new ColumnTypes() {
             @Override
             public List<DdlStatement.ColumnDefinition> ofQuery(Query query) {
                 return List.of(DdlStatement.ColumnDefinition.of("x", TypeName.of("UInt8")));
