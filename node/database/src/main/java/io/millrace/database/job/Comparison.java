@@ -47,7 +47,7 @@ record Comparison(JobServices shared, JobScene scene) {
     private record Question(String name, Totals.Kind kind, String sql) {}
 
     /**
-     * Also waits until the other live replicas have the shadow's parts.
+     * For a rebuild, it also waits until the other live replicas have the shadow's parts.
      *
      * @param isReplaced whether the shadow takes the place of this part
      */

@@ -26,7 +26,9 @@
  * <li>The cut, in one transaction: log that the view is filled or that table and shadow are swapped, end the job, remove cursors and
  * freeze, and demand the new catalog of all writers. From a topic, it writes every ledger at the version that equals its cursor.</li>
  * </ol>
- * After the swap, inserts feed the former table too. A rollback is steps 4 and 5 again, without a round.
+ * After the swap, inserts feed the former table too. A rollback is steps 4 and 5 again, without a round. An insert with a value that the
+ * former table cannot hold marks its cursor as broken first, and that forbids the rollback. A POPULATE that ends without its cut empties
+ * the logs whose heads still name it as their only writer.
  *
  * <p>The view of REPROCESS is live, so its cut comes first: freeze the targets, read where they and the source end, and give each a cursor
  * there. One round fills the shadows. All shards compare, and one transaction <i>seals</i> the job. Then copies of the shadows' table
