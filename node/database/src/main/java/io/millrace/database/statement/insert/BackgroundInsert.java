@@ -1,5 +1,6 @@
 package io.millrace.database.statement.insert;
 
+import io.millrace.catalog.deadletter.ViewErrorMode;
 import io.millrace.database.resource.QueryResources;
 import io.millrace.database.statement.StatementSettings;
 import io.millrace.database.table.definition.TableServices;
@@ -25,7 +26,11 @@ public final class BackgroundInsert {
     /** Close its allowance when the work is done. */
     public static QueryContext context(Query query, TableServices services, String database, QueryResources resources) {
         QueryContext server = services.contexts().get();
-        SettingValues settings = server.settings().with(StatementSettings.clauseOf(query));
+        SettingValues settings = server.settings()
+                .with(StatementSettings.clauseOf(query)
+                        .stream()
+                        .filter(setting -> !setting.name().equals(ViewErrorMode.SETTING)) // of a view, not of its query
+                        .toList());
         String zone = settings.text(FormatSetting.SESSION_TIMEZONE);
         return resources.newContext(server.principal(), settings)
                 .now(server.now())

@@ -90,6 +90,17 @@ final class ReprocessIT {
     }
 
     @Test
+    void aViewWithAnErrorModeIsReprocessed() throws Exception {
+        one().run("CREATE TABLE lenient ENGINE = MergeTree ORDER BY n AS SELECT number AS n FROM numbers(3)",
+                "CREATE MATERIALIZED VIEW lenient_mv ENGINE = MergeTree ORDER BY n AS SELECT n FROM lenient "
+                        + "SETTINGS materialized_view_error_mode = 'skip'",
+                "REPROCESS VIEW lenient_mv PARTITION ALL");
+
+        one().await("SELECT count() FROM lenient_mv", "3");
+        one().await("SELECT status FROM system.jobs WHERE table = 'lenient_mv'", "done");
+    }
+
+    @Test
     void aMendedViewAndItsRollUpsAreReplacedWhileAllNodesInsertAndRead() throws Exception {
         String view = "CREATE MATERIALIZED VIEW %s ENGINE = %s ORDER BY (writer, key) AS SELECT writer, key, %s";
         one().run("CREATE TABLE raw " + Traffic.COLUMNS + " ENGINE = MergeTree ORDER BY step",
