@@ -441,8 +441,10 @@ public final class PreparedParts implements AutoCloseable {
         }
         if (!late.isEmpty()) {
             requireStillLogged(wanted);
-            LOG.warn("Insert {} is committed, but not yet visible here after {} ms: {}", token,
-                    visibleTimeout.toMillis(), late);
+            if (deadline.isPassed()) { // else a table was closed
+                LOG.warn("Insert {} is committed, but not yet visible here after {} ms: {}", token,
+                        visibleTimeout.toMillis(), late);
+            }
         }
     }
 

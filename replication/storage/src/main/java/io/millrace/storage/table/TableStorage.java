@@ -371,6 +371,9 @@ public final class TableStorage implements AutoCloseable {
     public void close() {
         index.close();
         swap.releaseFormer();
+        if (isDropped) {
+            return; // whoever has adopted a part since discards it
+        }
         for (PartId part : List.copyOf(prepared.keySet())) {
             Prepared here = prepared.remove(part);
             if (here != null) {

@@ -3,10 +3,15 @@ package io.millrace.storage.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.part.ColumnCodec;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.part.TableColumn;
@@ -15,6 +20,7 @@ import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
 import io.millrace.storage.store.PartStore;
+import io.millrace.storage.store.StoreFailpoints;
 import io.millrace.storage.store.StoredPart;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
@@ -28,11 +34,14 @@ import io.millrace.values.type.number.NumberType;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -370,6 +379,32 @@ class TableStorageIT {
         assertThat(store.records()).isEmpty();
         assertThat(filesIn("parts")).isZero();
         assertThatThrownBy(table::snapshot).isInstanceOf(RetriableException.class);
+    }
+
+    @Test
+    void aPartThatIsPreparedWhileItsTableIsDroppedLeavesNoFile() throws Exception {
+        MemoryDisk disk = new MemoryDisk();
+        AtomicReference<Runnable> atNextRecord = new AtomicReference<>(() -> {});
+        Failpoints hook = name -> {
+            if (name.equals(StoreFailpoints.RECORD_AFTER)) {
+                atNextRecord.getAndSet(() -> {}).run();
+            }
+        };
+        try (PartStore own = PartStore.open(disk.open(), hook, InstantSource.system())) {
+            TableStorage table = TableStorage.open(own, TABLE, SMALL_LAYOUT);
+            TableStorage writer = TableStorage.open(own, TABLE, SMALL_LAYOUT);
+            StoredPart part = own.retain(writer.prepare("a", small(1, 1)).getFirst().partId()).orElseThrow();
+            writer.close();
+            table.drop();
+
+            atNextRecord.set(table::close); // the last step of the drop, which another thread makes
+            table.adopt(part, "a");
+
+            Deadline deadline = Deadline.after(Ticker.SYSTEM, Duration.ofSeconds(30));
+            assertThat(
+                    Retry.every(Duration.ofMillis(5)).await(deadline, () -> disk.partsAndPending().isEmpty(), () -> {}))
+                    .isTrue();
+        }
     }
 
     @Test
