@@ -34,6 +34,9 @@ final class StaticViewCheck {
         Objects.requireNonNull(target.constraints()).checkConstants(stored);
         target.table().checkConstants(stored);
         for (InsertPlan.View next : target.views()) {
+            if (next.former().isPresent()) {
+                continue; // a former table fails no insert
+            }
             boolean isNextStopping = stops(next, isStopping);
             // A view that skips what it fails on may be meant to fail on the rows of this one.
             try {

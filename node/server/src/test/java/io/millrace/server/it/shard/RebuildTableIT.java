@@ -167,6 +167,17 @@ final class RebuildTableIT {
     }
 
     @Test
+    void aViewCanBeMadeForATableThatFeedsItsFormerOne() throws Exception {
+        one().run("CREATE TABLE fed_late (n UInt64) ENGINE = MergeTree ORDER BY n",
+                "CREATE TABLE feeder (n UInt64) ENGINE = Null",
+                "REBUILD TABLE fed_late ORDER BY tuple()",
+                "CREATE MATERIALIZED VIEW feeder_mv TO fed_late AS SELECT n FROM feeder",
+                "INSERT INTO feeder VALUES (1)", "REBUILD TABLE fed_late ROLLBACK");
+
+        assertThat(one().ask("SELECT n FROM fed_late")).isEqualTo("1");
+    }
+
+    @Test
     void theFormerTableDropsTheRepeatsThatTheNewOneDrops() throws Exception {
         one().run("CREATE TABLE twice (n UInt8) ENGINE = MergeTree ORDER BY n");
         String former = one().ask("SELECT uuid FROM system.tables WHERE name = 'twice'");
