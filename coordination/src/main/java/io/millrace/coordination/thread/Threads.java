@@ -1,6 +1,8 @@
 package io.millrace.coordination.thread;
 
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 /** Where threads and signals come from. For any thread. */
 public interface Threads {
@@ -13,6 +15,16 @@ public interface Threads {
 
     /** A signal that waits by the same clock as these threads. */
     Signal newSignal();
+
+    /** With a thread for each core. The caller closes it. */
+    default ThreadPool newPool(String name) {
+        return new ThreadPool(name, Runtime.getRuntime().availableProcessors());
+    }
+
+    /** For the calling thread only. */
+    default RandomGenerator random() {
+        return ThreadLocalRandom.current();
+    }
 
     /** Starts a virtual thread, which costs little while it waits. It is not preempted, so long work belongs in {@link #callHeavy}. */
     default Task startLight(String name, Runnable body) {

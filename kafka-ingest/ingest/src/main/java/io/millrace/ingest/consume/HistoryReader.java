@@ -44,11 +44,18 @@ public final class HistoryReader implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final KafkaTableSettings settings;
-    private final KafkaConnection topics;
+    private final TopicIds topics;
+    private final Runnable closeTopics;
     private final Consumer<ByteBuffer, ByteBuffer> client;
 
-    /** @param reached for each of the ranges, the offset that the next batch begins at */
-    public record Batch(Block rows, List<Long> reached) {}
+    /** Of the batch that is being read. */
+    private long skippedCount;
+
+    /**
+     * @param reached      for each of the ranges, the offset that the next batch begins at
+     * @param skippedCount the broken messages that are left out
+     */
+    public record Batch(Block rows, List<Long> reached, long skippedCount) {}
 
     /** At least one message is read, however large. */
     public record Limits(long messageCount, long sizeBytes) {}
@@ -58,8 +65,18 @@ public final class HistoryReader implements AutoCloseable {
         properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10); // a fetch at the end of a log holds up the next one
         this.settings = settings;
         this.client = asking(() -> new KafkaConsumer<>(properties, new ViewDeserializer(), new ViewDeserializer()));
-        this.topics = new KafkaConnection(config, settings.group(), clientId, clientId, 1, settings.pollMaxBatch(),
-                TIMEOUT);
+        KafkaConnection connection = new KafkaConnection(config, settings.group(), clientId, clientId, 1,
+                settings.pollMaxBatch(), TIMEOUT);
+        this.topics = connection;
+        this.closeTopics = connection::close;
+    }
+
+    /** With another client than Kafka's own. */
+    public HistoryReader(KafkaTableSettings settings, Consumer<ByteBuffer, ByteBuffer> client, TopicIds topics) {
+        this.settings = settings;
+        this.client = client;
+        this.topics = topics;
+        this.closeTopics = () -> {};
     }
 
     /** The id of the Kafka cluster; empty if its brokers report none. */
@@ -109,6 +126,7 @@ public final class HistoryReader implements AutoCloseable {
             client.assign(ends.keySet());
             client.resume(ends.keySet());
             reached.forEach(client::seek);
+            skippedCount = 0;
             fill(rows, reached, ends, limits);
             // Ids never come again. So one that is the same afterwards has been the topic's all the time.
             Map<String, Optional<String>> ids = new HashMap<>();
@@ -119,7 +137,7 @@ public final class HistoryReader implements AutoCloseable {
                     throw new RetriableException("topic " + range.topic() + " was deleted");
                 }
             }
-            return new Batch(rows.build(), List.copyOf(reached.values()));
+            return new Batch(rows.build(), List.copyOf(reached.values()), skippedCount);
         });
     }
 
@@ -175,6 +193,7 @@ public final class HistoryReader implements AutoCloseable {
                                 + e.getMessage(),
                         e);
             }
+            skippedCount++;
         }
     }
 
@@ -189,8 +208,10 @@ public final class HistoryReader implements AutoCloseable {
 
     @Override
     public void close() {
-        try (topics) {
+        try {
             client.close(CloseOptions.timeout(Duration.ZERO));
+        } finally {
+            closeTopics.run();
         }
     }
 }

@@ -17,19 +17,20 @@ import io.millrace.coordination.failure.NotConnectedException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
+import io.millrace.coordination.thread.Signal;
+import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.znode.SessionState;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.SecretText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -45,7 +46,7 @@ public final class DdlApplier implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(DdlApplier.class);
     private static final int BATCH = 100;
     /** How often the log is polled without a notification, since a watch may be lost. */
-    private static final long IDLE_MS = 1000;
+    private static final Duration IDLE = Duration.ofSeconds(1);
     /** How many statements are applied between two progress reports. */
     private static final long TOLD_EVERY = 100;
 
@@ -60,7 +61,7 @@ public final class DdlApplier implements Runnable {
     private final Hooks hooks;
     private final FaultHandler faults;
     private final Failpoints failpoints;
-    private final Semaphore wakes = new Semaphore(0);
+    private final Signal wakes;
     private final Deque<Unpublished> unpublished = new ArrayDeque<>();
     private final AtomicBoolean hasNewConfiguration = new AtomicBoolean();
     private volatile boolean stopping;
@@ -84,7 +85,9 @@ public final class DdlApplier implements Runnable {
             LongSupplier lastAllowed) {}
 
     public DdlApplier(String node, DdlLog log, DdlProgress progress, CatalogHolder holder, CatalogStore store,
-            TableHost host, DdlPosition position, Hooks hooks, FaultHandler faults, Failpoints failpoints) {
+            TableHost host, DdlPosition position, Hooks hooks, Threads threads, FaultHandler faults,
+            Failpoints failpoints) {
+        this.wakes = threads.newSignal();
         this.node = node;
         this.log = log;
         this.progress = progress;
@@ -100,7 +103,7 @@ public final class DdlApplier implements Runnable {
 
     /** Makes it look at the log now. */
     public void wake() {
-        wakes.release();
+        wakes.raise();
     }
 
     /** For any thread. */
@@ -126,13 +129,12 @@ public final class DdlApplier implements Runnable {
     @Override
     public void run() {
         try {
-            while (!stopping) {
+            for (long seen = wakes.count(); !stopping; seen = wakes.count()) {
                 if (hasNewConfiguration.getAndSet(false)) {
                     host.followConfiguration();
                 }
                 if (round() == 0) {
-                    wakes.tryAcquire(IDLE_MS, TimeUnit.MILLISECONDS);
-                    wakes.drainPermits();
+                    var _ = wakes.awaitBeyond(seen, IDLE);
                 }
             }
         } catch (InterruptedException e) {

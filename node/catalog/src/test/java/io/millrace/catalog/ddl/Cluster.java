@@ -22,6 +22,7 @@ import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.memory.Transit;
 import io.millrace.coordination.memory.ZnodeCall;
+import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.ZnodeOp.CreateMode;
@@ -191,6 +192,7 @@ final class Cluster implements Ticker {
             position = new DdlPosition(holder.catalog().ddlIndex());
             applier = new DdlApplier(name, log, progress, holder, disk, tables, position,
                     new DdlApplier.Hooks(Runnable::run, _ -> {}, this::discardAbandoned, () -> Long.MAX_VALUE),
+                    Threads.PLATFORM,
                     (where, failure) -> faults.add(failure), Failpoints.NONE);
             truncation = new DdlTruncation(znodes, fence, keptStatements);
             service = new DdlService(name, log, members, new ClusterLevel(znodes), holder, tables, applier,

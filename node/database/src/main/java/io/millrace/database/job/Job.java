@@ -2,12 +2,14 @@ package io.millrace.database.job;
 
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
 import io.millrace.coordination.table.JobCursor;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.QualifiedName;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,20 +90,43 @@ record Job(UUID id, Subject subject, Terms terms, Progress progress, Optional<En
     /**
      * @param rest   the table partitions that are still to be replaced
      * @param offers by shard, for the first of them
+     * @param grown  the totals that the new rows raise
      */
-    record Sealed(List<Target> rest, Map<String, PartitionSwap.Offer> offers) {
+    record Sealed(List<Target> rest, Map<String, PartitionSwap.Offer> offers,
+            @Stored(orElse = "[]", omitDefault = true) List<String> grown) {
         Sealed with(String shard, PartitionSwap.Offer offer) {
-            return new Sealed(rest, plus(offers, shard, offer));
+            return new Sealed(rest, plus(offers, shard, offer), grown);
         }
     }
 
     /**
      * @param keptUntilMs when the former table of a rebuild is dropped
      */
-    record End(Outcome outcome, long atMs, JobCursor.Report report, int errorCode, String error, long keptUntilMs) {
-        static End done(long atMs, JobCursor.Report report, long keptUntilMs) {
-            return new End(Outcome.DONE, atMs, report, 0, "", keptUntilMs);
+    record End(Outcome outcome, long atMs, JobCursor.Report report, int errorCode, String error, long keptUntilMs,
+            @Stored(orElse = "\"\"", omitDefault = true) String warning) {
+        End(Outcome outcome, long atMs, JobCursor.Report report, int errorCode, String error, long keptUntilMs) {
+            this(outcome, atMs, report, errorCode, error, keptUntilMs, "");
         }
+    }
+
+    /** What the result may lack. Empty if nothing is known. */
+    String warning() {
+        long skipped = progress.shares().values().stream().mapToLong(TopicShare::skippedCount).sum();
+        List<String> grown = progress.sealed().map(Sealed::grown).orElse(List.of());
+        List<String> sentences = new ArrayList<>();
+        if (skipped > 0) {
+            sentences.add("Messages that could not be read are left out: " + skipped + ".");
+        }
+        if (!grown.isEmpty()) {
+            sentences.add(
+                    "The new rows have larger totals, so the comparison cannot show whether the source has lost rows: "
+                            + String.join("; ", grown) + ".");
+        }
+        return end.map(End::warning).orElse(String.join(" ", sentences));
+    }
+
+    Job done(long atMs, JobCursor.Report report, long keptUntilMs) {
+        return ended(new End(Outcome.DONE, atMs, report, 0, "", keptUntilMs, warning()));
     }
 
     Kind kind() {

@@ -78,7 +78,7 @@ record JobCut(JobServices shared, DdlService ddl) {
         }
         // The other shards have made more rounds meanwhile, and the freeze needs their newest heads.
         JobZnodes.Heads now = shared.znodes().heads(job.id(), heads.byLog().keySet());
-        String token = UUID.randomUUID().toString();
+        String token = shared.node().newUuid().toString();
         if (Step.of(job.mark(), now.marks().toList()) == Step.FREEZE
                 && shared.znodes()
                         .write(now.marking(marks -> marks.frozen(marks.cursorOf(job.mark()).orElseThrow(), token)))) {
@@ -115,7 +115,7 @@ record JobCut(JobServices shared, DdlService ddl) {
     void finishView(JobScene scene, JobCursor.Report report, List<ZnodeOp> ops) {
         Job job = scene.job();
         requireName(job, scene.catalog());
-        ZnodeOp end = shared.znodes().replacement(scene.stored(), job.ended(Job.End.done(shared.nowMs(), report, 0)));
+        ZnodeOp end = shared.znodes().replacement(scene.stored(), job.done(shared.nowMs(), report, 0));
         shared.reach(JobFailpoints.BEFORE_CUT);
         if (ddl.finishFilling(scene.catalog(), scene.view().orElseThrow(), job.fullName(),
                 Stream.concat(ops.stream(), Stream.of(end)).toList(), shared.ddlDeadline())) {

@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -49,7 +48,7 @@ record JobExplanation(JobServices shared, ShadowStatements statements,
         StatementNeeds.check(explain.statement(), scope);
         JobProposal proposal = explain.statement() instanceof DdlStatement.CreateMaterializedView view
                 ? populate.propose(view, context).orElseThrow()
-                : statements.propose(UUID.randomUUID(), (JobStatement) explain.statement(), catalog, context);
+                : statements.propose(shared.node().newUuid(), (JobStatement) explain.statement(), catalog, context);
         scope.require(JobProposal.nameOf(proposal.source(), catalog), Privilege.SELECT);
         scope.requireWhole(JobProposal.nameOf(proposal.source(), catalog));
         return call.texts(List.of("explain"),
@@ -109,8 +108,7 @@ record JobExplanation(JobServices shared, ShadowStatements statements,
 
     private String messages(TableEntry table) {
         KafkaAccess access = ((KafkaEngine) shared.engineOf(table)).access();
-        try (HistoryReader topics = new HistoryReader(access.settings(), access.config(),
-                "millrace-job-" + shared.storage().nodeName())) {
+        try (HistoryReader topics = access.newHistoryReader()) {
             List<SourceRange> held = topics.holdings();
             return "up to " + held.stream().mapToLong(range -> range.endOffsetExclusive() - range.firstOffset()).sum()
                     + " messages in " + held.size() + " topic partitions";

@@ -6,8 +6,10 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.resource.QueryResources;
+import io.millrace.database.statement.StatementSettings;
 import io.millrace.database.statement.insert.BackgroundInsert;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
@@ -24,6 +26,8 @@ import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.StringColumn;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import io.millrace.values.type.Columns;
 import java.time.Duration;
 import java.util.List;
@@ -49,6 +53,20 @@ record JobServices(LiveTables tables, CurrentCatalog catalog, QueryResources res
 
     Deadline ddlDeadline() {
         return deadline(DDL_TIMEOUT);
+    }
+
+    /** Waits until this node has applied all statements that are logged. */
+    Catalog currentCatalog(Duration timeout, QueryContext context) {
+        return Retry.doubling(Duration.ofMillis(2), Duration.ofMillis(200))
+                .call(deadline(timeout), List.of(RetriableException.class), () -> {
+                    context.checkRunning();
+                    return catalog.require();
+                }, (last, _) -> notRun(last));
+    }
+
+    static UserException notRun(RuntimeException cause) {
+        return new UserException(ErrorCode.KEEPER_EXCEPTION,
+                "The statement was not run, and may be sent again. Cause: " + cause.getMessage(), cause);
     }
 
     long nowMs() {
@@ -88,7 +106,7 @@ record JobServices(LiveTables tables, CurrentCatalog catalog, QueryResources res
 
     /** With the node's rights and the settings of the query. Close its allowance. */
     QueryContext contextOf(Query query, String database) {
-        return BackgroundInsert.context(query, tables.services(), database, resources);
+        return BackgroundInsert.context(StatementSettings.forJob(query), tables.services(), database, resources);
     }
 
     /** Runs a query whose columns are all of the type String. */

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** {@code system.jobs}, read from ZooKeeper, so that each node shows those of the whole cluster. */
 final class JobTable {
     private static final Disclosure SHOWN = Disclosure.GRANTED.rowsOfTables()
-            .quoting("exception waits_for read_rows total_rows written_rows written_bytes");
+            .quoting("exception warning waits_for read_rows total_rows written_rows written_bytes");
 
     private JobTable() {}
 
@@ -41,6 +41,7 @@ final class JobTable {
                 waits_for String
                 exception_code Int32
                 exception String
+                warning String
                 cancel_statement String
                 former_table_until Nullable(DateTime)
                 """, (sink, _) -> {
@@ -62,7 +63,7 @@ final class JobTable {
                 report.readRows(), report.totalRows(), report.writtenRows(), report.writtenBytes(),
                 job.terms().rowsPerSecond(), report.node(),
                 job.isRunning() ? waitsFor(job, report, shared, catalog) : "",
-                job.end().map(Job.End::errorCode).orElse(0), job.end().map(Job.End::error).orElse(""),
+                job.end().map(Job.End::errorCode).orElse(0), job.end().map(Job.End::error).orElse(""), job.warning(),
                 job.isRunning() && !job.progress().isSealed() ? "CANCEL JOB '" + job.id() + "'" : "",
                 job.end().filter(_ -> job.isOpen()).map(end -> time(end.keptUntilMs())).orElse(null));
     }

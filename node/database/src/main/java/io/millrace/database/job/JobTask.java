@@ -50,6 +50,18 @@ final class JobTask implements Loop.Step {
             ErrorCode.LIMIT_EXCEEDED, ErrorCode.TABLE_ALREADY_EXISTS, ErrorCode.HAVE_DEPENDENT_OBJECTS,
             ErrorCode.ALTER_OF_COLUMN_IS_FORBIDDEN);
 
+    /** These tell of a disk, a node or a service, and the job waits until they are over. */
+    private static final Set<ErrorCode> PASSING = EnumSet.of(ErrorCode.ALL_CONNECTION_TRIES_FAILED,
+            ErrorCode.ALL_REPLICAS_ARE_STALE, ErrorCode.KEEPER_EXCEPTION, ErrorCode.NETWORK_ERROR,
+            ErrorCode.NOT_ENOUGH_SPACE, ErrorCode.REPLICA_IS_NOT_IN_QUORUM, ErrorCode.S3_ERROR,
+            ErrorCode.SOCKET_TIMEOUT,
+            ErrorCode.TABLE_IS_READ_ONLY, ErrorCode.TIMEOUT_EXCEEDED, ErrorCode.TOO_FEW_LIVE_REPLICAS,
+            ErrorCode.TOO_MANY_PARTS, ErrorCode.UNKNOWN_STATUS_OF_INSERT,
+            ErrorCode.UNSATISFIED_QUORUM_FOR_PREVIOUS_WRITE,
+            ErrorCode.MEMORY_LIMIT_EXCEEDED);
+    /** Any other error fails the job when a node has met it so often without a step that worked. */
+    private static final int MOST_TRIES = 5;
+
     private final JobServices shared;
     private final JobEnding ending;
     private final UUID id;
@@ -64,6 +76,7 @@ final class JobTask implements Loop.Step {
     /** The tables whose merges know the job's cursor. */
     private final Set<TableMerges> told = new HashSet<>();
     private final List<Watch> watches = new ArrayList<>();
+    private int failedTries;
 
     /** @param followed the last catalog whose tables are open */
     JobTask(JobServices shared, DdlService ddl, UUID id, Supplier<Catalog> followed) {
@@ -131,6 +144,7 @@ final class JobTask implements Loop.Step {
                 loop.pauseFor(scene.job().progress().isSealed() ? swap.advance(scene)
                         : scene.job().kind() == Job.Kind.REPROCESS ? reprocessing.advance(scene)
                                 : scene.readsTopics() ? topicRounds.advance(scene) : logRounds.advance(scene));
+                failedTries = 0;
             } else {
                 swap.close();
                 loop.pauseFor(quickUntil.isPassed() ? INTERVAL : SOON);
@@ -142,7 +156,7 @@ final class JobTask implements Loop.Step {
             fail(loop, scene, new UserException(ErrorCode.LIMIT_EXCEEDED,
                     "A step of the job is too large for ZooKeeper: " + e.getMessage(), e));
         } catch (UserException e) {
-            if (scene.job().progress().isSealed() || !(HistoryWriter.isOfValue(e) || FINAL.contains(e.code()))) {
+            if (scene.job().progress().isSealed() || !isFinal(e)) {
                 throw waiting(loop, scene, new RetriableException(String.valueOf(asDefiner(scene, e).getMessage()), e));
             }
             fail(loop, scene, asDefiner(scene, e));
@@ -154,6 +168,11 @@ final class JobTask implements Loop.Step {
         } catch (RuntimeException e) {
             throw waiting(loop, scene, e);
         }
+    }
+
+    private boolean isFinal(UserException e) {
+        return HistoryWriter.isOfValue(e) || FINAL.contains(e.code())
+                || (!PASSING.contains(e.code()) && ++failedTries >= MOST_TRIES);
     }
 
     /** One node works in each shard. A table with one log for all shards needs only one node in all. */

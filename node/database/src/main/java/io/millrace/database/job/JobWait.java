@@ -59,6 +59,9 @@ final class JobWait {
             throw new UserException(ErrorCode.QUERY_WAS_CANCELLED,
                     undone() + ". Its job was cancelled" + (end.error().isEmpty() ? "" : ". " + end.error()));
         }
+        if (!end.warning().isEmpty()) {
+            context.notice(end.warning());
+        }
         Catalog catalog = logged.catalog().catalog();
         catalog.attached(job.fullName())
                 .stream()

@@ -187,7 +187,8 @@ final class PartitionSwap implements AutoCloseable {
                 .forEach(table -> ops.add(countMove(scene, table)));
         ops.add(shared.znodes()
                 .replacement(scene.stored(), scene.job()
-                        .with(new Job.Sealed(split(sealed.rest(), partitionsAtOnce(scene), false), Map.of()))));
+                        .with(new Job.Sealed(split(sealed.rest(), partitionsAtOnce(scene), false), Map.of(),
+                                sealed.grown()))));
         shared.reach(JobFailpoints.BEFORE_CUT);
         boolean isDone = shared.znodes().write(ops.stream());
         if (isDone) {
@@ -211,7 +212,7 @@ final class PartitionSwap implements AutoCloseable {
         Job job = scene.job();
         Catalog catalog = shared.catalog().require();
         JobZnodes.Heads heads = shared.znodes().heads(job.id(), job.paths());
-        Job done = job.ended(Job.End.done(shared.nowMs(), JobZnodes.reportOf(job, heads), 0));
+        Job done = job.done(shared.nowMs(), JobZnodes.reportOf(job, heads), 0);
         var _ = ddl.log(catalog, new ShadowStep.Drop(job.id()),
                 Stream.concat(heads.marking(marks -> marks.without(job.mark())),
                         Stream.of(shared.znodes().replacement(scene.stored(), done))).toList(),

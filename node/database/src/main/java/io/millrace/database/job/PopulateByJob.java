@@ -19,6 +19,7 @@ import io.millrace.database.statement.StatementSettings;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.database.statement.define.TableReplacement;
+import io.millrace.database.table.engine.OutboxEngine;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
@@ -102,17 +103,18 @@ record PopulateByJob(JobServices shared, LoggedDdl logged, Consumer<UUID> join,
     @Override
     public QueryResult run(DdlStatement.CreateMaterializedView written, StatementCall call) {
         QueryContext context = call.context();
+        var _ = shared.currentCatalog(logged.timeout(context), context);
         JobProposal proposal = propose(written, context).filter(_ -> takes(written, context)).orElse(null);
         if (proposal == null) {
             return inexact.run(written, call);
         }
-        SettingValues settings = context.settings().with(StatementSettings.clauseOf(written.query()));
+        SettingValues settings = context.settings().with(StatementSettings.forJob(written.query()));
         QualifiedName name = call.fullName(written.name());
         Optional<TableEntry> old = catalog().entry(name);
         if (old.isPresent() && !written.orReplace()) {
             return logged.run(named(written, name, written.uuid(), false), call); // fails, or does nothing with IF NOT EXISTS
         }
-        UUID id = Objects.requireNonNullElseGet(written.uuid(), UUID::randomUUID);
+        UUID id = Objects.requireNonNullElseGet(written.uuid(), shared.node()::newUuid);
         Job job = new Job(id, proposal.subject(),
                 Job.Terms.of(context.principal(), settings, shared.nowMs(), catalog()), Job.Progress.NONE,
                 Optional.empty());
@@ -121,7 +123,10 @@ record PopulateByJob(JobServices shared, LoggedDdl logged, Consumer<UUID> join,
         shared.reach(JobFailpoints.BEFORE_START);
         logged.runAs(named(written, name, id, true),
                 view -> named((DdlStatement.CreateMaterializedView) view, first, id, true),
-                new DdlGuard((before, step) -> checkTarget(id, old, proposal.written(), step.next(), settings),
+                new DdlGuard((_, step) -> {
+                    requireSame(proposal, written, context);
+                    checkTarget(id, old, proposal.written(), step.next(), settings);
+                },
                         _ -> true,
                         List.of(creation(job))),
                 call);
@@ -135,12 +140,19 @@ record PopulateByJob(JobServices shared, LoggedDdl logged, Consumer<UUID> join,
         return call.done();
     }
 
+    /** Another statement has perhaps come first, and a rebuild gives a table another UUID. */
+    private void requireSame(JobProposal proposal, DdlStatement.CreateMaterializedView view, QueryContext context) {
+        if (!propose(view, context).map(JobProposal::subject).equals(Optional.of(proposal.subject()))) {
+            throw new UserException(ErrorCode.ABORTED,
+                    "The tables of the view have changed just now. Nothing was done; send the statement again");
+        }
+    }
+
     private ZnodeOp creation(Job job) {
         try {
             return shared.znodes().creation(job);
         } catch (RetriableException | UnknownOutcomeException e) {
-            throw new UserException(ErrorCode.KEEPER_EXCEPTION,
-                    "The statement was not run, and may be sent again. Cause: " + e.getMessage(), e);
+            throw JobServices.notRun(e);
         }
     }
 
@@ -176,15 +188,32 @@ record PopulateByJob(JobServices shared, LoggedDdl logged, Consumer<UUID> join,
                     + ", and POPULATE would add them again. Give the new view another target, or drop the view and empty the table first");
         }
 
+        boolean isAllowed = settings.get(QuerySettings.ALLOW_POPULATE_INTO_NON_EMPTY_TABLE);
         for (TableEntry table : written) {
-            boolean isEmpty = table.kind() != TableKind.MERGE_TREE || table.isDetached() || markIfEmpty(id, table);
-            if (!isEmpty && table.name().equals(target)
-                    && !settings.get(QuerySettings.ALLOW_POPULATE_INTO_NON_EMPTY_TABLE)) {
+            boolean isEmpty = table.isDetached() || switch (table.kind()) {
+                case MERGE_TREE -> markIfEmpty(id, table);
+                case KAFKA, ICEBERG -> isAllowed || !hasOutgoingRows(table);
+                default -> true; // each node has its own rows, or they are replaced by key
+            };
+            if (!isEmpty && !isAllowed) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                        "Table " + target + " has rows, and POPULATE would add again those that came from "
+                        "Table " + JobProposal.nameOf(table, after)
+                                + (table.name().equals(target) ? "" : ", behind the target,")
+                                + " has rows, and POPULATE would add again those that came from "
                                 + ViewSources.of(view).orElseThrow() + ". Empty it first. If it has none of them, set "
                                 + QuerySettings.ALLOW_POPULATE_INTO_NON_EMPTY_TABLE + " = 1");
             }
+        }
+    }
+
+    private boolean hasOutgoingRows(TableEntry table) {
+        try {
+            return shared.engineOf(table) instanceof OutboxEngine engine
+                    && (engine.outbox().status().filter(status -> status.unsentBlocks() > 0).isPresent()
+                            || engine.hasSentRows());
+        } catch (RetriableException e) {
+            throw new UserException(ErrorCode.NETWORK_ERROR, "Cannot tell whether " + table.name()
+                    + " has rows. Nothing was done; send the statement again. Cause: " + e.getMessage(), e);
         }
     }
 

@@ -91,7 +91,7 @@ record Reprocessing(JobServices shared, LogReading log, TopicBatches topics) {
     private void freeze(JobScene scene, JobZnodes.Heads targets, JobZnodes.Heads sources) {
         Job job = scene.job();
         String node = shared.storage().nodeName();
-        String token = UUID.randomUUID().toString();
+        String token = shared.node().newUuid().toString();
         JobCursor start = JobCursor.start(job.mark(), "");
         List<ZnodeOp> ops = new ArrayList<>(
                 sources.marking(marks -> marks.with(start).withViewsSince(job.terms().ddlIndex())).toList());
@@ -161,12 +161,10 @@ record Reprocessing(JobServices shared, LogReading log, TopicBatches topics) {
                 .heads(job.id(), targetLogs(scene))
                 .marking(marks -> marks.cursorOf(job.mark()).map(cursor -> marks.with(cursor.sealed())).orElse(marks))
                 .forEach(ops::add);
+        List<Totals> all = job.progress().totals().values().stream().flatMap(List::stream).toList();
         ops.add(shared.znodes()
                 .replacement(scene.stored(),
-                        job.with(new Job.Sealed(
-                                Totals.partitionsOf(
-                                        job.progress().totals().values().stream().flatMap(List::stream).toList()),
-                                Map.of()))));
+                        job.with(new Job.Sealed(Totals.partitionsOf(all), Map.of(), Totals.grown(all)))));
         var _ = shared.znodes().write(ops.stream());
         return Duration.ZERO;
     }

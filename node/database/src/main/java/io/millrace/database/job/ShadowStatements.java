@@ -115,7 +115,7 @@ record ShadowStatements(JobServices shared, LoggedDdl logged,
 
     /** Step 1. */
     private void start(JobStatement statement, QueryContext context) {
-        UUID id = UUID.randomUUID();
+        UUID id = shared.node().newUuid();
         shared.reach(JobFailpoints.BEFORE_START);
         Job job = inPlace(context, catalog -> {
             JobProposal proposal = propose(id, statement, catalog, context);
@@ -207,8 +207,7 @@ record ShadowStatements(JobServices shared, LoggedDdl logged,
                         context.checkRunning();
                         return attempt.apply(shared.catalog().require())
                                 .orElseThrow(() -> new RetriableException("other statements keep coming first"));
-                    }, (last, _) -> new UserException(ErrorCode.KEEPER_EXCEPTION,
-                            "The statement was not run, and may be sent again. Cause: " + last.getMessage(), last));
+                    }, (last, _) -> JobServices.notRun(last));
             logged.ddl().awaitAll(logged.timeout(context));
             return result;
         } catch (UnknownOutcomeException e) {

@@ -92,7 +92,7 @@ record TableSwap(JobServices shared, DdlService ddl, UUID job) {
         long keepMs = Math.clamp(keep.toSeconds(), SHORTEST_KEEP.toSeconds(), LONGEST_KEEP.toSeconds()) * 1000;
         ops.add(shared.znodes()
                 .replacement(scene.stored(), scene.job()
-                        .ended(Job.End.done(shared.nowMs(), report, shared.nowMs() + keepMs))
+                        .done(shared.nowMs(), report, shared.nowMs() + keepMs)
                         .withLogs(Stream.of(frozen, ofShadow).flatMap(heads -> heads.byLog().keySet().stream()))));
         shared.reach(JobFailpoints.BEFORE_CUT);
         boolean isDone = ddl.log(catalog, new ShadowStep.Swap(job), ops, shared.ddlDeadline());
@@ -116,7 +116,7 @@ record TableSwap(JobServices shared, DdlService ddl, UUID job) {
         List<ZnodeOp> ops = new ArrayList<>();
         var _ = shared.shardsFor(ops);
         List<TablePath> logs = shared.logsOf(pairIn(scene.catalog()).table());
-        String token = UUID.randomUUID().toString();
+        String token = shared.node().newUuid().toString();
         Stream<ZnodeOp> freeze = shared.znodes()
                 .heads(job, logs)
                 .marking(marks -> marks.frozen(JobCursor.mirroring(job.toString()), token));

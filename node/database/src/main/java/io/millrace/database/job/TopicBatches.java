@@ -59,8 +59,7 @@ final class TopicBatches implements AutoCloseable {
         KafkaAccess access = access(scene);
         if (reader == null || !access.equals(opened)) {
             close();
-            reader = new HistoryReader(access.settings(), access.config(),
-                    "millrace-job-" + shared.storage().nodeName());
+            reader = access.newHistoryReader();
             opened = access;
         }
         return reader;
@@ -105,7 +104,8 @@ final class TopicBatches implements AutoCloseable {
         return new TopicShare(cursors, isComplete, share.isInFirstRound(), share.isNear(),
                 share.report()
                         .waiting(shared.storage().nodeName(),
-                                unowned.isEmpty() ? "" : "no consumer has taken " + unowned.getFirst() + " yet"));
+                                unowned.isEmpty() ? "" : "no consumer has taken " + unowned.getFirst() + " yet"),
+                share.skippedCount());
     }
 
     /** Claims what is new, and returns whether that was nothing. Ask just before a cut, since a topic may have got partitions. */
@@ -189,11 +189,11 @@ final class TopicBatches implements AutoCloseable {
                 cursors.set(cursors.indexOf(open.get(i)), open.get(i).at(batch.reached().get(i)));
             }
             return new Batches.Batch(batch.rows(), share.with(cursors).isBetweenRounds() ? 0 : batch.rows().rowCount(),
-                    written -> advance(scene.job().id(), share, cursors, written));
+                    written -> advance(scene.job().id(), share, cursors, batch.skippedCount(), written));
         });
     }
 
-    private Optional<ZnodeOp> advance(UUID job, TopicShare before, List<TopicShare.Cursor> next,
+    private Optional<ZnodeOp> advance(UUID job, TopicShare before, List<TopicShare.Cursor> next, long skipped,
             HistoryWriter.Written written) {
         return shared.znodes()
                 .read(job)
@@ -201,7 +201,7 @@ final class TopicBatches implements AutoCloseable {
                 .map(now -> shared.znodes()
                         .replacement(now,
                                 now.value()
-                                        .withShare(shard(), shareOf(now.value()).advanced(next, written,
+                                        .withShare(shard(), shareOf(now.value()).advanced(next, skipped, written,
                                                 shared.storage().nodeName(), batches.isRoundShort()))));
     }
 

@@ -122,7 +122,7 @@ final class TopicRounds {
         if (job.progress().hold().isEmpty() && mayMeet && shares.values().stream().allMatch(TopicShare::isNear)) {
             Map<String, TopicShare> next = new TreeMap<>(shares);
             next.replaceAll((_, share) -> share.near(false));
-            shared.znodes().tryReplace(scene.stored(), job.withShares(next, UUID.randomUUID().toString()));
+            shared.znodes().tryReplace(scene.stored(), job.withShares(next, shared.node().newUuid().toString()));
             shared.reach(JobFailpoints.AFTER_FREEZE);
             return true;
         }

@@ -1,5 +1,6 @@
 package io.millrace.database.job;
 
+import io.millrace.coordination.codec.Stored;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.table.JobCursor;
@@ -14,10 +15,11 @@ import java.util.List;
  *
  * @param isComplete every topic partition that this shard knows of is in some share
  * @param isNear     a round was short since the consumers were last held
+ * @param skippedCount the broken messages that were left out
  */
 record TopicShare(List<Cursor> cursors, boolean isComplete, boolean isInFirstRound, boolean isNear,
-        JobCursor.Report report) {
-    static final TopicShare NONE = new TopicShare(List.of(), false, true, false, JobCursor.Report.NONE);
+        JobCursor.Report report, @Stored(orElse = "0", omitDefault = true) long skippedCount) {
+    static final TopicShare NONE = new TopicShare(List.of(), false, true, false, JobCursor.Report.NONE, 0);
 
     /**
      * @param ledger the path of the consumers' ledger
@@ -77,23 +79,25 @@ record TopicShare(List<Cursor> cursors, boolean isComplete, boolean isInFirstRou
     }
 
     TopicShare with(List<Cursor> others) {
-        return new TopicShare(others, isComplete, isInFirstRound, isNear, report);
+        return new TopicShare(others, isComplete, isInFirstRound, isNear, report, skippedCount);
     }
 
     TopicShare with(JobCursor.Report newer) {
-        return new TopicShare(cursors, isComplete, isInFirstRound, isNear, newer);
+        return new TopicShare(cursors, isComplete, isInFirstRound, isNear, newer, skippedCount);
     }
 
     TopicShare near(boolean is) {
-        return new TopicShare(cursors, isComplete, isInFirstRound, is, report);
+        return new TopicShare(cursors, isComplete, isInFirstRound, is, report, skippedCount);
     }
 
     /** After a batch. The report counts offsets as rows. */
-    TopicShare advanced(List<Cursor> next, HistoryWriter.Written written, String node, boolean isRoundShort) {
+    TopicShare advanced(List<Cursor> next, long skipped, HistoryWriter.Written written, String node,
+            boolean isRoundShort) {
         long rest = with(next).restCount();
         long read = next.stream().mapToLong(cursor -> cursor.next() - cursor.first()).sum();
         return new TopicShare(next, isComplete, isInFirstRound && rest > 0, isNear || (rest == 0 && isRoundShort),
                 new JobCursor.Report(node, read, read + rest, report.writtenRows() + written.rowCount(),
-                        report.writtenBytes() + written.sizeBytes(), ""));
+                        report.writtenBytes() + written.sizeBytes(), ""),
+                skippedCount + skipped);
     }
 }

@@ -49,6 +49,10 @@ record Totals(UUID id, String table, List<Measure> measures, List<String> emptie
             return kind == Kind.SUM ? Math.abs(after) < Math.abs(before) : after > before;
         }
 
+        boolean hasGrown() {
+            return kind == Kind.SUM && before != 0 && Math.abs(after) > Math.abs(before);
+        }
+
         String text() {
             return name + " is " + text(before) + ", and would be " + text(after);
         }
@@ -67,8 +71,7 @@ record Totals(UUID id, String table, List<Measure> measures, List<String> emptie
      */
     static List<String> differences(List<Totals> all, boolean mayGrow) {
         List<String> found = new ArrayList<>();
-        all.stream()
-                .collect(Collectors.groupingBy(Totals::table, TreeMap::new, Collectors.toList()))
+        byTable(all)
                 .forEach((table, shards) -> {
                     Set<String> filled = shards.stream()
                             .flatMap(shard -> shard.filled().stream())
@@ -80,15 +83,33 @@ record Totals(UUID id, String table, List<Measure> measures, List<String> emptie
                             .sorted()
                             .forEach(partition -> found
                                     .add("partition " + partition + " of " + table + " would have no rows"));
-                    shards.stream()
-                            .flatMap(shard -> shard.measures().stream())
-                            .collect(Collectors.toMap(Measure::name, measure -> measure, Measure::plus,
-                                    LinkedHashMap::new))
-                            .values()
-                            .stream()
+                    measuresOf(shards)
                             .filter(measure -> mayGrow ? measure.hasShrunk() : measure.before() != measure.after())
                             .forEach(measure -> found.add("in " + table + ", " + measure.text()));
                 });
         return found;
+    }
+
+    /** For each table, the first total that the new rows raise. They can hide rows that the source has lost. */
+    static List<String> grown(List<Totals> all) {
+        return byTable(all).entrySet()
+                .stream()
+                .flatMap(table -> measuresOf(table.getValue()).filter(Measure::hasGrown)
+                        .limit(1)
+                        .map(measure -> "in " + table.getKey() + ", " + measure.name() + " was "
+                                + measure.text(measure.before()) + ", and is " + measure.text(measure.after())))
+                .toList();
+    }
+
+    private static Map<String, List<Totals>> byTable(List<Totals> all) {
+        return all.stream().collect(Collectors.groupingBy(Totals::table, TreeMap::new, Collectors.toList()));
+    }
+
+    private static Stream<Measure> measuresOf(List<Totals> shards) {
+        return shards.stream()
+                .flatMap(shard -> shard.measures().stream())
+                .collect(Collectors.toMap(Measure::name, measure -> measure, Measure::plus, LinkedHashMap::new))
+                .values()
+                .stream();
     }
 }

@@ -11,6 +11,7 @@ import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.database.statement.StatementSettings;
 import io.millrace.database.statement.insert.BackgroundInsert;
 import io.millrace.database.system.RefreshStatus;
 import io.millrace.database.table.distributed.RefreshShare;
@@ -58,7 +59,8 @@ final class RefreshAttempt {
         this.shared = shared;
         this.view = view;
         this.query = view.query().orElseThrow();
-        this.context = BackgroundInsert.context(query, shared.services(), view.database(), shared.resources());
+        this.context = BackgroundInsert.context(StatementSettings.clauseOf(query), shared.services(), view.database(),
+                shared.resources());
     }
 
     void cancel() {

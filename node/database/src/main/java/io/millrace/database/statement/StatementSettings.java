@@ -210,6 +210,11 @@ public final class StatementSettings {
                 .toList();
     }
 
+    /** What the clause of a view's query says about a job that runs it. */
+    public static List<Setting> forJob(Query query) {
+        return forStatement(List.of(query));
+    }
+
     public static List<Setting> clauseOf(Query query) {
         return query instanceof Query.Select select ? select.settings() : List.of();
     }

@@ -8,6 +8,8 @@ import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.meter.BlockStage;
+import io.millrace.coordination.thread.Task;
+import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.system.ShardWarning;
 import io.millrace.database.table.definition.TableServices;
@@ -377,12 +379,13 @@ public final class Consumption implements AutoCloseable {
     }
 
     private void stopAll(Departure departure) {
-        List<Thread> stops = new ArrayList<>();
+        Threads threads = services.storage().context().threads();
+        List<Task> stops = new ArrayList<>();
         for (Running r : running.values()) {
-            stops.add(Thread.ofVirtual().start(() -> r.consumer().stop(STOP_TIMEOUT, departure)));
+            stops.add(threads.startLight("kafka-stop", () -> r.consumer().stop(STOP_TIMEOUT, departure)));
         }
         running.clear();
-        for (Thread stop : stops) {
+        for (Task stop : stops) {
             try {
                 stop.join(STOP_TIMEOUT.plusSeconds(2));
             } catch (InterruptedException e) {

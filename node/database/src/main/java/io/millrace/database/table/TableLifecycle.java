@@ -89,7 +89,7 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
                 .collect(Collectors.partitioningBy(t -> t.kind() == TableKind.MERGE_TREE));
         // These take as long as they have parts, and need no other table.
         List<TableEntry> withParts = byParts.getOrDefault(true, List.of());
-        try (ThreadPool pool = new ThreadPool("open", Runtime.getRuntime().availableProcessors())) {
+        try (ThreadPool pool = services.storage().context().threads().newPool("open")) {
             pool.forEach(withParts, this::openAtStart);
         }
         byParts.getOrDefault(false, List.of()).forEach(this::openAtStart);

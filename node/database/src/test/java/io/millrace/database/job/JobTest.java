@@ -169,7 +169,7 @@ final class JobTest {
         Job.Progress progress = new Job.Progress(List.of("/tables/t/01"),
                 Map.of("01",
                         new TopicShare(List.of(new TopicShare.Cursor("/kafka/g/t/0", "id", 1, 2, 3)), true, false, true,
-                                report)),
+                                report, 0)),
                 "hold",
                 Map.of("01",
                         List.of(new Totals(new UUID(0, 5), "db.t",
@@ -178,7 +178,8 @@ final class JobTest {
                 Optional.of(new Job.Sealed(List.of(new Job.Target(new UUID(0, 5), Set.of("b"))),
                         Map.of("01", new PartitionSwap.Offer(new FenceToken("n1", 2),
                                 List.of(new PartitionSwap.Change("/tables/t/01", new UUID(0, 5), Map.of("b", 3),
-                                        List.of("entry"))))))));
+                                        List.of("entry"))))),
+                        List.of())));
         List<Job> jobs = Stream.<Job.Work> of(
                 new Job.Populate(Optional.of(new UUID(0, 2)), List.of("/tables/u/01"), true), new Job.Rebuild(60),
                 new Job.Reprocess(new UUID(0, 4), List.of(new Job.Target(new UUID(0, 5), Set.of("202603")))))

@@ -110,6 +110,13 @@ public final class IcebergEngine implements OutboxEngine {
     }
 
     @Override
+    public boolean hasSentRows() {
+        try (LakeTable lake = openLake()) {
+            return lake.readSources().hasRows();
+        }
+    }
+
+    @Override
     public void checkNewColumns(List<Field> added) {
         new IcebergDefinition(entry).checkWith(added);
     }

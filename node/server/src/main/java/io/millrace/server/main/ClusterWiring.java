@@ -1,5 +1,6 @@
 package io.millrace.server.main;
 
+import io.millrace.catalog.ddl.StoredCatalog;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.ephemeral.Ephemerals;
 import io.millrace.coordination.fence.WriterFence;

@@ -22,6 +22,7 @@ import io.millrace.coordination.oncluster.ClusterQueue;
 import io.millrace.coordination.oncluster.ClusterQueueRunner;
 import io.millrace.coordination.shard.OwnNode;
 import io.millrace.coordination.shard.Topologies;
+import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.activity.Activity;
 import io.millrace.database.activity.MeterHistory;
@@ -259,7 +260,7 @@ final class TableWiring {
                     staging.resultNow().discardAbandoned();
                 }, orders::lastDdlIndex);
         DdlApplier applier = new DdlApplier(config.nodeName(), log, progress, catalog, cluster.stored, lifecycle,
-                position, hooks, start.end(), start.failpoints());
+                position, hooks, Threads.PLATFORM, start.end(), start.failpoints());
         DdlService ddl = new DdlService(config.nodeName(), log, cluster.members, new ClusterLevel(cluster.znodes),
                 catalog, lifecycle, applier, Ticker.SYSTEM, start.end(), start.failpoints());
         staging.complete(new StagingLog(ddl, log, cluster.fence, cluster.members, catalog));

@@ -23,7 +23,11 @@ import java.util.function.Supplier;
  *
  * @param maxWait timeout for ZooKeeper, missing parts and mutations, each time
  */
-record CommandContext(ReplicaContext node, LooseFiles files, Allowance allowance, Duration maxWait) {
+record CommandContext(ReplicaContext node, Allowance allowance, Duration maxWait) {
+    LooseFiles files() {
+        return node.store().looseFiles().orElseThrow();
+    }
+
     Deadline deadline() {
         return Deadline.after(node.ticker(), maxWait);
     }
@@ -33,7 +37,7 @@ record CommandContext(ReplicaContext node, LooseFiles files, Allowance allowance
     }
 
     DetachedParts detachedOf(PartitionTable table) {
-        return new DetachedParts(files, table.replica().tableId());
+        return new DetachedParts(files(), table.replica().tableId());
     }
 
     JointCommit jointCommit(PartitionTable home, String token) {

@@ -29,7 +29,7 @@ public final class PartitionOverwrite implements AutoCloseable {
 
     /** @param maxWait timeout for ZooKeeper and for missing parts, each time */
     public PartitionOverwrite(ReplicaContext context, PartitionTable target, Allowance allowance, Duration maxWait) {
-        this.command = new CommandContext(context, context.store().looseFiles().orElseThrow(), allowance, maxWait);
+        this.command = new CommandContext(context, allowance, maxWait);
         this.target = target;
         this.handover = new Handover(command, target);
         this.copies = handover.copiesFor(target);

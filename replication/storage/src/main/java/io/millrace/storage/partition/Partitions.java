@@ -20,7 +20,7 @@ public final class Partitions {
 
     /** Waits for the table's command lock, resolves what an earlier command left, and runs the command. */
     public void run(PartitionTable table, Allowance allowance, Duration maxWait, Consumer<PartitionChanges> work) {
-        CommandContext command = new CommandContext(context, context.store().looseFiles().orElseThrow(), allowance,
+        CommandContext command = new CommandContext(context, allowance,
                 maxWait);
         UUID tableId = table.replica().tableId();
         command.repeat(() -> {

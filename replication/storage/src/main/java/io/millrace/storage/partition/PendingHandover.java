@@ -41,7 +41,7 @@ public final class PendingHandover implements AutoCloseable {
 
     /** @param replaced the table partitions of the target whose rows go, also if no others come */
     public PendingHandover(ReplicaContext node, PartitionTable target, Set<String> replaced, Allowance allowance) {
-        this.command = new CommandContext(node, node.store().looseFiles().orElseThrow(), allowance, TIMEOUT);
+        this.command = new CommandContext(node, allowance, TIMEOUT);
         this.target = target;
         this.replaced = new TreeSet<>(replaced);
         this.handover = new Handover(command, target);

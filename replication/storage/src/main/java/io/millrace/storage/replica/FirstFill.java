@@ -11,6 +11,8 @@ import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
@@ -35,6 +37,8 @@ public final class FirstFill {
     private final FetchQueue fetches;
     private final MetaSpace space;
     private final String key;
+    /** Keeps the two flags and the key of a hidden table in step. */
+    private final Lock showing = new ReentrantLock();
     private volatile Stage stage;
     private long joinedAtIndex;
     private volatile boolean isHidden;
@@ -111,25 +115,38 @@ public final class FirstFill {
     }
 
     /** No query reads the table for now. So none has seen how far this replica lags. */
-    public synchronized void hide() {
-        isBeingShown = false;
-        if (!isHidden) {
-            space.put(key + HIDDEN, new byte[1]);
-            isHidden = true;
-        }
+    public void hide() {
+        changeShowing(() -> {
+            isBeingShown = false;
+            if (!isHidden) {
+                space.put(key + HIDDEN, new byte[1]);
+                isHidden = true;
+            }
+        });
     }
 
     /** If the table was hidden, queries wait until this replica has all that the log has now. */
-    public synchronized void show() {
-        isBeingShown = isHidden;
+    public void show() {
+        changeShowing(() -> isBeingShown = isHidden);
     }
 
-    private synchronized void finishShowing(long endOfLog) {
-        if (isBeingShown) {
-            refill(endOfLog);
-            space.delete(key + HIDDEN);
-            isHidden = false;
-            isBeingShown = false;
+    private void finishShowing(long endOfLog) {
+        changeShowing(() -> {
+            if (isBeingShown) {
+                refill(endOfLog);
+                space.delete(key + HIDDEN);
+                isHidden = false;
+                isBeingShown = false;
+            }
+        });
+    }
+
+    private void changeShowing(Runnable change) {
+        showing.lock();
+        try {
+            change.run();
+        } finally {
+            showing.unlock();
         }
     }
 

@@ -15,6 +15,7 @@ import io.millrace.coordination.znode.Znodes;
 import io.millrace.storage.store.PartStore;
 import io.millrace.storage.transfer.PartTransfers;
 import java.time.InstantSource;
+import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
@@ -33,5 +34,11 @@ public record ReplicaContext(PartStore store, Znodes znodes, WriterFence fence, 
             InstantSource clock, Supplier<PartId> partIds, Failpoints failpoints, FaultHandler faults) {
         this(store, znodes, fence, committer, ephemerals, members, transfers, ticker, threads, clock, partIds,
                 failpoints, faults, new ReplicaMeters(Meters.NONE), new Loops(threads, clock, faults));
+    }
+
+    /** A random one, of version 4. */
+    public UUID newUuid() {
+        PartId bits = partIds.get();
+        return new UUID((bits.high() & ~0xF000L) | 0x4000L, (bits.low() >>> 2) | Long.MIN_VALUE);
     }
 }

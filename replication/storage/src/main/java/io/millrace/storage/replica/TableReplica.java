@@ -523,7 +523,7 @@ public final class TableReplica {
     }
 
     /** A deadline that starts now. */
-    Deadline deadline(Duration timeout) {
+    public Deadline deadline(Duration timeout) {
         return Deadline.after(context.ticker(), timeout);
     }
 }

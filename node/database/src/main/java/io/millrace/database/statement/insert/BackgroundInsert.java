@@ -1,8 +1,6 @@
 package io.millrace.database.statement.insert;
 
-import io.millrace.catalog.deadletter.ViewErrorMode;
 import io.millrace.database.resource.QueryResources;
-import io.millrace.database.statement.StatementSettings;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.insert.TableWriter;
 import io.millrace.sql.execution.SelectExecutor;
@@ -10,6 +8,7 @@ import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
@@ -17,6 +16,7 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.type.Block;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** The steps of INSERT SELECT for a stored query that no client sends. Its SETTINGS count for all of the work. */
@@ -24,13 +24,10 @@ public final class BackgroundInsert {
     private BackgroundInsert() {}
 
     /** Close its allowance when the work is done. */
-    public static QueryContext context(Query query, TableServices services, String database, QueryResources resources) {
+    public static QueryContext context(List<Setting> clause, TableServices services, String database,
+            QueryResources resources) {
         QueryContext server = services.contexts().get();
-        SettingValues settings = server.settings()
-                .with(StatementSettings.clauseOf(query)
-                        .stream()
-                        .filter(setting -> !setting.name().equals(ViewErrorMode.SETTING)) // of a view, not of its query
-                        .toList());
+        SettingValues settings = server.settings().with(clause);
         String zone = settings.text(FormatSetting.SESSION_TIMEZONE);
         return resources.newContext(server.principal(), settings)
                 .now(server.now())

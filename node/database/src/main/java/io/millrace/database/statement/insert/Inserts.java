@@ -174,7 +174,9 @@ public final class Inserts implements StatementTask<Statement.Insert> {
             return new AsyncWriter(queues, table, settings, options, changed -> writer(table, changed, settings));
         }
         queues.flushAnswered(table);
-        return FileInsert.around(writer(table, options, settings), table, server, settings);
+        TableWriter writer = writer(table, options, settings);
+        writer.setNotices(context::notice);
+        return FileInsert.around(writer, table, server, settings);
     }
 
     private TableWriter writer(TableEntry table, TableWriter.Options options, SettingValues settings) {

@@ -38,6 +38,10 @@ public interface KafkaSetup {
         return new CommitBudget(CommitBudget.commitsPerSecondFor(1));
     }
 
+    default ReadingClients clients() {
+        return ReadingClients.KAFKA;
+    }
+
     default boolean hasViews(TableEntry table) {
         return false;
     }

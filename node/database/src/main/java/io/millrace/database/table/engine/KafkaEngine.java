@@ -3,7 +3,6 @@ package io.millrace.database.table.engine;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.SourceRange;
-import io.millrace.coordination.thread.Threads;
 import io.millrace.database.system.OutboxStatus;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.KafkaServices;
@@ -41,14 +40,13 @@ import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.UUID;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -148,15 +146,20 @@ public final class KafkaEngine implements OutboxEngine {
         ReplicaContext node = services.storage().context();
         KafkaServices kafka = services.kafka();
         FormatSettings formats = services.server().formats();
-        return new KafkaTableConsumer(
-                new KafkaTableConsumer.Identity(node.fence().node(), node.fence().instanceId(), entry.database(),
-                        entry.name().name(), access().columns()),
-                settings(), access().config(), sink,
-                new KafkaTableConsumer.Environment(kafka.ledgers(),
-                        formats.withSchemas(formats.schemas().withoutWaiting()), Tuning.DEFAULT, Threads.PLATFORM,
-                        node.ticker(), InstantSource.system(), RandomGenerator.getDefault(), node.failpoints(),
-                        kafka.meters(), kafka.setup().memory(), shards, node.store().pool(),
-                        ConsumerMemory.blockBytesFor(Runtime.getRuntime().maxMemory()), kafka.setup().commits()));
+        return kafka.setup()
+                .clients()
+                .consumer(
+                        new KafkaTableConsumer.Identity(node.fence().node(), node.fence().instanceId(),
+                                entry.database(),
+                                entry.name().name(), access().columns()),
+                        settings(), access().config(), sink,
+                        new KafkaTableConsumer.Environment(kafka.ledgers(),
+                                formats.withSchemas(formats.schemas().withoutWaiting()), Tuning.DEFAULT, node.threads(),
+                                node.ticker(), node.clock(), new SplittableRandom(node.threads().random().nextLong()),
+                                node.failpoints(),
+                                kafka.meters(), kafka.setup().memory(), shards, node.store().pool(),
+                                ConsumerMemory.blockBytesFor(Runtime.getRuntime().maxMemory()),
+                                kafka.setup().commits()));
     }
 
     @Override
@@ -185,6 +188,11 @@ public final class KafkaEngine implements OutboxEngine {
     @Override
     public OutboxDestination destination() {
         return access();
+    }
+
+    @Override
+    public boolean hasSentRows() {
+        return !access().ends(KafkaAccess.ANSWER_TIMEOUT).isEmpty();
     }
 
     @Override

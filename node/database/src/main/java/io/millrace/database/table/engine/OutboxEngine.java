@@ -1,5 +1,6 @@
 package io.millrace.database.table.engine;
 
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.database.table.outbox.OutboxDestination;
 import io.millrace.storage.part.TableLayout;
@@ -15,6 +16,13 @@ public non-sealed interface OutboxEngine extends TableEngine {
 
     /** The engine need not be open. */
     TableLayout outboxLayout();
+
+    /**
+     * Asks the destination of an open engine whether it has got rows, from any writer.
+     *
+     * @throws RetriableException it does not answer
+     */
+    boolean hasSentRows();
 
     /** Empty for other engines. */
     static Optional<Outbox> outboxOf(TableEngine open) {

@@ -74,7 +74,8 @@ public record HistoryWriter(String job, InsertPlan plan, Map<UUID, Redirect> red
         PreparedWrites.Rules rules = new PreparedWrites.Rules(0,
                 profile.settings().get(QuerySettings.OPTIMIZE_ON_INSERT),
                 () -> InsertLimits.of(profile.settings()), Stream::empty, job);
-        try (PreparedWrites writes = new PreparedWrites(UUID.randomUUID().toString(), routed, List.of(),
+        try (PreparedWrites writes = new PreparedWrites(shards.storage().context().newUuid().toString(), routed,
+                List.of(),
                 (_, _) -> Optional.empty(), rules, shards)) {
             writes.alsoGuardBy(progress.apply(written));
             var _ = writes.commit(List.of());

@@ -46,6 +46,10 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
         views = List.copyOf(views);
     }
 
+    boolean hasFilledView() {
+        return views.stream().anyMatch(view -> view.isFilled() || view.target().hasFilledView());
+    }
+
     /**
      * A materialized view and what its rows go into.
      *

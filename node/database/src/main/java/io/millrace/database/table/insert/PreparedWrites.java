@@ -36,7 +36,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -120,7 +119,7 @@ final class PreparedWrites implements PreparedInsert {
     /** More rows for the own tables of an insert that is committed. */
     private PreparedWrites(PreparedWrites first, OutboxWrites outboxes, List<InsertTarget> targets) {
         StorageServices storage = first.shards.storage();
-        String token = UUID.randomUUID().toString();
+        String token = storage.context().newUuid().toString();
         this.shards = first.shards;
         this.rules = first.rules;
         this.outboxes = outboxes;

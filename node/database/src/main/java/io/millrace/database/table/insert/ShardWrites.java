@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,7 +68,7 @@ public final class ShardWrites {
 
     /** The plan for one block whose split never has to be reproduced. */
     InsertPlan route(InsertPlan plan, ShardChoice choice) {
-        return plan.splitBy(router.splitter(choice, ThreadLocalRandom.current().nextLong()));
+        return plan.splitBy(router.splitter(choice, storage.context().threads().random().nextLong()));
     }
 
     /** Refreshes the placements, for a writer that cannot route its rows again and so must not use stale ones. */

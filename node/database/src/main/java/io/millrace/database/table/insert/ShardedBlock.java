@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -62,7 +61,8 @@ final class ShardedBlock {
         this.shards = shards;
         this.ownShard = shards.storage().macros().shard();
         Optional<Route> instead = isFromKafka ? topology().filter(now -> !takesRows(now, ownShard, false))
-                .map(now -> shards.router().anyShard(now, ThreadLocalRandom.current().nextLong())) : Optional.empty();
+                .map(now -> shards.router().anyShard(now, shards.storage().context().threads().random().nextLong()))
+                : Optional.empty();
         for (Routed each : routed) {
             TableEntry table = each.table().entry();
             Route route = instead.isPresent() && each.route() instanceof Route.Direct && !KeyedTables.isKeyed(table)

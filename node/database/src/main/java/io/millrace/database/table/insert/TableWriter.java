@@ -75,6 +75,7 @@ public final class TableWriter implements InsertWriter {
     private ShardChoice shardChoice = ShardChoice.BY_KEY;
     private UnaryOperator<UserException> shown = UnaryOperator.identity();
     private Consumer<List<UUID>> beforeCommit = _ -> {};
+    private Consumer<String> notices = _ -> {};
 
     /**
      * How to insert.
@@ -242,7 +243,8 @@ public final class TableWriter implements InsertWriter {
     private Optional<StaleBlockException> tryCommit(List<InsertPlan.Routed> routed,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
         boolean isCommitted = false;
-        try (PreparedWrites insert = prepare(UUID.randomUUID() + tokenEnding, routed, hashes, optimize)) {
+        try (PreparedWrites insert = prepare(shards.storage().context().newUuid() + tokenEnding, routed, hashes,
+                optimize)) {
             CommitOutcome outcome = commit(insert);
             isCommitted = true;
             hasMetOtherRows = outcome.targets()
@@ -253,6 +255,7 @@ public final class TableWriter implements InsertWriter {
             if (hasMetOtherRows) {
                 return Optional.empty();
             }
+            warnOfFilledViews(outcome);
             insert.prepareDropped(outcome).ifPresent(dropped -> {
                 try (dropped) {
                     dropped.awaitSent(commit(dropped));
@@ -280,6 +283,20 @@ public final class TableWriter implements InsertWriter {
                             + " each shard, table and partition. Insert into fewer partitions at a time. Cause: "
                             + e.getMessage(),
                     e);
+        }
+    }
+
+    /** {@link RepeatedBlocks} cannot tell whether the job has read the dropped rows. */
+    private void warnOfFilledViews(CommitOutcome outcome) {
+        if (outcome instanceof CommitOutcome.Committed && plan.hasFilledView() && outcome.targets()
+                .stream()
+                .anyMatch(result -> result instanceof TargetResult.AlreadyThere there
+                        && !there.droppedPartitions().isEmpty())) {
+            String text = "A block was inserted into " + definition.fullName()
+                    + " before, and some of its rows were dropped since."
+                    + " A view that POPULATE has filled has got all of it again. REPROCESS VIEW mends that view.";
+            LOG.warn("{}", text);
+            notices.accept(text);
         }
     }
 
@@ -314,7 +331,7 @@ public final class TableWriter implements InsertWriter {
     /** Inserts the rows of one table partition again, with a hash of their own. */
     private void commitDropped(Stream<InsertPlan.Routed> routed, String partition,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
-        try (PreparedWrites insert = prepare(UUID.randomUUID().toString(),
+        try (PreparedWrites insert = prepare(shards.storage().context().newUuid().toString(),
                 routed.flatMap(each -> each.in(Set.of(partition)).stream()).toList(),
                 hashes.andThen(whole -> whole.map(hash -> InsertTarget.hashOf(hash, partition))), optimize)) {
             var _ = commit(insert);
@@ -437,6 +454,11 @@ public final class TableWriter implements InsertWriter {
     /** Without this, the errors of all views are thrown as they are. */
     public void setViewErrors(ViewErrors errors) {
         shown = errors::shown;
+    }
+
+    /** Without this, only the log has them. */
+    public void setNotices(Consumer<String> reader) {
+        notices = reader;
     }
 
     public void setShardChoice(ShardChoice choice) {

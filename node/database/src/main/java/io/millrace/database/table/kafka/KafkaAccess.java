@@ -14,6 +14,7 @@ import io.millrace.database.table.outbox.OutboxQueue;
 import io.millrace.database.table.outbox.OutboxRules;
 import io.millrace.database.table.outbox.OutboxSender;
 import io.millrace.database.table.outbox.topic.TopicSender;
+import io.millrace.ingest.consume.HistoryReader;
 import io.millrace.ingest.consume.KafkaTableReader;
 import io.millrace.ingest.produce.KafkaInsert;
 import io.millrace.ingest.produce.KafkaTableProducer;
@@ -56,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  * client is made at the first INSERT. Any thread; closed with the table.
  */
 public final class KafkaAccess implements OutboxDestination, AutoCloseable {
-    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
+    public static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
 
     private final TableEntry entry;
     private final String table;
@@ -209,6 +210,11 @@ public final class KafkaAccess implements OutboxDestination, AutoCloseable {
             brokers = new KafkaConnection(config, settings.group(), client, client, 1, 1, ANSWER_TIMEOUT);
         }
         return brokers;
+    }
+
+    /** The caller closes it. */
+    public HistoryReader newHistoryReader() {
+        return kafka.setup().clients().historyReader(settings, config, "millrace-job-" + node.fence().node());
     }
 
     /** Moves the group's positions, whichever node consumes them. */

@@ -3,7 +3,6 @@ package io.millrace.database.table.mergetree;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
-import io.millrace.coordination.time.Ticker;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
@@ -30,7 +29,7 @@ final class FillGate {
      * @throws UserException ALL_REPLICAS_ARE_STALE (369)
      */
     static PartSnapshot snapshot(MergeTreeSource table, ScanRequest request, QueryContext context) {
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
+        Deadline deadline = table.replica().deadline(TIMEOUT);
         Retry retry = Retry.doubling(Duration.ofMillis(1), Duration.ofMillis(50));
         BooleanSupplier isReadable = () -> table.replica().firstFill().isReadableButForAbsentParts();
         if (!retry.await(deadline, isReadable, context::checkRunning)) {

@@ -38,7 +38,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -235,7 +234,7 @@ public final class ShardReads implements ClusterTables {
         NodeInfo self = initiator.self();
         ReplicaOrder order = new ReplicaOrder(self.name(), settings,
                 node -> health().errors(node) + health().slowdowns(node), turns.getAndIncrement(),
-                ThreadLocalRandom.current());
+                storage.context().threads().random());
         return shards.stream().map(shard -> {
             Map<String, NodeInfo> running = new LinkedHashMap<>();
             for (ShardNode node : shard.nodes()) {

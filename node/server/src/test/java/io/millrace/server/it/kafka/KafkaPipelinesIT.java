@@ -359,6 +359,9 @@ final class KafkaPipelinesIT {
                 "CREATE MATERIALIZED VIEW out TO q POPULATE AS SELECT n FROM t", "INSERT INTO t VALUES (1)");
 
         await("SELECT n FROM back ORDER BY at", "2\n3\n1");
+        run("DROP VIEW back");
+        assertThat(answer("CREATE MATERIALIZED VIEW again TO q POPULATE AS SELECT n FROM t")).contains("Code: 36",
+                ".q has rows");
     }
 
     private static String[] statements(String section) throws IOException {

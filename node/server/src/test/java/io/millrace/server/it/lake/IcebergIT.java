@@ -96,6 +96,19 @@ final class IcebergIT {
     }
 
     @Test
+    void aLakeGetsTheHistoryOfATableOnce() throws Exception {
+        String populate = "CREATE MATERIALIZED VIEW to_lake TO filled POPULATE AS SELECT id FROM history";
+        node.run(
+                "CREATE TABLE history ENGINE = MergeTree ORDER BY id AS SELECT toInt64(number) AS id FROM numbers(1000)",
+                "CREATE TABLE filled (id Int64) ENGINE = IcebergLocal('filled')", populate,
+                "INSERT INTO history VALUES (1000)", "SYSTEM FLUSH OUTBOX filled", "DROP VIEW to_lake");
+
+        assertThat(node.ask(populate)).contains("Code: 36", "default.filled has rows");
+        assertThat(node.ask("SELECT count(), uniqExact(id) FROM file('filled/data/**/*.parquet')"))
+                .isEqualTo("1001\t1001");
+    }
+
+    @Test
     void aBucketTakesRowsAndWrongKeysAreRefusedAtOnce() throws Exception {
         try (SeaweedFs s3 = new SeaweedFs(dir.resolve("s3"))) {
             String engine = "IcebergS3('" + s3.url("lake") + "', '" + SeaweedFs.KEY + "', '%s')";

@@ -193,6 +193,44 @@ final class PopulateIT {
     }
 
     @Test
+    void aRepeatOfAPartlyDroppedBlockSaysThatTheViewGetsItAgain() throws Exception {
+        String insert = "INSERT INTO halved VALUES (1), (2)";
+        one().run("CREATE TABLE halved (n UInt64) ENGINE = ReplicatedMergeTree PARTITION BY n ORDER BY n", insert,
+                "CREATE MATERIALIZED VIEW halved_mv ENGINE = ReplicatedMergeTree ORDER BY n POPULATE AS SELECT n FROM halved",
+                "ALTER TABLE halved DROP PARTITION 2");
+
+        assertThat(one().send("", insert).headers().allValues("X-Millrace-Notice"))
+                .anyMatch(notice -> notice.contains("has got all of it again"));
+        assertThat(one().send("", insert).headers().allValues("X-Millrace-Notice")).isEmpty();
+        one().run("REPROCESS VIEW halved_mv PARTITION ALL SETTINGS compare_before_swap = 0");
+        assertThat(ask("arraySort(groupArray(n))", "halved_mv")).isEqualTo("[1,2]");
+    }
+
+    @Test
+    void theQueryOfAViewMayHaveSettingsThatNoStatementTakes() throws Exception {
+        one().run("CREATE TABLE lenient ENGINE = MergeTree ORDER BY n AS SELECT number AS n FROM numbers(3)",
+                "CREATE MATERIALIZED VIEW lenient_mv ENGINE = MergeTree ORDER BY n POPULATE AS SELECT n FROM lenient "
+                        + "SETTINGS materialized_view_error_mode = 'skip', max_job_rows_per_second = 77");
+
+        assertThat(ask("count()", "lenient_mv")).isEqualTo("3");
+        assertThat(one().ask("SELECT max_rows_per_second FROM system.jobs WHERE table = 'lenient_mv'")).isEqualTo("77");
+    }
+
+    @Test
+    void anErrorThatStaysEndsTheJob() throws Exception {
+        createSource("picked");
+        one().run("CREATE TABLE wide ENGINE = MergeTree ORDER BY n AS SELECT number AS n FROM numbers(1000000)");
+        assertThat(one().ask("wait_for_job=0&max_job_rows_per_second=8192",
+                "CREATE MATERIALIZED VIEW wide_mv ENGINE = MergeTree ORDER BY n POPULATE AS"
+                        + " SELECT n FROM wide WHERE n IN (SELECT n FROM picked SETTINGS max_rows_to_read = 2)"))
+                .isEmpty();
+
+        one().run("INSERT INTO picked VALUES (1), (2), (3)");
+
+        one().await("SELECT status, exception_code FROM system.jobs WHERE table = 'wide_mv'", "failed\t158");
+    }
+
+    @Test
     void aRunningJobShowsItselfRefusesChangesAndCanBeCancelled() throws Exception {
         createSource("held");
         one().run("INSERT INTO held SELECT number FROM numbers(20000)",
@@ -323,6 +361,11 @@ final class PopulateIT {
                 .contains("cycle");
         assertThat(one().ask(allowed, "CREATE OR REPLACE" + view)).contains("Code: 36", "already has the rows of view");
         assertThat(ask("arraySort(groupArray(n))", "twice_to")).isEqualTo("[1,2]");
+
+        one().run(
+                "CREATE MATERIALIZED VIEW twice_sum ENGINE = SummingMergeTree ORDER BY tuple() POPULATE AS SELECT n FROM twice_to",
+                "DROP VIEW twice_mv", "TRUNCATE TABLE twice_to ON CLUSTER default FORMAT Null");
+        assertThat(one().ask("CREATE" + view)).contains("Code: 36", "default.twice_sum, behind the target, has rows");
     }
 
     @Test

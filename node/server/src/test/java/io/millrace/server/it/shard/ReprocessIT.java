@@ -182,6 +182,20 @@ final class ReprocessIT {
     }
 
     @Test
+    void aQueryThatAddsRowsIsToldThatItCanHideALoss() throws Exception {
+        one().run("CREATE TABLE few " + DAYS, "CREATE TABLE many " + DAYS,
+                "CREATE MATERIALIZED VIEW many_mv TO many AS SELECT * FROM few", "INSERT INTO few" + ROWS);
+        String statement = "REPROCESS VIEW many_mv PARTITION ALL";
+        assertThat(one().send("", statement).headers().allValues("X-Millrace-Notice")).isEmpty();
+        one().run("DELETE FROM few WHERE n = 2",
+                "ALTER TABLE many_mv MODIFY QUERY SELECT day, n FROM few ARRAY JOIN [1, 2] AS copy");
+
+        assertThat(one().send("", statement).headers().allValues("X-Millrace-Notice")).singleElement()
+                .asString()
+                .contains("cannot show whether the source has lost rows", "the number of rows was 3, and is 4");
+    }
+
+    @Test
     void aRunningJobKeepsItsTablesAndCanBeCancelled() throws Exception {
         one().run("CREATE TABLE from_t " + DAYS, "CREATE TABLE to_t " + DAYS,
                 "CREATE MATERIALIZED VIEW held TO to_t AS SELECT * FROM from_t",
@@ -250,5 +264,7 @@ final class ReprocessIT {
         assertThat(one().ask(populate)).contains("Code: 117", "offset 2 of worn-1");
         one().run("ALTER TABLE worn MODIFY SETTING kafka_skip_broken_messages = 1", populate);
         one().await(all("count()", "worn_rest"), "7");
+        assertThat(one().ask("SELECT warning FROM system.jobs WHERE table = 'worn_rest' AND status = 'done'"))
+                .isEqualTo("Messages that could not be read are left out: 1.");
     }
 }

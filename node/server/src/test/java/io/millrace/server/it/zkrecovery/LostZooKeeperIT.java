@@ -135,6 +135,31 @@ final class LostZooKeeperIT {
         }
     }
 
+    @Test
+    void aRecoveryEndsTheJobsAndKeepsTheirTables() throws Exception {
+        try (TestNode a = start("a")) {
+            for (String table : List.of("rebuilt", "rebuilding", "source")) {
+                a.run("CREATE TABLE " + table + " ORDER BY k AS SELECT number AS k FROM numbers(20000)");
+            }
+            String slow = " SETTINGS wait_for_job = 0, max_job_rows_per_second = 1";
+            a.run("REBUILD TABLE rebuilt ORDER BY -k", "REBUILD TABLE rebuilding ORDER BY -k" + slow,
+                    "CREATE MATERIALIZED VIEW filling ORDER BY k POPULATE AS SELECT k FROM source" + slow);
+            a.await("SELECT count() FROM system.jobs WHERE status = 'running' AND read_rows > 0", "2");
+            zooKeeper.empty();
+            awaitReadiness(a, "rescue mode");
+
+            AdminRun.of(a, "recover", "--apply").expect(0, "ZooKeeper is rebuilt.");
+
+            a.await("SELECT table, status, exception LIKE 'ZooKeeper has lost%' FROM system.jobs ORDER BY table",
+                    "filling\tfailed\t1\nrebuilding\tfailed\t1\nrebuilt\tfailed\t1");
+            a.await("SELECT name, sorting_key, total_rows FROM system.tables WHERE database = 'default' ORDER BY name",
+                    "rebuilding\tk\t20000\nrebuilt\t-k\t20000\nsource\tk\t20000");
+            a.await("SELECT count(former_table_until) FROM system.jobs", "0");
+            a.await("REBUILD TABLE rebuilding ORDER BY -k", "");
+            assertThat(a.ask("SELECT count(), uniqExact(k) FROM rebuilding")).isEqualTo("20000\t20000");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anOlderCopyIsNoticedEvenAfterAnotherNodeHasWrittenToIt(boolean isOfEarlierRelease) throws Exception {

@@ -1,7 +1,5 @@
-package io.millrace.server.main;
+package io.millrace.catalog.ddl;
 
-import io.millrace.catalog.ddl.CatalogRecords;
-import io.millrace.catalog.ddl.CatalogStore;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.CatalogCodec;
 import io.millrace.catalog.definition.DroppedTable;
@@ -11,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The catalog in the node's store. */
-final class StoredCatalog implements CatalogStore {
+public final class StoredCatalog implements CatalogStore {
 
     /** Holds a catalog that has only dropped tables. */
     private static final String DROPS_KEY = "unfinished-drops";
@@ -19,7 +17,7 @@ final class StoredCatalog implements CatalogStore {
     private final MetaSpace space;
     private final CatalogRecords records;
 
-    StoredCatalog(MetaSpace space) {
+    public StoredCatalog(MetaSpace space) {
         this.records = new CatalogRecords(space);
         this.space = space;
     }
