@@ -23,7 +23,7 @@
     <!-- For the simulation, and only for it; ArchitectureTest watches. -->
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-ingest</artifactId>
+      <artifactId>millrace-database</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

@@ -88,7 +88,7 @@ final class Auditor {
         Map<TableModel, Set<String>> deletedHashes = new LinkedHashMap<>();
         for (int i = 0; i < ops.size(); i++) {
             String path = paths.get(i);
-            if (path.startsWith("/kafka/")) {
+            if (path.startsWith("/kafka/" + Tables.GROUP)) {
                 ledger(ops.get(i), path, advances);
                 continue;
             }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class Batch {
     /** Fewer runs need not meet every fault. */
     static final long RUNS_FOR_ALL_FAULTS = 2_000;
+    private static final long RUNS_FOR_ALL_JOB_STEPS = 100;
     private static final int FAILURES_TOLD = 10;
 
     private final AtomicLong next;
@@ -121,7 +122,13 @@ public final class Batch {
     /** Faults and failpoints that a batch of this size must have met, and did not. */
     synchronized List<String> missed() {
         List<String> missed = new ArrayList<>();
-        if (runs >= RUNS_FOR_ALL_FAULTS && theme == null) {
+        if (size == Plan.Size.JOBS) {
+            KnownFailpoints.ofJobs()
+                    .stream()
+                    .flatMap(name -> FaultCounts.AT_JOB_STEPS.stream().map(kind -> name + " with " + kind))
+                    .filter(blow -> runs >= RUNS_FOR_ALL_JOB_STEPS && !counts.failpoints().containsKey(blow))
+                    .forEach(blow -> missed.add("failpoint " + blow + " was never reached"));
+        } else if (runs >= RUNS_FOR_ALL_FAULTS && theme == null) {
             counts.never().forEach(kind -> missed.add("fault " + kind + " never happened"));
             KnownFailpoints.names()
                     .stream()

@@ -9,6 +9,9 @@ import java.util.Set;
 
 /** How often what happened. One thread; batches add up those of their threads. */
 final class FaultCounts {
+    static final List<FaultKind> AT_JOB_STEPS = List.of(FaultKind.KILL_AT_FAILPOINT, FaultKind.PAUSE_AT_FAILPOINT,
+            FaultKind.ZK_OUTAGE);
+
     private final Map<FaultKind, Long> fired = new EnumMap<>(FaultKind.class);
     private final Map<String, Long> failpoints = new HashMap<>();
 

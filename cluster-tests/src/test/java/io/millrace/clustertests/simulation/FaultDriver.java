@@ -2,6 +2,7 @@ package io.millrace.clustertests.simulation;
 
 import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
+import io.millrace.storage.replica.TableReplica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -225,6 +226,10 @@ final class FaultDriver {
     private void skip(FaultKind kind, int count) {
         List<TablePath> logs = new ArrayList<>(Tables.TARGETS.stream().map(Tables.Target::path).toList());
         logs.addAll(world.shardWork().model().logs());
+        if (plan.hasJobs()) {
+            anyNode().ifUp(
+                    process -> process.replicas().all().stream().map(TableReplica::path).sorted().forEach(logs::add));
+        }
         TablePath table = logs.get(dice.next31() % logs.size());
         world.zooKeeper().read(table.log()).ifPresent(znode -> {
             LogHead head = LogHead.CODEC.parse(znode.text(), table.log());

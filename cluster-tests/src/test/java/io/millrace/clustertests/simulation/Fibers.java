@@ -312,7 +312,7 @@ final class Fibers {
                 }
                 if (System.nanoTime() - endNs > 0) {
                     throw new IllegalStateException("fiber " + name + " of " + process
-                            + " waits for a monitor that another fiber holds across a wait");
+                            + " waits for a monitor that another fiber holds across a wait, at " + List.of(stack()));
                 }
                 Thread.onSpinWait();
             }

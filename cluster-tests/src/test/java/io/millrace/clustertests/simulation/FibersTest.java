@@ -42,7 +42,7 @@ final class FibersTest {
     private static Outcome busyRun(long seed) {
         Fibers fibers = new Fibers(seed);
         SimulatedProcess process = new SimulatedProcess("p", 1);
-        SimulatedThreads threads = new SimulatedThreads(fibers, process);
+        SimulatedThreads threads = new SimulatedThreads(fibers, process, new Dice(1));
         List<String> said = new ArrayList<>();
         ReentrantLock lock = new ReentrantLock();
         Signal signal = threads.newSignal();
@@ -108,7 +108,7 @@ final class FibersTest {
     @Test
     void anInterruptEndsSleepJoinAndSignal() {
         Fibers fibers = new Fibers(1);
-        SimulatedThreads threads = new SimulatedThreads(fibers, new SimulatedProcess("p", 1));
+        SimulatedThreads threads = new SimulatedThreads(fibers, new SimulatedProcess("p", 1), new Dice(1));
         List<String> said = new ArrayList<>();
         Signal signal = threads.newSignal();
         Task sleeper = threads.start("sleeper",
@@ -146,7 +146,7 @@ final class FibersTest {
     @Test
     void aWorkerRunsItsTasksInOrder() {
         Fibers fibers = new Fibers(3);
-        SimulatedThreads threads = new SimulatedThreads(fibers, new SimulatedProcess("p", 1));
+        SimulatedThreads threads = new SimulatedThreads(fibers, new SimulatedProcess("p", 1), new Dice(1));
         List<Integer> done = new ArrayList<>();
         Worker worker = new Worker(threads, "worker");
         threads.start("main", () -> {

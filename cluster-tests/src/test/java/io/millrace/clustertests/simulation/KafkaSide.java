@@ -7,10 +7,12 @@ import io.millrace.ingest.memory.SimulatedKafka;
 import io.millrace.ingest.memory.SimulatedRecordSources;
 import io.millrace.ingest.memory.SimulatedTiming;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -26,7 +28,7 @@ final class KafkaSide implements Auditor.KafkaTruth {
     private final Fibers fibers;
     private final Dice dice;
     private final SimulatedKafka kafka;
-    private final Map<SimulatedProcess, SimulatedRecordSources> sources = new HashMap<>();
+    private final Map<SimulatedProcess, List<SimulatedRecordSources>> sources = new HashMap<>();
     private final Map<SimulatedProcess, Link> links = new HashMap<>();
     private final Set<String> topicIds = new HashSet<>();
     private String topicId = "";
@@ -114,6 +116,14 @@ final class KafkaSide implements Auditor.KafkaTruth {
         return kafka.append(partition(partition), null, payload, List.of(), 1_700_000_000_000L);
     }
 
+    void createTopic(String name, int partitionCount) {
+        kafka.createTopic(name, partitionCount);
+    }
+
+    void append(TopicPartition partition, String value) {
+        var _ = kafka.append(partition, value);
+    }
+
     void hole(int partition, int offsets) {
         for (int i = 0; i < offsets; i++) {
             kafka.appendHole(partition(partition));
@@ -157,7 +167,8 @@ final class KafkaSide implements Auditor.KafkaTruth {
 
     /** The group removes someone; with a zombie that one does not hear of it for a while. */
     boolean evict(boolean isZombie) {
-        List<String> members = kafka.members(Tables.GROUP);
+        String group = world.plan().hasJobs() ? JobWork.GROUP : Tables.GROUP;
+        List<String> members = kafka.members(group);
         if (members.isEmpty()) {
             return false;
         }
@@ -170,23 +181,21 @@ final class KafkaSide implements Auditor.KafkaTruth {
                     .forEach(link -> link.deafUntilNs = untilNs);
         }
         world.trace("the group removes " + member + (isZombie ? ", which does not know" : ""));
-        kafka.evict(Tables.GROUP, member);
+        kafka.evict(group, member);
         return true;
     }
 
     // --- processes
 
-    SimulatedRecordSources connect(String node, SimulatedProcess process, SimulatedThreads threads) {
-        Link link = new Link(node, world.dice("kafka of " + process));
-        SimulatedRecordSources connected = kafka.connect(Tables.GROUP, node, threads, link);
-        sources.put(process, connected);
-        links.put(process, link);
+    SimulatedRecordSources connect(String group, String node, SimulatedProcess process, SimulatedThreads threads) {
+        Link link = links.computeIfAbsent(process, _ -> new Link(node, world.dice("kafka of " + process)));
+        SimulatedRecordSources connected = kafka.connect(group, node, threads, link);
+        sources.computeIfAbsent(process, _ -> new ArrayList<>()).add(connected);
         return connected;
     }
 
     void paused(SimulatedProcess process, long untilNs) {
-        SimulatedRecordSources mine = sources.get(process);
-        if (mine != null) {
+        for (SimulatedRecordSources mine : sources.getOrDefault(process, List.of())) {
             mine.stop();
             // A moment before its threads run: none of them may meet a client that still stands.
             fibers.after(untilNs - fibers.nowNs() - 1, () -> {
@@ -198,11 +207,8 @@ final class KafkaSide implements Auditor.KafkaTruth {
     }
 
     void died(SimulatedProcess process) {
-        SimulatedRecordSources mine = sources.remove(process);
         links.remove(process);
-        if (mine != null) {
-            mine.kill();
-        }
+        Optional.ofNullable(sources.remove(process)).ifPresent(mine -> mine.forEach(SimulatedRecordSources::kill));
     }
 
     /** The way of one process to the brokers. */

@@ -1,6 +1,7 @@
 package io.millrace.clustertests.simulation;
 
 import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.database.job.JobFailpoints;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.storage.store.PartStore;
 import java.io.IOException;
@@ -25,27 +26,36 @@ final class KnownFailpoints {
     private KnownFailpoints() {}
 
     static Set<String> names() {
-        Set<String> names = new TreeSet<>();
-        for (Class<?> ofModule : List.of(Failpoints.class, PartStore.class, BlockSink.class)) {
-            for (Class<?> holder : holders(ofModule)) {
-                for (Field field : holder.getDeclaredFields()) {
-                    if (Modifier.isStatic(field.getModifiers()) && field.getType() == String.class
-                            && Modifier.isPublic(field.getModifiers())) {
-                        try {
-                            names.add(String.valueOf(field.get(null)));
-                        } catch (IllegalAccessException e) {
-                            throw new IllegalStateException(holder + "." + field.getName(), e);
-                        }
-                    }
-                }
-            }
-        }
+        Set<String> names = namesIn(Stream.of(Failpoints.class, PartStore.class, BlockSink.class)
+                .flatMap(ofModule -> holders(ofModule).stream())
+                .toList());
         names.removeAll(ELSEWHERE.keySet());
         names.removeIf(name -> name.startsWith("handover.")); // they need real folders; HandoversIT crashes at each
         names.removeIf(name -> name.startsWith("cut.")); // only a BACKUP reaches them
         names.removeIf(name -> name.startsWith("load.")); // only a RESTORE reaches them
         names.removeIf(name -> name.startsWith("order.")); // OrderRunnerTest crashes at each
         names.removeIf(name -> name.startsWith("rebuild.")); // they need whole nodes; RebuildIT fails at them
+        return names;
+    }
+
+    static Set<String> ofJobs() {
+        return namesIn(List.of(JobFailpoints.class));
+    }
+
+    private static Set<String> namesIn(List<Class<?>> holders) {
+        Set<String> names = new TreeSet<>();
+        for (Class<?> holder : holders) {
+            for (Field field : holder.getDeclaredFields()) {
+                if (Modifier.isStatic(field.getModifiers()) && field.getType() == String.class
+                        && Modifier.isPublic(field.getModifiers())) {
+                    try {
+                        names.add(String.valueOf(field.get(null)));
+                    } catch (IllegalAccessException e) {
+                        throw new IllegalStateException(holder + "." + field.getName(), e);
+                    }
+                }
+            }
+        }
         return names;
     }
 

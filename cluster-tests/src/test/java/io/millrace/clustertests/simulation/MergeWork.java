@@ -62,6 +62,10 @@ final class MergeWork {
         return merges;
     }
 
+    MergeLimits limits() {
+        return limits;
+    }
+
     /** In half of the worlds, executors offer every merge to the others. */
     long leastSharedBytes() {
         return isShared ? 0 : Long.MAX_VALUE;

@@ -26,6 +26,7 @@ import net.bytebuddy.matcher.ElementMatcher;
 record Mutant(String name, String breaks, List<Edit> edits) {
     private static final String COMMIT = "io.millrace.coordination.commit.";
     private static final String FENCE = "io.millrace.coordination.fence.WriterFence";
+    private static final String MARKS = "io.millrace.coordination.table.JobMarks";
     private static final String REPLICA = "io.millrace.storage.replica.";
     private static final String COVER = "io.millrace.storage.table.PartCover";
     private static final String MERGING = "io.millrace.storage.mergescheduler.";
@@ -166,6 +167,16 @@ record Mutant(String name, String breaks, List<Edit> edits) {
                 of("old-ttl-commits",
                         "a change of the TTL does not stop merges and drops that have checked the old one",
                         edit(MERGING + "TableMerges", "revokeConfirmations", MutantAdvice.Skip.class)),
+                of("job-old-views-commit", "a block commits although a job's view has come since it ran the views",
+                        edit(COMMIT + "ViewsGuard", "isStale", MutantAdvice.Skip.class)),
+                of("job-without-freeze", "writers add rows to a log that a job has frozen",
+                        edit(MARKS, "isFrozen", MutantAdvice.Skip.class)),
+                of("job-merge-spans-cursor", "a merge mixes rows that a job has read with others",
+                        edit(MARKS, "allowsMerge", MutantAdvice.AlwaysTrue.class)),
+                of("job-batch-twice", "a node commits a batch although another has gone on with the job",
+                        edit("io.millrace.coordination.table.JobCursor", "isAtPlaceOf", MutantAdvice.AlwaysTrue.class)),
+                of("job-shadow-shown-early", "a replica answers from a rebuilt table before it has the parts",
+                        edit(REPLICA + "FirstFill", "hide", MutantAdvice.Skip.class)),
                 of("fetch-forgotten", "a fetch that failed is not tried again",
                         edit(REPLICA + "FetchQueue", "retryLater", MutantAdvice.Skip.class)));
     }
@@ -199,7 +210,8 @@ record Mutant(String name, String breaks, List<Edit> edits) {
         try {
             Method run = loader.loadClass(Batch.class.getName())
                     .getMethod("untilFirstViolation", long.class, long.class, String.class, int.class);
-            String[] found = (String[]) run.invoke(null, fromSeed, seeds, size.name(), threads);
+            String[] found = (String[]) run.invoke(null, fromSeed, seeds,
+                    (name.startsWith("job-") ? Plan.Size.JOBS : size).name(), threads);
             if (String.valueOf(found[4]).contains("Cannot assign")) {
                 throw new IllegalArgumentException("mutant " + name + " does not fit its target: " + found[4]);
             }

@@ -101,6 +101,7 @@ final class NodeProcess {
     private @Nullable Committer committer;
     private @Nullable KafkaTableConsumer consumer;
     private @Nullable ShardProcess sharded;
+    private @Nullable SqlProcess sql;
     private final List<Fibers.Fiber> requests = new ArrayList<>();
     private boolean isReady;
     private boolean isStopping;
@@ -111,7 +112,7 @@ final class NodeProcess {
         this.node = node;
         this.process = process;
         this.dice = dice;
-        this.threads = new SimulatedThreads(world.fibers(), process);
+        this.threads = new SimulatedThreads(world.fibers(), process, dice.split("threads"));
         this.failpoints = world.failpoints(node, process);
         this.link = new ZooKeeperLink(world, process);
     }
@@ -166,6 +167,10 @@ final class NodeProcess {
 
     ShardProcess sharded() {
         return Objects.requireNonNull(sharded);
+    }
+
+    SqlProcess sql() {
+        return Objects.requireNonNull(sql);
     }
 
     KafkaTableConsumer consumer() {
@@ -225,7 +230,7 @@ final class NodeProcess {
         Ledgers ledgers = new Ledgers(znodes, threads, OPERATION_TIMEOUT, () -> world.uuid(dice).toString());
         inserter = new BlockInserter(context, VISIBLE_TIMEOUT);
         NodeInfo self = NodeInfo.of(node.name(), "installation-" + node, instance, "simulated", 0,
-                Map.of("transfer", node.name() + ":1"), Map.of());
+                Map.of("transfer", node.name() + ":1"), world.jobWork().macrosOf(node.name()));
         kept.push(untilDone(() -> members.register(self)));
         for (Tables.Target target : Tables.TARGETS) {
             TableReplica replica = untilDone(() -> all
@@ -243,6 +248,9 @@ final class NodeProcess {
         kept.push(world.recoveryWork().startOn(this, context));
         if (world.shardWork().isOn()) {
             startSharded(calls);
+        }
+        if (world.jobWork().isOn()) {
+            startSql(context, calls, ledgers);
         }
         if (world.coldWork().isOn()) {
             kept.push(untilDone(world.coldWork().sweepsOf(this, context, calls)::start));
@@ -265,6 +273,18 @@ final class NodeProcess {
         }
         isReady = true;
         world.trace(process, "is ready");
+    }
+
+    private void startSql(ReplicaContext context, NodeCalls calls, Ledgers ledgers) {
+        calls.addGate(_ -> sql == null ? Optional.of("is starting") : Optional.empty());
+        SimulatedRecordSources brokers = world.kafka().connect(JobWork.GROUP, node.name(), process, threads);
+        SqlProcess made = untilDone(() -> new SqlProcess(world, this, context, inserter, calls, ledgers, brokers));
+        kept.push(made);
+        made.open(step -> untilDone(() -> {
+            step.run();
+            return true;
+        }));
+        sql = made;
     }
 
     private void startSharded(NodeCalls calls) {
@@ -323,7 +343,7 @@ final class NodeProcess {
         Tuning tuning = new Tuning(1 << 20, Duration.ofSeconds(2), Duration.ofSeconds(2), Duration.ofSeconds(3),
                 Duration.ofMillis(500), Duration.ofSeconds(10), Duration.ofSeconds(3));
         ConsumedSink sink = new ConsumedSink(world, this);
-        SimulatedRecordSources sources = world.kafka().connect(node.name(), process, threads);
+        SimulatedRecordSources sources = world.kafka().connect(Tables.GROUP, node.name(), process, threads);
         return new KafkaTableConsumer(
                 new KafkaTableConsumer.Identity(node.name(), instance, "db", "queue", Tables.MESSAGE), settings,
                 ResetPolicy.EARLIEST, sink,

@@ -2,6 +2,7 @@ package io.millrace.clustertests.simulation;
 
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -14,7 +15,7 @@ import java.util.Set;
 record Plan(long seed, int nodes, int partitions, int consumersPerNode, Duration chaos, int messages, int clients,
         int insertsPerClient, Duration flushInterval, int maxBlockRows, int oneInCalls, Duration faultEvery,
         Duration sessionTimeout, Duration pollInterval, int keptEntries, int hashWindow, boolean restartsInCalm,
-        Set<FaultKind> faults) {
+        Set<FaultKind> faults, boolean hasJobs) {
 
     /** Files are damaged, which somebody must find. */
     static final Set<FaultKind> DAMAGE = Set.of(FaultKind.DISK_FLIP, FaultKind.DISK_TRUNCATE,
@@ -26,11 +27,13 @@ record Plan(long seed, int nodes, int partitions, int consumersPerNode, Duration
 
     /** How much happens in a run. What is found at all is mostly found in small worlds, of which ten cost what an ordinary one does. */
     enum Size {
-        ORDINARY, SMALL;
+        ORDINARY, SMALL,
+        /** Four nodes that run SQL and jobs. */
+        JOBS;
 
         /** As an option of the command that runs such a world again. */
         String option() {
-            return this == SMALL ? " --small" : "";
+            return this == ORDINARY ? "" : " --" + name().toLowerCase(Locale.ROOT);
         }
     }
 
@@ -44,6 +47,9 @@ record Plan(long seed, int nodes, int partitions, int consumersPerNode, Duration
             if ((kind.compareTo(FaultKind.CLOCK_JUMP) >= 0 ? later : dice).between(1, 12) <= share) {
                 faults.add(kind);
             }
+        }
+        if (size == Size.JOBS) {
+            return withJobs(seed, faults, dice);
         }
         Themes.choose(faults, new Dice(seed).split("theme"));
         if (dice.oneIn(30)) {
@@ -63,7 +69,7 @@ record Plan(long seed, int nodes, int partitions, int consumersPerNode, Duration
                 (int) dice.spread(15, 600), Duration.ofMillis(dice.spread(300, 6_000)),
                 Duration.ofMillis(dice.between(2_000, 6_000)), Duration.ofMillis(dice.between(3_000, 9_000)),
                 faults.contains(FaultKind.SHORT_LOG) ? dice.between(0, 4) : 1000,
-                dice.oneIn(3) ? dice.between(3, 12) : 10_000, dice.oneIn(3), faults);
+                dice.oneIn(3) ? dice.between(3, 12) : 10_000, dice.oneIn(3), faults, false);
     }
 
     /** Fewer of all, in a shorter time, and faults closer together. */
@@ -75,7 +81,21 @@ record Plan(long seed, int nodes, int partitions, int consumersPerNode, Duration
                 (int) dice.spread(8, 200), Duration.ofMillis(dice.spread(100, 1_500)),
                 Duration.ofMillis(dice.between(500, 1_500)), Duration.ofMillis(dice.between(800, 2_000)),
                 faults.contains(FaultKind.SHORT_LOG) ? dice.between(0, 3) : 1000,
-                dice.oneIn(3) ? dice.between(2, 6) : 10_000, dice.oneIn(4), faults);
+                dice.oneIn(3) ? dice.between(2, 6) : 10_000, dice.oneIn(4), faults, false);
+    }
+
+    /** No copy is destroyed and no message is lost, so each job must come to its end. The other tables have next to no rows. */
+    private static Plan withJobs(long seed, Set<FaultKind> faults, Dice dice) {
+        faults.retainAll(EnumSet.range(FaultKind.KILL_ONE, FaultKind.KAFKA_CALL_FAILS));
+        faults.removeAll(DAMAGE);
+        faults.removeAll(
+                Set.of(FaultKind.TWIN, FaultKind.KAFKA_RETENTION, FaultKind.KAFKA_RECREATED, FaultKind.KAFKA_HANG));
+        return new Plan(seed, 4, 1, 1, Duration.ofMillis(dice.between(8_000, 25_000)), 2, 0, 1, Duration.ofSeconds(1),
+                10,
+                (int) dice.spread(100, 3_000), Duration.ofMillis(dice.spread(1_000, 10_000)),
+                Duration.ofMillis(dice.between(2_000, 6_000)), Duration.ofMillis(dice.between(6_000, 12_000)), 1000,
+                10_000, false,
+                faults, true);
     }
 
     boolean hasMerges() {

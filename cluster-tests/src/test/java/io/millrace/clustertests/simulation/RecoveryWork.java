@@ -68,7 +68,7 @@ final class RecoveryWork {
         Tables.Target target = Tables.TARGETS.stream()
                 .filter(each -> each.id().equals(table))
                 .findFirst()
-                .orElseThrow();
+                .orElseThrow(() -> new RetriableException("the tables of jobs lose no copy"));
         List<Message> rows = ranges.stream().flatMap(range -> world.oracle().rowsOf(range).stream()).toList();
         List<Message> ofAnotherView = rows.stream()
                 .map(row -> new Message(row.id(), "", row.partition(), row.offset() + 1))

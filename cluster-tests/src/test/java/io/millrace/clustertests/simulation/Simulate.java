@@ -36,6 +36,7 @@ public final class Simulate {
             switch (args[i]) {
                 case "--record" -> isRecorded = true;
                 case "--small" -> size = Plan.Size.SMALL;
+                case "--jobs" -> size = Plan.Size.JOBS;
                 case "--shards" -> theme = Optional.of(FaultKind.SHARDS);
                 case "--cold" -> theme = Optional.of(FaultKind.COLD);
                 case "--trace" -> isTraced = true;
@@ -103,7 +104,8 @@ public final class Simulate {
             RecordFile.ofSourceTree()
                     .add(RecordFile.SIMULATION
                             + theme.map(kind -> kind == FaultKind.COLD ? " with cold parts" : " with shards").orElse("")
-                            + (size == Plan.Size.SMALL ? ", small" : ""), batch.runs(),
+                            + (size == Plan.Size.SMALL ? ", small" : size == Plan.Size.JOBS ? " with jobs" : ""),
+                            batch.runs(),
                             batch.counts().total(), batch.rows(), batch.failures().size());
         }
         recorded.countDown();

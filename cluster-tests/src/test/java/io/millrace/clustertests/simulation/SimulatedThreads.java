@@ -2,11 +2,13 @@ package io.millrace.clustertests.simulation;
 
 import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
+import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.random.RandomGenerator;
 
 /** Threads, signals and time of one simulated process. */
 final class SimulatedThreads implements Threads, Ticker {
@@ -14,8 +16,10 @@ final class SimulatedThreads implements Threads, Ticker {
 
     private final Fibers fibers;
     private final SimulatedProcess process;
+    private final Dice dice;
 
-    SimulatedThreads(Fibers fibers, SimulatedProcess process) {
+    SimulatedThreads(Fibers fibers, SimulatedProcess process, Dice dice) {
+        this.dice = dice;
         this.fibers = fibers;
         this.process = process;
     }
@@ -39,6 +43,16 @@ final class SimulatedThreads implements Threads, Ticker {
                 return fiber.isAlive();
             }
         };
+    }
+
+    @Override
+    public ThreadPool newPool(String name) {
+        return ThreadPool.NONE;
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return dice;
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.millrace.database.job.JobFailpoints;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,7 @@ final class SimulationIT {
     // Each is about a quarter of a minute of one core.
     private static final long ORDINARY_SEEDS = 20;
     private static final long SMALL_SEEDS = 100;
+    private static final long JOB_SEEDS = 8;
     private static final Logger ROOT = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     private static Level level;
 
@@ -46,11 +48,23 @@ final class SimulationIT {
         }
     }
 
+    @Test
+    void theSameSeedGivesTheSameJobs() {
+        World.Outcome first = new World(12, Plan.Size.JOBS, false).run();
+
+        assertThat(new World(12, Plan.Size.JOBS, false).run().traceHash()).isEqualTo(first.traceHash());
+        assertThat(first.counts().failpoints()).containsKey(JobFailpoints.AFTER_CUT);
+    }
+
     @ParameterizedTest
     @EnumSource(Plan.Size.class)
     void noInvariantIsBrokenByAnyFault(Plan.Size size) throws InterruptedException {
         long from = Long.getLong("simulation.seed", 1);
-        long seeds = Long.getLong("simulation.seeds", size == Plan.Size.SMALL ? SMALL_SEEDS : ORDINARY_SEEDS);
+        long seeds = Long.getLong("simulation.seeds", switch (size) {
+            case ORDINARY -> ORDINARY_SEEDS;
+            case SMALL -> SMALL_SEEDS;
+            case JOBS -> JOB_SEEDS;
+        });
         System.out.println("simulation: " + seeds + " seeds from " + from + ", " + size);
         Batch batch = new Batch(from, seeds, size, () -> false, false, System.out::println);
         batch.run(2);

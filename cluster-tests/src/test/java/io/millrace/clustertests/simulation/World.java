@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** One run: a cluster, what happens to it, and whether it bears it. Made and run on one thread. */
 final class World {
     private static final long START_NS = 1_000_000_000L;
+    private static final long SETUP_NS = 30_000_000_000L;
     /** More than any run needs: beyond it something goes round and round. */
     private static final long MAX_EVENTS = 500_000;
 
@@ -41,6 +42,7 @@ final class World {
     private final RecoveryWork recoveryWork;
     private final ShardWork shardWork;
     private final ColdWork coldWork;
+    private final JobWork jobWork;
     private final SimulatedCalls calls;
     private final @Nullable StringBuilder trace;
     private Phase phase = Phase.CHAOS;
@@ -56,7 +58,7 @@ final class World {
         this.plan = Plan.of(seed, size);
         this.root = new Dice(seed);
         this.fibers = new Fibers(root.split("fibers").nextLong());
-        fibers.limitEvents(MAX_EVENTS);
+        fibers.limitEvents(MAX_EVENTS * (plan.hasJobs() ? 4 : 1));
         this.trace = isTraced ? new StringBuilder() : null;
         fibers.onUncaught(u -> report(new Violation(Kind.BUG,
                 "thread " + u.fiber() + " of " + u.process() + " died: " + u.failure(), u.failure())));
@@ -80,6 +82,7 @@ final class World {
         this.ttlWork = new TtlWork(this);
         this.recoveryWork = new RecoveryWork(this);
         this.coldWork = new ColdWork(this);
+        this.jobWork = new JobWork(this);
         for (int i = 0; i < plan.nodes(); i++) {
             nodes.add(new SimulatedNode(this, "n" + i));
         }
@@ -98,6 +101,7 @@ final class World {
             recoveryWork.start();
             shardWork.start();
             coldWork.start();
+            jobWork.start();
             fibers.afterEachEvent(
                     () -> judge(() -> {
                         nodes.forEach(node -> node.reader().look());
@@ -105,8 +109,14 @@ final class World {
                         recoveryWork.look();
                         coldWork.look();
                     }));
+            while (violation == null && jobWork.isSettingUp()) {
+                runUntil(fibers.nowNs() + 100_000_000L);
+                if (fibers.nowNs() > START_NS + SETUP_NS) {
+                    report(new Violation(Kind.STUCK, "the tables are not created: " + jobWork.unfinished()));
+                }
+            }
             new FaultDriver(this).start();
-            runUntil(START_NS + plan.chaos().toNanos());
+            runUntil(fibers.nowNs() + plan.chaos().toNanos());
             if (violation == null) {
                 phase = Phase.CALM;
                 trace("--- calm");
@@ -126,7 +136,7 @@ final class World {
             counts.fired(FaultKind.SHORT_LOG);
         }
         return new Outcome(seed, size, fibers.eventCount(), fibers.nowNs() - START_NS, fibers.traceHash(),
-                oracle.messageCount(), auditor.rowCount(), violation, counts);
+                oracle.messageCount(), auditor.rowCount() + jobWork.rowCount(), violation, counts);
     }
 
     private void runUntil(long endNs) {
@@ -170,7 +180,8 @@ final class World {
 
     /** Whether a fault of a single call happens here and now; it is counted. */
     boolean strikes(FaultKind kind, Dice dice) {
-        boolean isStruck = phase == Phase.CHAOS && plan.has(kind) && dice.oneIn(plan.oneInCalls());
+        boolean isStruck = phase == Phase.CHAOS && !jobWork.isSettingUp() && plan.has(kind)
+                && dice.oneIn(plan.oneInCalls());
         if (isStruck) {
             fired(kind);
         }
@@ -260,6 +271,10 @@ final class World {
         return coldWork;
     }
 
+    JobWork jobWork() {
+        return jobWork;
+    }
+
     SimulatedCalls calls() {
         return calls;
     }
@@ -311,6 +326,7 @@ final class World {
             quorumWork.reached(node, name);
             ttlWork.reached(name);
             coldWork.reached(name);
+            jobWork.reached(node, process, name);
             ambush.reached(node, process, name);
         };
     }

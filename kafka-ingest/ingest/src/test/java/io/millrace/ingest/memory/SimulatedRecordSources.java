@@ -4,10 +4,12 @@ import io.millrace.coordination.thread.Threads;
 import io.millrace.ingest.source.OutsideView;
 import io.millrace.ingest.source.RecordSources;
 import io.millrace.ingest.source.TopicIds;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 
@@ -52,6 +54,11 @@ public final class SimulatedRecordSources implements RecordSources, TopicIds {
         open.add(source);
         transit.reply(BrokerCall.OPEN);
         return source;
+    }
+
+    /** A client that reads this topic outside the group. */
+    public Consumer<ByteBuffer, ByteBuffer> newReader(String topic) {
+        return new SimulatedReader(kafka, this, transit, topic);
     }
 
     void closed(SimulatedRecordSource source) {
