@@ -27,7 +27,9 @@ public final class JobCost {
     private static final Workload WORKLOAD = Workload.GITHUB;
     private static final String TOPIC = "events";
     private static final Duration DEADLINE = Duration.ofMinutes(15);
-    private static final int ROUNDS = 2;
+    private static final int LEAST_ROUNDS = 2;
+    /** A short statement is repeated for so long, until its code is compiled. */
+    private static final double LEAST_SECONDS = 8;
     /** A short job is repeated until it has given as many. */
     private static final int HEAP_SAMPLES = 20;
     private static final String NO_WAIT = " SETTINGS wait_for_job = 0";
@@ -101,9 +103,11 @@ public final class JobCost {
             verdicts.add(shape.title() + ": seconds of INSERT SELECT", inserted);
             verdicts.atMost(shape.title() + ": time of POPULATE by that",
                     bestSeconds(List.of(), populate(shape, "history")) / inserted, 1.3);
-            verdicts.atMost(shape.title() + ": time of REPROCESS by that",
-                    bestSeconds(List.of(populate(shape, "history").replace("POPULATE", "")), REPROCESS) / inserted,
-                    1.3);
+            double reprocessed = bestSeconds(List.of(populate(shape, "history").replace("POPULATE", "")), REPROCESS);
+            verdicts.atMost(shape.title() + ": time of REPROCESS by that", reprocessed / inserted, 1.3);
+            // REPROCESS leaves one part in each table partition, where the INSERT leaves its merges for later.
+            verdicts.add(shape.title() + ": time of REPROCESS by INSERT SELECT and OPTIMIZE FINAL",
+                    reprocessed / bestSeconds(List.of(), insert, "OPTIMIZE TABLE filled FINAL"));
             if (shape.equals(COPY)) {
                 verdicts.atMost(shape.title() + ": time of REBUILD by that",
                         bestSeconds(COPY_OF_HISTORY, REBUILD.replace("$table", "filled")) / inserted, 1.3);
@@ -130,18 +134,22 @@ public final class JobCost {
     }
 
     /** @param before are not timed */
-    private double bestSeconds(List<String> before, String fill) throws IOException, InterruptedException {
+    private double bestSeconds(List<String> before, String... fill) throws IOException, InterruptedException {
         double best = Double.MAX_VALUE;
-        for (int round = 0; round < ROUNDS; round++) {
+        double total = 0;
+        for (int round = 0; round < LEAST_ROUNDS || total < LEAST_SECONDS; round++) {
             for (String statement : before) {
                 sql.run(statement);
             }
             long startNs = System.nanoTime();
-            sql.run(fill);
+            for (String statement : fill) {
+                sql.run(statement);
+            }
             double seconds = (System.nanoTime() - startNs) / 1e9;
-            System.err.println(Numbers.decimal(seconds) + " s: " + fill);
+            System.err.println(Numbers.decimal(seconds) + " s: " + String.join("; ", fill));
             sql.run("DROP TABLE filled SYNC");
             best = Math.min(best, seconds);
+            total += seconds;
         }
         return best;
     }

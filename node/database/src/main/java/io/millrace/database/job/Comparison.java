@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -43,6 +44,8 @@ record Comparison(JobServices shared, JobScene scene) {
     private static final int MOST_SHOWN = 5;
     private static final Pattern ADDITIVE = Pattern
             .compile("(Simple)?AggregateFunction\\((count(, .*)?|sum, (U?Int\\d+|Decimal.*))\\)");
+
+    private static final Question ROWS = new Question("the number of rows", Totals.Kind.SUM, "count()");
 
     private record Question(String name, Totals.Kind kind, String sql) {}
 
@@ -67,12 +70,21 @@ record Comparison(JobServices shared, JobScene scene) {
         try (PartSnapshot all = old.replica().storage().snapshot();
                 PartSnapshot before = all.only(part -> isReplaced.test(part.fact()));
                 PartSnapshot after = next.replica().storage().snapshot()) {
-            List<Double> ofTable = answers(questions, old.limitedTo(before), where);
-            List<Double> ofShadow = answers(questions, next.limitedTo(after), where);
-            List<Totals.Measure> measures = IntStream.range(0, questions.size())
-                    .mapToObj(i -> new Totals.Measure(questions.get(i).name(), questions.get(i).kind(), ofTable.get(i),
-                            ofShadow.get(i)))
-                    .toList();
+            Function<Boolean, List<Totals.Measure>> measuring = isFinal -> {
+                List<Double> ofTable = answers(questions, old.limitedTo(before), isFinal, where);
+                List<Double> ofShadow = answers(questions, next.limitedTo(after), isFinal, where);
+                return IntStream.range(0, questions.size())
+                        .mapToObj(i -> new Totals.Measure(questions.get(i).name(), questions.get(i).kind(),
+                                ofTable.get(i),
+                                ofShadow.get(i)))
+                        .toList();
+            };
+            // Merges change a sum only if it overflows, and an earliest time only if they drop rows of zeros.
+            boolean isOfSums = scene.job().kind() == Job.Kind.REPROCESS && !questions.contains(ROWS);
+            List<Totals.Measure> quick = measuring.apply(!isOfSums);
+            List<Totals.Measure> measures = isOfSums && quick.stream().anyMatch(Totals.Measure::hasShrunk)
+                    ? measuring.apply(true)
+                    : quick;
             if (scene.job().kind() == Job.Kind.REBUILD) {
                 return new Totals(table.uuid(), name, measures, List.of(), List.of());
             }
@@ -149,7 +161,7 @@ record Comparison(JobServices shared, JobScene scene) {
             }
         }
         if (questions.stream().noneMatch(question -> question.kind() == Totals.Kind.SUM)) {
-            questions.addFirst(new Question("the number of rows", Totals.Kind.SUM, "count()"));
+            questions.addFirst(ROWS);
         }
         return questions;
     }
@@ -164,14 +176,14 @@ record Comparison(JobServices shared, JobScene scene) {
         return rules.isEmpty() ? "" : " WHERE " + rules;
     }
 
-    private List<Double> answers(List<Question> questions, MergeTreeSource parts, String where) {
+    private List<Double> answers(List<Question> questions, MergeTreeSource parts, boolean isFinal, String where) {
         if (questions.isEmpty()) {
             return List.of();
         }
         String sql = questions.stream()
                 .map(question -> "toString(" + question.sql() + ")")
                 .collect(Collectors.joining(", ", "SELECT ", " FROM t"))
-                + (parts.supportsFinal() ? " FINAL" : "") + where + " SETTINGS apply_mutations_on_fly = 1";
+                + (isFinal && parts.supportsFinal() ? " FINAL" : "") + where + " SETTINGS apply_mutations_on_fly = 1";
         return shared.ask(sql, new OneTable(parts, shared.tables())).getFirst().stream().map(Double::valueOf).toList();
     }
 

@@ -33,7 +33,7 @@ import java.util.function.Predicate;
  * @param storedRows how many rows of parts they stand for. Mutations that are applied while reading may have left fewer
  * @param restRows   the same for all that follow in the round
  */
-record JobBatch(Block rows, Optional<JobCursor.Place> next, long storedRows, long restRows) {
+record JobBatch(BlockGatherer rows, Optional<JobCursor.Place> next, long storedRows, long restRows) {
     private static final Duration REPAIR_TIME = Duration.ofMinutes(30);
 
     /**
@@ -78,7 +78,7 @@ record JobBatch(Block rows, Optional<JobCursor.Place> next, long storedRows, lon
             }
         }
         long restRows = next.map(place -> rowsFrom(parts, place)).orElse(0L);
-        return new JobBatch(gathered.take(), next, rowsFrom(parts, cursor.next()) - restRows, restRows);
+        return new JobBatch(gathered, next, rowsFrom(parts, cursor.next()) - restRows, restRows);
     }
 
     /** A repair that gives other rows than the lost part had cannot commit during the round, so the job must give way. */

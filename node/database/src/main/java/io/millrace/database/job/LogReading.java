@@ -87,14 +87,19 @@ record LogReading(JobServices shared, Batches batches, String job) {
         if (!source.replica().awaitApplied(cursor.upTo(), shared.deadline(APPLY_TIMEOUT))) {
             throw new RetriableException("this replica has not applied the log of the source up to " + cursor.upTo());
         }
-        return batches.copy(scene, cursor.isInFirstRound(), (columns, limits, context) -> {
+        return batches.copy(scene, cursor.isInFirstRound(), readerAt(scene, source.replica().path(), cursor));
+    }
+
+    private Batches.Reader readerAt(JobScene scene, TablePath log, JobCursor cursor) {
+        return (columns, limits, context) -> {
             // The parts of a round are not rewritten, so mutations that were sent before are applied here.
             JobBatch batch = JobBatch.read(shared.mergeTree(scene.source()), scene.source().schemaVersion(), cursor,
                     columns, limits,
                     context.withSettings(context.settings().with(QuerySettings.APPLY_MUTATIONS_ON_FLY, "1")));
-            return new Batches.Batch(batch.rows(), batch.next().isEmpty() ? 0 : batch.storedRows(),
-                    written -> advance(source.replica().path(), cursor, batch, written));
-        });
+            return new Batches.Batch(batch.rows()::take, batch.storedRows(),
+                    written -> advance(log, cursor, batch, written),
+                    batch.next().map(place -> readerAt(scene, log, cursor.at(place))));
+        };
     }
 
     private Optional<ZnodeOp> advance(TablePath log, JobCursor cursor, JobBatch batch, HistoryWriter.Written written) {

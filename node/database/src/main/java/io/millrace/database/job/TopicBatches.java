@@ -174,9 +174,13 @@ final class TopicBatches implements AutoCloseable {
     /** Step 3. Returns the pause after it. */
     Duration copyBatch(JobScene scene) {
         TopicShare share = shareOf(scene.job());
+        return batches.copy(scene, share.isInFirstRound(), readerAt(scene, share));
+    }
+
+    private Batches.Reader readerAt(JobScene scene, TopicShare share) {
         KafkaAccess access = access(scene);
         HistoryReader topics = reader(scene);
-        return batches.copy(scene, share.isInFirstRound(), (columns, limits, _) -> {
+        return (columns, limits, _) -> {
             List<SourceRange> holdings = topics.holdings();
             List<TopicShare.Cursor> cursors = new ArrayList<>(
                     share.cursors().stream().map(cursor -> cursor.within(holdings)).toList());
@@ -188,9 +192,12 @@ final class TopicBatches implements AutoCloseable {
             for (int i = 0; i < open.size(); i++) {
                 cursors.set(cursors.indexOf(open.get(i)), open.get(i).at(batch.reached().get(i)));
             }
-            return new Batches.Batch(batch.rows(), share.with(cursors).isBetweenRounds() ? 0 : batch.rows().rowCount(),
-                    written -> advance(scene.job().id(), share, cursors, batch.skippedCount(), written));
-        });
+            return new Batches.Batch(batch::rows, batch.rows().rowCount(),
+                    written -> advance(scene.job().id(), share, cursors, batch.skippedCount(), written),
+                    Optional.of(share.with(cursors))
+                            .filter(rest -> !rest.isBetweenRounds())
+                            .map(rest -> readerAt(scene, rest)));
+        };
     }
 
     private Optional<ZnodeOp> advance(UUID job, TopicShare before, List<TopicShare.Cursor> next, long skipped,

@@ -19,7 +19,7 @@
  * <li>Log the filling view or the shadows, and create the job, in one transaction. Inserts run neither.</li>
  * <li>Begin a round: stop all merges above the cursor, read the end of the log, and let merges above that go on. In a topic, a round ends
  * at the ledger.</li>
- * <li>Write a batch of the round, and commit its rows together with the cursor. Repeat from step 2 after the last. A rebuild compares the
+ * <li>Write a few batches of the round at once, and commit the rows of each together with the cursor, in their order. Repeat from step 2 after the last. A rebuild compares the
  * table with its shadow once, between two rounds.</li>
  * <li>When a round was short in every log, freeze all of them in one transaction. Each gets one more round. The consumers of a topic are
  * asked to hold instead.</li>

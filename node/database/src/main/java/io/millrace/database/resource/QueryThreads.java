@@ -27,6 +27,11 @@ public final class QueryThreads {
         threads.allowCoreThreadTimeOut(true);
     }
 
+    /** The cores that busy consumers leave now, and at least one. */
+    public int freeCoreCount() {
+        return Math.max(1, (int) share.queryCores());
+    }
+
     /** @param yields whether it yields CPU to busy Kafka consumers */
     WorkerPool forStatement(boolean yields) {
         return new StatementPool(yields);

@@ -5,6 +5,7 @@ import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.Mutation;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.storage.merge.KeyedBlock;
 import io.millrace.storage.merge.MergeProgress;
 import io.millrace.storage.merge.PartMerger;
@@ -184,7 +185,7 @@ final class PartBatch {
             return nonEmpty(target.recipe().mutator().read(copy, mutations), allowance).map(rows -> {
                 try (Preparation preparation = context.store().begin(token, place)) {
                     PartFact result = new PartMerger(target.recipe(), allowance, new MergeProgress(), () -> {})
-                            .writeNew(preparation, specOf(part), List.of(rows));
+                            .writeNew(preparation, specOf(part), List.of(rows), ThreadPool.NONE);
                     ingest(preparation);
                     return result;
                 }

@@ -5,6 +5,7 @@ import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
+import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.PartSpec;
@@ -20,10 +21,13 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Makes one prepared part of several parts. Used once, by one thread, which does all the work. */
+/** Makes one prepared part of several parts. Used once, by one thread, which does all the work of a merge. */
 public final class PartMerger {
     /** A piece may be a view that keeps a whole block in memory, so more than these are copied into one. */
     private static final int MAX_PIECES = 16;
+
+    /** Two threads meet after so many bytes of rows. Single granules differ too much in their times. */
+    private static final long STEP_BYTES = 8 << 20;
 
     private final MergeRecipe recipe;
     private final Allowance allowance;
@@ -31,7 +35,8 @@ public final class PartMerger {
     private final Runnable checkpoint;
     /** The rows of the next granule of the result. */
     private final List<KeyedBlock> pending = new ArrayList<>();
-    private int pendingRows;
+    /** What the last granule has left of a block. */
+    private @Nullable KeyedBlock rest;
     private long pendingBytes;
     private long heldBytes;
 
@@ -75,13 +80,17 @@ public final class PartMerger {
         }
     }
 
-    /** Writes all these rows as a part that has no block number yet. No rule is applied. The caller ingests the preparation. */
-    public PartFact writeNew(Preparation preparation, PartSpec spec, List<SortedRows> sources) {
+    /**
+     * Writes all these rows as a part that has no block number yet. No rule is applied. The caller ingests the preparation.
+     *
+     * @param pool encodes granules while the next ones are put together
+     */
+    public PartFact writeNew(Preparation preparation, PartSpec spec, List<SortedRows> sources, ThreadPool pool) {
         try (StreamedPart result = preparation.stream(spec)) {
             return allowance.during(() -> {
                 appendAll(MergedRows.of(
                         sources.stream().<SortedRows> map(rows -> new CountedRows(rows, new MergeNotes())).toList()),
-                        result);
+                        result, pool);
                 return result.finish(PartFact.OWN_LOG_INDEX, PartFact.OWN_LOG_INDEX, this::check);
             });
         } finally {
@@ -109,7 +118,7 @@ public final class PartMerger {
         SortedRows rows = recipe.rule()
                 .apply(MergedRows
                         .of(sources.stream().map(part -> read(part, sources.size())).toList()));
-        appendAll(rows, result);
+        appendAll(rows, result, ThreadPool.NONE);
         if (result.rowCount() == 0) {
             return Optional.empty();
         }
@@ -123,50 +132,82 @@ public final class PartMerger {
         return sourceCount == 1 ? rows : new OrderCheck(part, rows);
     }
 
-    private void appendAll(SortedRows rows, StreamedPart result) {
-        for (KeyedBlock block = rows.next(); block != null; block = rows.next()) {
-            check();
-            append(block, result);
+    private void appendAll(SortedRows rows, StreamedPart result, ThreadPool pool) {
+        if (pool.threadCount() == 0) {
+            while (gather(rows)) {
+                append(pending.getFirst(), result);
+            }
+            return;
         }
-        flush(result);
+        for (List<KeyedBlock> step = gatherStep(rows); !step.isEmpty();) {
+            step = appendAndGather(step, rows, result, pool);
+        }
     }
 
-    private void append(KeyedBlock block, StreamedPart result) {
-        int from = 0;
-        while (from < block.rowCount()) {
-            int end = Math.min(block.rowCount(), from + PartLayout.GRANULE_ROWS - pendingRows);
-            KeyedBlock piece = block.slice(from, end);
-            pending.add(piece);
-            pendingRows += end - from;
-            resizePending(pendingBytes + piece.block().sizeBytes());
-            if (pendingRows == PartLayout.GRANULE_ROWS) {
-                flush(result);
-            } else if (pending.size() == MAX_PIECES) {
+    /** Both at once. Returns the next step. */
+    private List<KeyedBlock> appendAndGather(List<KeyedBlock> step, SortedRows rows, StreamedPart result,
+            ThreadPool pool) {
+        try (Allowance encoding = allowance.forTask()) {
+            encoding.hold(STEP_BYTES + sizeOf(step)); // also for the next step
+            return pool.<List<KeyedBlock>> map(2,
+                    piece -> piece == 1 ? allowance.during(() -> gatherStep(rows)) : encoding.during(() -> {
+                        step.forEach(granule -> append(granule, result));
+                        return List.of();
+                    })).getLast();
+        }
+    }
+
+    private List<KeyedBlock> gatherStep(SortedRows rows) {
+        List<KeyedBlock> granules = new ArrayList<>();
+        while (sizeOf(granules) < STEP_BYTES && gather(rows)) {
+            granules.add(pending.getFirst());
+        }
+        return granules;
+    }
+
+    private static long sizeOf(List<KeyedBlock> granules) {
+        return granules.stream().mapToLong(granule -> granule.block().sizeBytes()).sum();
+    }
+
+    private void append(KeyedBlock granule, StreamedPart result) {
+        result.addGranule(granule.block(), granule.key());
+        progress.wrote(granule.rowCount(), granule.block().sizeBytes());
+    }
+
+    /** Makes the next granule the only pending block. False at the end. */
+    private boolean gather(SortedRows rows) {
+        pending.clear();
+        resizePending(0);
+        int rowCount = 0;
+        while (rowCount < PartLayout.GRANULE_ROWS) {
+            KeyedBlock block = rest == null ? rows.next() : rest;
+            if (block == null) {
+                break;
+            }
+            check();
+            int taken = Math.min(block.rowCount(), PartLayout.GRANULE_ROWS - rowCount);
+            rest = taken < block.rowCount() ? block.slice(taken, block.rowCount()) : null;
+            if (taken > 0) {
+                pending.add(block.slice(0, taken));
+                resizePending(pendingBytes + pending.getLast().block().sizeBytes());
+                rowCount += taken;
+            }
+            if (pending.size() == MAX_PIECES) {
                 joinPending();
             }
-            from = end;
         }
+        if (rowCount > 0) {
+            joinPending();
+        }
+        return rowCount > 0;
     }
 
-    private KeyedBlock joinPending() {
+    private void joinPending() {
         check();
         KeyedBlock joined = KeyedBlock.concat(pending);
         pending.clear();
         pending.add(joined);
         resizePending(joined.block().sizeBytes());
-        return joined;
-    }
-
-    private void flush(StreamedPart result) {
-        if (pendingRows == 0) {
-            return;
-        }
-        KeyedBlock granule = joinPending();
-        result.addGranule(granule.block(), granule.key());
-        progress.wrote(pendingRows, pendingBytes);
-        pending.clear();
-        pendingRows = 0;
-        resizePending(0);
     }
 
     private void resizePending(long sizeBytes) {

@@ -6,6 +6,7 @@ import io.millrace.coordination.fence.FenceToken;
 import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.storage.call.TypedCall;
 import io.millrace.storage.medium.IncomingFile;
 import io.millrace.storage.merge.KeyedBlock;
@@ -140,7 +141,7 @@ final class Receiver {
         PartFact fact;
         try (Preparation preparation = node.store().begin(token, place)) {
             fact = new PartMerger(table.recipe(), allowance, new MergeProgress(), allowance::checkRunning)
-                    .writeNew(preparation, spec, List.of(new IncomingRows()));
+                    .writeNew(preparation, spec, List.of(new IncomingRows()), ThreadPool.NONE);
             adopt(preparation.ingest().getFirst());
         }
         call.send(new MoveMessage.Written(recordOf(fact)));

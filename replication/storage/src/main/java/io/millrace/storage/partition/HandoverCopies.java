@@ -6,6 +6,7 @@ import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.storage.detached.PartFolder;
 import io.millrace.storage.medium.LooseFiles;
 import io.millrace.storage.medium.PartInput;
@@ -43,6 +44,11 @@ import java.util.stream.IntStream;
 
 /** Step 1: writes copies for one table. Closing removes those that are not in its log. Owned by one thread. */
 final class HandoverCopies implements AutoCloseable {
+    /** A smaller copy is not worth a second thread. That thread also needs memory. */
+    private static final long LEAST_SHARED_BYTES = 1 << 20;
+
+    private static final long LEAST_FREE_BYTES = 128 << 20;
+
     private final ReplicaContext context;
     private final PartitionTable target;
     private final Allowance allowance;
@@ -135,9 +141,12 @@ final class HandoverCopies implements AutoCloseable {
         PartSpec spec = new PartSpec(context.partIds().get(), target.replica().tableId(), partition,
                 target.recipe().layout(), 0, List.of());
         Optional<ColdPlace> place = target.targetDisk().placeIn(target.replica(), sourceDisk);
-        try (Preparation preparation = context.store().begin(token, place)) {
+        try (Preparation preparation = context.store().begin(token, place);
+                ThreadPool pool = sourceBytes < LEAST_SHARED_BYTES || allowance.freeBytes() < LEAST_FREE_BYTES
+                        ? ThreadPool.NONE
+                        : context.threads().newPool("copy")) {
             PartFact fact = new PartMerger(target.recipe(), allowance, new MergeProgress(), allowance::checkRunning)
-                    .writeNew(preparation, spec, sources);
+                    .writeNew(preparation, spec, sources, pool);
             target.replica().storage().adopt(preparation.ingest().getFirst(), token);
             prepared.add(fact.partId());
             context.failpoints().reach(HandoverFailpoints.AFTER_COPY);

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -49,14 +48,41 @@ public record HistoryWriter(String job, InsertPlan plan, Map<UUID, Redirect> red
         return ViewFailure.isOfValue(e);
     }
 
-    /**
-     * Tries one commit.
-     *
-     * @param progress its operations are in the transaction, if there are parts. They must let the rows in only once
-     * @throws RetriableException      not committed, or the rows have not reached their quorum
-     * @throws UnknownOutcomeException perhaps committed
-     */
-    public Written write(Block rows, Function<Written, CommitGuard> progress) {
+    /** The parts of some rows, which no log names yet. It may be handed to another thread. */
+    public static final class Prepared implements AutoCloseable {
+        private final PreparedWrites writes;
+        private final Written written;
+
+        private Prepared(PreparedWrites writes, Written written) {
+            this.writes = writes;
+            this.written = written;
+        }
+
+        public Written written() {
+            return written;
+        }
+
+        /**
+         * Tries one commit.
+         *
+         * @param progress its operations are in the transaction, if there are parts. They must let the rows in only once
+         * @throws RetriableException      not committed, or the rows have not reached their quorum
+         * @throws UnknownOutcomeException perhaps committed
+         */
+        public void commit(CommitGuard progress) {
+            writes.alsoGuardBy(progress);
+            var _ = writes.commit(List.of());
+            writes.awaitCopies();
+        }
+
+        @Override
+        public void close() {
+            writes.close();
+        }
+    }
+
+    /** Runs the views, and writes the parts. */
+    public Prepared prepare(Block rows) {
         List<InsertPlan.Routed> routed = new ArrayList<>();
         ThreadPool pool = shards.storage().context().store().pool();
         Supplier<Block> pass = () -> {
@@ -74,14 +100,8 @@ public record HistoryWriter(String job, InsertPlan plan, Map<UUID, Redirect> red
         PreparedWrites.Rules rules = new PreparedWrites.Rules(0,
                 profile.settings().get(QuerySettings.OPTIMIZE_ON_INSERT),
                 () -> InsertLimits.of(profile.settings()), Stream::empty, job);
-        try (PreparedWrites writes = new PreparedWrites(shards.storage().context().newUuid().toString(), routed,
-                List.of(),
-                (_, _) -> Optional.empty(), rules, shards)) {
-            writes.alsoGuardBy(progress.apply(written));
-            var _ = writes.commit(List.of());
-            writes.awaitCopies();
-        }
-        return written;
+        return new Prepared(new PreparedWrites(shards.storage().context().newUuid().toString(), routed, List.of(),
+                (_, _) -> Optional.empty(), rules, shards), written);
     }
 
     private Optional<InsertPlan.Routed> redirected(InsertPlan.Routed rows) {
