@@ -11,7 +11,6 @@ import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.memory.TestLoops;
-import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.thread.Threads;
@@ -88,7 +87,7 @@ final class ScratchNode implements AutoCloseable {
                 new ServerDefaults(() -> QueryContext.builder(Principal.NODE).build(), ZoneOffset.UTC,
                         FormatSettings.defaults(ZoneOffset.UTC), Path.of("user_files")),
                 new StorageServices(replicas, new BlockInserter(context, TIMEOUT),
-                        new MergeServices(merges, limits, new Counter(), new Counter(), Map.of()),
+                        MergeServices.of(merges, limits, Meters.NONE),
                         new Retention(context, merges,
                                 new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY)),
                         new Macros(Map.of("replica", NAME)), NodeCalls.alone(context.fence().node()),

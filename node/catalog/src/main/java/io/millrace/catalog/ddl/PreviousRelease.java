@@ -93,7 +93,8 @@ final class PreviousRelease {
                     : Stream.empty();
             case "skip_unavailable_parts", "iceberg_allow_repeated_rows", "wait_for_kafka",
                     "wait_for_kafka_timeout_ms", "wait_for_job", "max_job_rows_per_second",
-                    "allow_populate_into_non_empty_table", "compare_before_swap", "keep_former_table_seconds" ->
+                    "allow_populate_into_non_empty_table", "compare_before_swap", "keep_former_table_seconds",
+                    "min_rows_for_final_masks", "force_select_final" ->
                 Stream.of("the setting " + name);
             default -> unlisted("setting", name)
                     .filter(_ -> KafkaTableSettings.isKnown(name) || FormatSettings.isKnown(name));

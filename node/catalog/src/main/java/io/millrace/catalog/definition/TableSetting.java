@@ -29,6 +29,7 @@ public enum TableSetting {
     DISK("String", "", "The one disk of the table's parts, instead of a storage policy."),
     ENABLE_REPLACING_MERGE_WITH_CLEANUP_FOR_MIN_AGE_TO_FORCE_MERGE("Bool", "0",
             "A background merge of a whole, old partition of a ReplacingMergeTree removes deleted rows."),
+    FORCE_SELECT_FINAL("Bool", "0", "Queries read the table with FINAL, unless they set final = 0."),
     LIGHTWEIGHT_MUTATION_PROJECTION_MODE("String", "throw",
             "DELETE FROM in a table with projections: throw refuses it, drop leaves them out of the new parts, rebuild keeps them."),
     MATERIALIZE_PROJECTIONS_ON_INSERT("Bool", "1", "With 0, parts get their projections only when they are merged."),

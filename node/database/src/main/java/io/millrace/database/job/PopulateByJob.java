@@ -247,7 +247,7 @@ record PopulateByJob(JobServices shared, LoggedDdl logged, Consumer<UUID> join,
         shared.tables().catchUp(table);
         return !shared
                 .ask("SELECT '' FROM " + shared.inAllShards(SqlText.name(table.name()))
-                        + " LIMIT 1 SETTINGS fallback_to_stale_replicas_for_distributed_queries = 0, skip_unavailable_shards = 0, skip_unavailable_parts = 0",
+                        + " LIMIT 1 SETTINGS final = 0, fallback_to_stale_replicas_for_distributed_queries = 0, skip_unavailable_shards = 0, skip_unavailable_parts = 0",
                         shared.tables())
                 .isEmpty();
     }

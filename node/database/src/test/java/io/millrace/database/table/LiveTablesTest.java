@@ -23,7 +23,6 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
-import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.thread.Threads;
@@ -200,7 +199,7 @@ final class LiveTablesTest {
             BackPressure pressure = new BackPressure("default.a",
                     run.replicas.find(entry.uuid()).orElseThrow().storage().index(),
                     new MergeSettings(100, 1 << 20, 0, 0, 2),
-                    new MergeServices(run.merges, MergeLimits.ofMachine(), new Counter(), new Counter(), Map.of()),
+                    MergeServices.of(run.merges, MergeLimits.ofMachine(), Meters.NONE),
                     Ticker.SYSTEM);
             assertThatThrownBy(() -> pressure.admit(List.of(PartitionIds.ALL), InsertLimits.NONE, true))
                     .isInstanceOf(RetriableException.class)

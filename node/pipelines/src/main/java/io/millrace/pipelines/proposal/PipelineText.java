@@ -1,5 +1,6 @@
 package io.millrace.pipelines.proposal;
 
+import io.millrace.catalog.definition.TableSetting;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
@@ -57,9 +58,14 @@ record PipelineText(TargetDesign design, PipelineRequest request, FreeNames name
         String head = "CREATE TABLE " + SqlText.name(names.table())
                 + columns(design.columns().stream().map(column -> new Field(column.name(), column.type())).toList());
         if (design.isReplacing()) {
+            String setting = TableSetting.FORCE_SELECT_FINAL.settingName();
+            boolean isFinalByDefault = !request.fixed().contains(setting);
             return statement("table", head + "\nENGINE = ReplacingMergeTree(" + added(AddedColumn.VERSION) + ", "
-                    + added(AddedColumn.DELETED) + ")\nORDER BY " + key(design.rowKey()),
-                    "Keeps the latest row of each " + String.join(", ", design.rowKey()) + ". Read it with FINAL."
+                    + added(AddedColumn.DELETED) + ")\nORDER BY " + key(design.rowKey())
+                    + (isFinalByDefault ? "\nSETTINGS " + setting + " = 1" : ""),
+                    "Keeps the latest row of each " + String.join(", ", design.rowKey())
+                            + (isFinalByDefault ? ". Queries see only those, also without FINAL."
+                                    : ". Read it with FINAL.")
                             + " It has no partitions, so that all versions of a row meet.");
         }
         Optional<ColumnChoice> time = design.time(today);

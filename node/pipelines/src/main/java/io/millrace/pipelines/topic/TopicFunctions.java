@@ -1,6 +1,7 @@
 package io.millrace.pipelines.topic;
 
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableSetting;
 import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.coordination.member.RecentLevel;
 import io.millrace.database.statement.define.DiscreetErrors;
@@ -171,6 +172,7 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Table
         if (!level.isCurrent()) {
             String exact = FormatSetting.INPUT_FORMAT_EXACT_VALUES.settingName();
             names.add(exact);
+            names.add(TableSetting.FORCE_SELECT_FINAL.settingName());
             context.notice("Not all nodes are known to have this release, so the pipeline lacks " + exact
                     + ". Its types will convert later values that they can, as an integer turns 007 into 7");
         }

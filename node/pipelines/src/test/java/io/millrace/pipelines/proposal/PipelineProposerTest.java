@@ -182,7 +182,8 @@ final class PipelineProposerTest {
         assertThat(lines(proposal, Proposal.Kind.STATEMENT)).extracting(Proposal.Line::name)
                 .containsExactly("table", "distributed", "queue", "view");
         assertThat(proposal.statement("table"))
-                .endsWith("ReplacingMergeTree(row_version, is_deleted)\nORDER BY kafka_key");
+                .endsWith(
+                        "ReplacingMergeTree(row_version, is_deleted)\nORDER BY kafka_key\nSETTINGS force_select_final = 1");
         assertThat(proposal.statement("distributed")).endsWith("cityHash64(kafka_key))");
         assertThat(proposal.statement("view")).contains("TO db.shop_orders_all",
                 "_tombstone OR ifNull(toString(__deleted)");

@@ -51,6 +51,11 @@ public interface TableSource {
         return false;
     }
 
+    /** Whether a query reads it with FINAL unless it sets {@code final = 0}. Each shard decides that for its own table. */
+    default boolean isFinalByDefault() {
+        return false;
+    }
+
     /** Of the table that has the rows. */
     default List<Expression> sortingKey() {
         return definition().sortingKey();

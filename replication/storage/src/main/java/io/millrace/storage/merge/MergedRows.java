@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ public final class MergedRows implements SortedRows {
     private static final int MIN_STEP_ROWS = 8;
     /** Rows that wait for their copy keep their whole block in memory, also after its source has moved on. */
     private static final int MAX_PASSED_BLOCKS = 2;
+    private static final int MAX_FAN_IN = 32;
 
     /** A source, with the block that is being taken from it. */
     private static final class Head {
@@ -106,6 +108,12 @@ public final class MergedRows implements SortedRows {
     /** The oldest source comes first. Nothing is read before the first block is asked for. */
     public static SortedRows of(List<SortedRows> sources) {
         return sources.size() == 1 ? sources.getFirst() : new MergedRows(sources);
+    }
+
+    /** The same for any number of sources. It merges in levels, because each block that one merge reads costs a step over all its sources. */
+    public static SortedRows inLevels(List<SortedRows> sources) {
+        return sources.size() <= MAX_FAN_IN ? of(sources)
+                : inLevels(sources.stream().gather(Gatherers.windowFixed(MAX_FAN_IN)).map(MergedRows::of).toList());
     }
 
     @Override

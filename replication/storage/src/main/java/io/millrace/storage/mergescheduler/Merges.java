@@ -61,6 +61,11 @@ public final class Merges implements AutoCloseable {
                 }));
     }
 
+    /** Where background merges take their memory from. */
+    public MemoryBudget memory() {
+        return context.memory();
+    }
+
     /** From now on this node gives merges of at least this size to other replicas, and takes theirs. */
     public void share(PeerCalls calls, long leastBytes) {
         MergeOffer.SERVICE.serve(calls, (offer, call) -> {

@@ -63,11 +63,11 @@ public final class GranuleList {
         return found >= 0 ? found : -found - 2;
     }
 
-    private VisiblePart partOf(int number) {
+    public VisiblePart partOf(int number) {
         return tasks.get(taskOf(number)).part();
     }
 
-    private int placeInPart(int number) {
+    public int placeInPart(int number) {
         int task = taskOf(number);
         return tasks.get(task).granules()[number - starts[task]];
     }

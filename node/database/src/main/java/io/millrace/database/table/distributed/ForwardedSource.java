@@ -77,6 +77,11 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
     }
 
     @Override
+    public boolean isFinalByDefault() {
+        return storing().isFinalByDefault();
+    }
+
+    @Override
     public List<Expression> sortingKey() {
         return storing().sortingKey();
     }

@@ -2,6 +2,7 @@ package io.millrace.database.table.engine;
 
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableSetting;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.database.system.StorageNames;
@@ -101,6 +102,10 @@ final class MergeTreeEngine implements TableEngine {
         TableDefinition definition = describe();
         meaning.variant().check(compileKeys().keyColumns(), isNew);
         Definitions.checkColumns(definition, server);
+        if (meaning.variant().isPlain() && TableSetting.FORCE_SELECT_FINAL.isOnIn(entry)) {
+            throw new UserException(ErrorCode.ILLEGAL_FINAL, "Table " + entry.name() + " cannot have "
+                    + TableSetting.FORCE_SELECT_FINAL.settingName() + ": its engine combines no rows");
+        }
         new ProjectionModes(entry, !meaning.variant().isPlain()).check();
         new AddedColumns(entry, meaning.layout(), server.contexts()).check();
         if (isNew) {
@@ -140,6 +145,7 @@ final class MergeTreeEngine implements TableEngine {
         if (previous instanceof MergeTreeEngine before) {
             replica = before.rows().replica();
             recipe = before.recipe;
+            storage.merging().masks().forget(entry.uuid());
             replica.updateLayout(meaning.layout());
         } else {
             replica = storage.replicas()
@@ -149,7 +155,7 @@ final class MergeTreeEngine implements TableEngine {
         AddedColumns added = new AddedColumns(entry, meaning.layout(), server.contexts());
         source = new MergeTreeSource(meaning, describe(), replica, added, this::compileKeys,
                 new MergeTreeMutator(entry, meaning.layout(), added, this::compileKeys, server.contexts()),
-                Optional.empty());
+                storage.merging().masks(), TableSetting.FORCE_SELECT_FINAL.isOnIn(entry), Optional.empty());
         startMerges(rows());
     }
 
@@ -236,6 +242,7 @@ final class MergeTreeEngine implements TableEngine {
     public void detach() {
         merges().ifPresent(TableMerges::close);
         storage.retention().forget(entry.uuid());
+        storage.merging().masks().forget(entry.uuid());
         storage.replicas().close(entry.uuid());
     }
 
@@ -247,6 +254,7 @@ final class MergeTreeEngine implements TableEngine {
         });
         merges().ifPresent(TableMerges::close);
         storage.retention().forget(entry.uuid());
+        storage.merging().masks().forget(entry.uuid());
         storage.replicas().drop(entry.uuid(), path);
     }
 }

@@ -90,6 +90,13 @@ final class FinalPlan {
                 .toList();
     }
 
+    static long rowCount(List<Group> groups) {
+        return groups.stream()
+                .flatMap(group -> group.parts().stream())
+                .mapToLong(each -> each.part().rowCount(each.granules()))
+                .sum();
+    }
+
     private Optional<Group> prune(Group group) {
         if (group.isMerged()) {
             return prune(group.parts().getFirst(), byAll).map(kept -> new Group(List.of(kept)));
@@ -129,7 +136,7 @@ final class FinalPlan {
     private SortKey bounds(List<Selection> parts) {
         PartManifest first = parts.getFirst().part().manifest();
         List<Column> columns = new ArrayList<>();
-        int count = parts.stream().mapToInt(each -> markedKeys(each.part().manifest())).min().orElseThrow();
+        int count = parts.stream().mapToInt(each -> markedKeys(table, each.part().manifest())).min().orElseThrow();
         for (int i = 0; i < count; i++) {
             ColumnBuilder bounds = first.keyTypes().get(i).newBuilder(2 * parts.size());
             for (Selection each : parts) {
@@ -146,7 +153,7 @@ final class FinalPlan {
     }
 
     /** How many elements of the sorting key the part has marks for. It may be older than a MODIFY ORDER BY. */
-    private int markedKeys(PartManifest part) {
+    static int markedKeys(MergeTreeDefinition table, PartManifest part) {
         List<String> key = table.layout().sortingKey();
         if (part.keyNames().size() == key.size()) {
             return key.size();

@@ -6,7 +6,9 @@ import io.millrace.database.table.mergetree.variant.KeyRule;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ReadLimits;
 import io.millrace.sql.table.ScanRequest;
+import io.millrace.sql.table.Workers;
 import io.millrace.storage.merge.KeyedBlock;
 import io.millrace.storage.merge.MergedRows;
 import io.millrace.storage.merge.SortedRows;
@@ -18,28 +20,34 @@ import io.millrace.storage.table.GranulePruner;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.ReadRequest;
 import io.millrace.storage.table.TableScan;
+import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.PrimitiveIterator;
 import java.util.Set;
-import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a table with FINAL, one group of overlapping parts after the other. It holds one granule of each part of a group. If these are
- * too large together, it holds a piece of each, and reads the granule again for the next piece. Owned by the query's thread.
+ * too large together, it holds a piece of each, and reads the granule again for the next piece. Where there is room, several threads each
+ * combine a {@link KeyRange} instead, with the same result. Owned by the query's thread.
  */
 final class FinalScan implements BlockStream {
     private static final long MAX_TARGET_BYTES = 256L << 20;
     private static final int MAX_PIECES = 64;
-    private static final int MAX_FAN_IN = 32;
+    private static final int LEAST_SHARED_ROWS = 65_536;
     private static final int SORT_BYTES_PER_ROW = 32;
 
     private final MergeTreeSource table;
@@ -56,6 +64,9 @@ final class FinalScan implements BlockStream {
     private final Iterator<Group> groups;
     private final Fetches plainFetches;
     private final Fetches mergedFetches;
+    /** Null if the query's thread does all. */
+    private final Workers.@Nullable Results<List<Block>> ranges;
+    private Iterator<Block> ofRange = Collections.emptyIterator();
     private SortedRows rows = () -> null;
     private long heldBytes;
 
@@ -80,28 +91,100 @@ final class FinalScan implements BlockStream {
         List<Group> all = groups(table, snapshot, request, context);
         new ScanGuards(table, context).checkPartitions(
                 () -> all.stream().flatMap(group -> group.parts().stream()).map(each -> each.part()));
-        context.usage()
-                .expectRows(all.stream()
-                        .flatMap(group -> group.parts().stream())
-                        .mapToLong(each -> each.part().rowCount(each.granules()))
-                        .sum());
+        context.usage().expectRows(FinalPlan.rowCount(all));
         this.groups = all.iterator();
         this.plainFetches = new Fetches(all.stream().filter(Group::isMerged).toList());
         this.mergedFetches = new Fetches(all.stream().filter(group -> !group.isMerged()).toList());
+        this.ranges = rangesOf(all)
+                .map(each -> context.workers()
+                        .<KeyRange, List<Block>> inOrder(each, range -> () -> combine(range),
+                                blocks -> blocks.stream().mapToLong(Block::sizeBytes).sum()))
+                .orElse(null);
+    }
+
+    /** Empty for few rows, for too little memory, and where the rows must be read in their order: cold ones, and under a limit. */
+    private Optional<List<KeyRange>> rangesOf(List<Group> all) {
+        if (context.workers().threadCount() == 1 || !context.mayReadAhead() || new ReadLimits(context).limitsSize()
+                || FinalPlan.rowCount(all) < LEAST_SHARED_ROWS
+                || all.stream()
+                        .flatMap(group -> group.parts().stream())
+                        .anyMatch(each -> each.part().fact().isCold())) {
+            return Optional.empty();
+        }
+        int keySize = table.meaning().sortingKey().size();
+        List<KeyRange> cut = all.stream()
+                .flatMap(group -> KeyRange.of(group, part -> Optional.of(SnapshotKeys.marksOf(table, part))
+                        .filter(marks -> keySize > 0 && marks.key().size() == keySize)).stream())
+                .toList();
+        long mostBytes = targetBytes() / context.workers().threadCount();
+        return Optional.of(cut)
+                .filter(_ -> cut.stream()
+                        .allMatch(range -> range.parts()
+                                .stream()
+                                .mapToLong(each -> granuleBytes(each.part()) * each.granules().length)
+                                .sum() <= mostBytes));
+    }
+
+    /** Any thread. */
+    private List<Block> combine(KeyRange range) {
+        List<SortedRows> parts = range.parts().stream().map(part -> rowsIn(range, part)).toList();
+        SortedRows combined = range.isMerged() ? parts.getFirst() : rule.apply(MergedRows.inLevels(parts));
+        List<Block> blocks = new ArrayList<>();
+        for (KeyedBlock next = combined.next(); next != null; next = combined.next()) {
+            shownOf(next).ifPresent(blocks::add);
+        }
+        return blocks;
+    }
+
+    private SortedRows rowsIn(KeyRange range, Selection selection) {
+        VisiblePart part = selection.part();
+        ScannedColumns columns = new ScannedColumns(table.meaning().layout(), range.isMerged() ? shown : merged);
+        ReadRequest request = table.added().readRequest(columns.stored(), List.of(part), GranulePruner.NONE);
+        PrimitiveIterator.OfInt granules = Arrays.stream(selection.granules()).iterator();
+        return () -> !granules.hasNext() ? null : Allowance.leaving(kept -> kept.block().sizeBytes(), () -> {
+            context.checkRunning();
+            int granule = granules.nextInt();
+            Block stored = TableScan.readGranule(request, part, granule);
+            KeyedBlock all = keyed(stored, columns, part, granule, 0, !range.isMerged());
+            int fromRow = range.fromRow(all);
+            if (fromRow == 0) { // else an earlier range has counted it
+                context.addRead(stored.rowCount(), stored.sizeBytes());
+            }
+            return all.slice(fromRow, range.endRowExclusive(all));
+        });
+    }
+
+    private KeyedBlock keyed(Block stored, ScannedColumns columns, VisiblePart part, int granule, int fromRow,
+            boolean isForMerge) {
+        Block complete = deletes.apply(table.added().complete(stored, part.manifest(), columns.stored()), part, granule,
+                fromRow);
+        return new KeyedBlock(columns.complete(complete, part.fact()),
+                isForMerge ? keys.sortKey(complete) : SortKey.NONE);
+    }
+
+    private Optional<Block> shownOf(KeyedBlock combined) {
+        Block live = rule.flag().map(flag -> flag.liveRows(combined.block())).orElse(combined.block());
+        return live.rowCount() == 0 ? Optional.empty()
+                : Optional.of(new Block(schema, live.columns().subList(0, schema.size()), live.rowCount()));
     }
 
     /** What a scan reads of these parts. */
     static List<Group> groups(MergeTreeSource table, PartSnapshot parts, ScanRequest request,
             QueryContext context) {
         MergeTreeRows keys = table.keys().get();
-        boolean isByPartition = keys.isPartitionGivenByKey()
-                || context.settings().get(QuerySettings.DO_NOT_MERGE_ACROSS_PARTITIONS_SELECT_FINAL);
+        boolean isByPartition = isByPartition(table, context);
         if (!isByPartition && !context.settings().get(QuerySettings.DEFER_PARTITION_PRUNING_AFTER_FINAL)) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
                     "FINAL with defer_partition_pruning_after_final = 0 is not supported for table "
                             + table.definition().fullName() + ". Use do_not_merge_across_partitions_select_final = 1");
         }
         return new FinalPlan(table.meaning(), keys.rule().orElseThrow(), request, context).groups(parts, isByPartition);
+    }
+
+    /** Whether no row is combined with one of another table partition. */
+    static boolean isByPartition(MergeTreeSource table, QueryContext context) {
+        return table.keys().get().isPartitionGivenByKey()
+                || context.settings().get(QuerySettings.DO_NOT_MERGE_ACROSS_PARTITIONS_SELECT_FINAL);
     }
 
     @Override
@@ -111,13 +194,30 @@ final class FinalScan implements BlockStream {
 
     @Override
     public @Nullable Block next() {
+        return ranges == null ? nextOfGroups() : nextOf(ranges);
+    }
+
+    private @Nullable Block nextOf(Workers.Results<List<Block>> results) {
+        while (!ofRange.hasNext()) {
+            hold(-heldBytes);
+            List<Block> blocks = results.next();
+            if (blocks == null) {
+                return null;
+            }
+            hold(blocks.stream().mapToLong(Block::sizeBytes).sum());
+            ofRange = blocks.iterator();
+        }
+        return ofRange.next();
+    }
+
+    private @Nullable Block nextOfGroups() {
         while (true) {
             context.allowance().nextBatch();
             KeyedBlock next = rows.next();
             if (next != null) {
-                Block live = rule.flag().map(flag -> flag.liveRows(next.block())).orElse(next.block());
-                if (live.rowCount() > 0) {
-                    return new Block(schema, live.columns().subList(0, schema.size()), live.rowCount());
+                Optional<Block> live = shownOf(next);
+                if (live.isPresent()) {
+                    return live.get();
                 }
             } else if (groups.hasNext()) {
                 hold(-heldBytes);
@@ -134,31 +234,32 @@ final class FinalScan implements BlockStream {
         }
         int pieces = pieces(group);
         return rule.apply(
-                merge(group.parts().stream().<SortedRows> map(part -> new PartRows(part, true, pieces)).toList()));
+                MergedRows.inLevels(
+                        group.parts().stream().<SortedRows> map(part -> new PartRows(part, true, pieces)).toList()));
     }
 
-    /** Merges in levels, because each block that one merge reads costs a step over all its sources. */
-    private static SortedRows merge(List<SortedRows> sources) {
-        return sources.size() <= MAX_FAN_IN ? MergedRows.of(sources)
-                : merge(sources.stream().gather(Gatherers.windowFixed(MAX_FAN_IN)).map(MergedRows::of).toList());
-    }
-
-    /** Into how many pieces granules are cut, to use about a quarter of the memory that the query may have. */
+    /** Into how many pieces granules are cut. */
     private int pieces(Group group) {
-        long bytes = 0;
-        for (Selection each : group.parts()) {
-            PartManifest part = each.part().manifest();
-            long partBytes = part.columns()
-                    .stream()
-                    .filter(c -> merged.contains(c.name()))
-                    .mapToLong(ManifestColumn::sizeBytes)
-                    .sum();
-            bytes += mergeBytes(partBytes, part.rowCount()) / part.rowCount() * part.granuleRows(0);
-        }
+        long bytes = group.parts().stream().mapToLong(each -> granuleBytes(each.part())).sum();
+        return Math.clamp(Math.ceilDiv(bytes, targetBytes()), 1, Math.min(MAX_PIECES, group.parts().size()));
+    }
+
+    /** What the merge of one granule takes. */
+    private long granuleBytes(VisiblePart visible) {
+        PartManifest part = visible.manifest();
+        long partBytes = part.columns()
+                .stream()
+                .filter(c -> merged.contains(c.name()))
+                .mapToLong(ManifestColumn::sizeBytes)
+                .sum();
+        return mergeBytes(partBytes, part.rowCount()) / part.rowCount() * part.granuleRows(0);
+    }
+
+    /** About a quarter of the memory that the query may have. */
+    private long targetBytes() {
         long limit = context.settings().get(QuerySettings.MAX_MEMORY_USAGE);
-        long target = Math.clamp(Math.min(limit > 0 ? limit : Long.MAX_VALUE, context.allowance().budgetBytes()) / 4, 1,
+        return Math.clamp(Math.min(limit > 0 ? limit : Long.MAX_VALUE, context.allowance().budgetBytes()) / 4, 1,
                 MAX_TARGET_BYTES);
-        return Math.clamp(Math.ceilDiv(bytes, target), 1, Math.min(MAX_PIECES, group.parts().size()));
     }
 
     /** While rows are merged they are in memory twice, and are sorted. */
@@ -173,6 +274,9 @@ final class FinalScan implements BlockStream {
 
     @Override
     public void close() {
+        if (ranges != null) {
+            ranges.close();
+        }
         hold(-heldBytes);
         rows = () -> null;
         snapshot.close();
@@ -243,13 +347,10 @@ final class FinalScan implements BlockStream {
                 // A copy, because a slice would keep the granule in memory.
                 block = block.gather(IntStream.range(fromRow, endRow).toArray(), endRow - fromRow);
             }
-            Block complete = deletes.apply(table.added().complete(block, selection.part().manifest(), columns.stored()),
-                    selection.part(), selection.granules()[at], fromRow);
+            KeyedBlock piece = keyed(block, columns, selection.part(), selection.granules()[at], fromRow, isForMerge);
             fromRow = endRow % rowCount;
             at += fromRow == 0 ? 1 : 0;
-
-            return new KeyedBlock(columns.complete(complete, selection.part().fact()),
-                    isForMerge ? keys.sortKey(complete) : SortKey.NONE);
+            return piece;
         }
     }
 }

@@ -96,6 +96,10 @@ public final class MergeTreeRows {
         return names;
     }
 
+    List<DataType> sortingTypes() {
+        return types(sorting.fields());
+    }
+
     Set<String> sortingColumns() {
         return sorting.requiredColumns();
     }

@@ -1,6 +1,9 @@
 package io.millrace.database.table.mergetree;
 
 import io.millrace.database.table.index.IndexPruner;
+import io.millrace.database.table.mask.MaskCache;
+import io.millrace.database.table.mask.MaskedGranules;
+import io.millrace.database.table.mask.TableMasks;
 import io.millrace.database.table.projection.CompiledProjection;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.DdlStatement;
@@ -21,6 +24,7 @@ import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.quorum.SequentialRead;
 import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.table.GranuleList;
 import io.millrace.storage.table.GranulePruner;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.TableScan;
@@ -41,7 +45,8 @@ import org.jspecify.annotations.Nullable;
  * @param only  the parts to read instead of the present ones; its owner closes it
  */
 public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition definition, TableReplica replica,
-        AddedColumns added, Supplier<MergeTreeRows> keys, MergeTreeMutator mutator,
+        AddedColumns added, Supplier<MergeTreeRows> keys, MergeTreeMutator mutator, MaskCache masks,
+        boolean isFinalByDefault,
         Optional<PartSnapshot> only) implements TableSource {
     public MergeTreeSource {
         definition = ScannedColumns.withVirtual(definition);
@@ -143,39 +148,51 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         return true;
     }
 
+    /** Not where a column depends on others, or on more than its part: with pending deletes, or computed and virtual columns. */
     @Override
-    public Optional<Granules> granules(ScanRequest request, QueryContext context) {
-        ScannedPaths paths = new ScannedPaths(this, request);
-        return storedGranules(paths.stored(), context)
-                .map(stored -> paths.isEmpty() ? stored : new PathGranules(stored, paths));
-    }
-
-    /** Not where a column depends on others, or on more than its part: with FINAL, pending deletes, or computed and virtual columns. */
-    private Optional<PartGranules> storedGranules(ScanRequest request, QueryContext context) {
-        if (request.isFinal() || request.columns().stream().anyMatch(name -> meaning.layout().column(name) == null)) {
+    public Optional<Granules> granules(ScanRequest asked, QueryContext context) {
+        ScannedPaths paths = new ScannedPaths(this, asked);
+        ScanRequest request = paths.stored();
+        if (request.columns().stream().anyMatch(name -> meaning.layout().column(name) == null)) {
             return Optional.empty();
         }
         PartSnapshot snapshot = FillGate.snapshot(this, request, context);
+        Optional<Granules> granules = Optional.empty();
         try {
-            if (!new PendingDeletes(this, snapshot, context).isEmpty()) {
+            granules = granulesOf(snapshot, paths, context);
+            return granules;
+        } finally {
+            if (granules.isEmpty()) {
                 snapshot.close();
-                return Optional.empty();
             }
-            IndexPruner pruner = indexPruner(request, !snapshot.parts().isEmpty(), context);
-            List<VisiblePart> parts = pruner.parts(snapshot);
-            if (added.computesAny(request.columns(), parts)) {
-                snapshot.close();
-                return Optional.empty();
-            }
-            ScanGuards guards = new ScanGuards(this, context);
-            guards.requireKeys(request, !snapshot.parts().isEmpty());
-            guards.checkPartitions(parts, pruner);
-            return Optional.of(new PartGranules(snapshot,
-                    snapshot.scan(added.readRequest(request.columns(), parts, pruner)).granules()));
-        } catch (RuntimeException | Error e) {
-            snapshot.close();
-            throw e;
         }
+    }
+
+    private Optional<Granules> granulesOf(PartSnapshot snapshot, ScannedPaths paths, QueryContext context) {
+        ScanRequest request = paths.stored();
+        if (!new PendingDeletes(this, snapshot, context).isEmpty()) {
+            return Optional.empty();
+        }
+        IndexPruner pruner = indexPruner(request, !snapshot.parts().isEmpty(), context);
+        List<VisiblePart> parts = pruner.parts(snapshot);
+        if (added.computesAny(request.columns(), parts)) {
+            return Optional.empty();
+        }
+        ScanGuards guards = new ScanGuards(this, context);
+        guards.requireKeys(request, !snapshot.parts().isEmpty());
+        guards.checkPartitions(parts, pruner);
+        Optional<TableMasks> hiding = request.isFinal() ? SnapshotKeys.masksFor(this, snapshot, request, context)
+                : Optional.empty();
+        if (request.isFinal() && hiding.isEmpty()) {
+            return Optional.empty();
+        }
+        GranuleList list = snapshot
+                .scan(added.readRequest(request.columns(), parts,
+                        hiding.map(each -> each.narrowing(pruner)).orElse(pruner)))
+                .granules();
+        PartGranules stored = new PartGranules(snapshot, list);
+        Granules all = paths.isEmpty() ? stored : new PathGranules(stored, paths);
+        return Optional.of(hiding.<Granules> map(each -> new MaskedGranules(all, list, each)).orElse(all));
     }
 
     private IndexPruner indexPruner(ScanRequest request, boolean checksForced, QueryContext context) {
@@ -208,7 +225,8 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
 
     /** The caller closes the parts. */
     public MergeTreeSource limitedTo(PartSnapshot parts) {
-        return new MergeTreeSource(meaning, definition, replica, added, keys, mutator, Optional.of(parts));
+        return new MergeTreeSource(meaning, definition, replica, added, keys, mutator, masks, isFinalByDefault,
+                Optional.of(parts));
     }
 
     /** The table as it is now, whenever and however it is read. The caller closes its {@link #only}. */

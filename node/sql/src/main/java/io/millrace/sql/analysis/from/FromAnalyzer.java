@@ -201,7 +201,7 @@ public final class FromAnalyzer {
         if (stored.samplingKey().isEmpty()) {
             refuseSample(t);
         }
-        if (stored.supportsFinal() && (t.isFinal() || analyzer.setting(QuerySettings.FINAL))) {
+        if (stored.supportsFinal() && (t.isFinal() || isFinalUnasked(stored))) {
             return scan(stored, "table", t.alias(), qualifiers, true, t.sample());
         }
         // Other engines ignore FINAL, because stored views may have it. After a plain view it does not reach the view's tables.
@@ -217,6 +217,10 @@ public final class FromAnalyzer {
                 ? subquery(analyzer.planView(view.get(),
                         source.target().isEmpty() ? source.definer() : Optional.empty(), null), t.alias(), qualifiers)
                 : scan(source, "table", t.alias(), qualifiers, false, null);
+    }
+
+    private boolean isFinalUnasked(TableSource table) {
+        return analyzer.isSet(QuerySettings.FINAL) ? analyzer.setting(QuerySettings.FINAL) : table.isFinalByDefault();
     }
 
     /** Whether the query waits for Kafka, and this table only reads others. */

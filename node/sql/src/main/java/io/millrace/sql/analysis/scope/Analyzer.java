@@ -116,6 +116,11 @@ public final class Analyzer {
         return (clauses.isSet(key) ? clauses : context.settings()).get(key);
     }
 
+    /** Whether the statement, its session or a profile names the setting. */
+    public boolean isSet(SettingKey<?> key) {
+        return clauses.isSet(key) || context.settings().isSet(key);
+    }
+
     /** With {@code wait_for_kafka}, returns when the table has the messages that its topics hold. */
     public void awaitKafka(QualifiedName table) {
         if (setting(QuerySettings.WAIT_FOR_KAFKA)) {

@@ -28,6 +28,11 @@ public abstract sealed class KeyRule implements MergeRule
         return false;
     }
 
+    /** Whether it keeps the row with the highest version, and of those the last. Its only {@linkplain #columnsFor column} is the version. */
+    public final boolean isReplacing() {
+        return this instanceof ReplacingRule;
+    }
+
     /** What marks the rows that stay in parts, but that FINAL hides. */
     public Optional<RowFlag> flag() {
         return Optional.empty();

@@ -1,0 +1,234 @@
+package io.millrace.database.table.mask;
+
+import io.millrace.coordination.log.PartId;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.Workers;
+import io.millrace.storage.merge.KeyedBlock;
+import io.millrace.storage.merge.MergedRows;
+import io.millrace.storage.merge.SortedRows;
+import io.millrace.storage.part.PartLayout;
+import io.millrace.storage.table.VisiblePart;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.ByteColumn;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.LongColumn;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.RowComparator;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.number.NumberType;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Steps 1 to 4 for one group. Used once, by the query's thread. */
+final class GroupMasks {
+    /** New parts are merged together until their first granules have so many rows. */
+    private static final int MOST_MERGED_ROWS = 64 * PartLayout.GRANULE_ROWS;
+    /** Keys are looked up when there are so many bytes of them. */
+    private static final long LOOKUP_BYTES = 4 << 20;
+    private static final Field PLACE = new Field(" place", NumberType.INT64);
+
+    private final KeyedParts source;
+    private final List<VisiblePart> parts;
+    private final Workers workers;
+    private final Allowance allowance;
+    private final LongConsumer growth;
+    private final PartMask.Builder[] masks;
+    /** The positions of the parts whose rows have been compared with each other. */
+    private final List<Integer> compared = new ArrayList<>();
+
+    private GroupMasks(KeyedParts source, List<VisiblePart> parts, Workers workers, Allowance allowance,
+            LongConsumer growth) {
+        this.source = source;
+        this.parts = parts;
+        this.workers = workers;
+        this.allowance = allowance;
+        this.growth = growth;
+        this.masks = new PartMask.Builder[parts.size()];
+    }
+
+    /**
+     * The mask of each part, in their order.
+     *
+     * @param isGone whether the snapshot lacks a part
+     * @param growth is told now and then how large the masks are, and may throw
+     */
+    static List<PartMask> of(KeyedParts source, List<VisiblePart> parts, TableMasks before, Predicate<PartId> isGone,
+            QueryContext context, LongConsumer growth) {
+        if (parts.stream().allMatch(part -> before.has(part) && !before.of(part).dependsOn(isGone))) {
+            return parts.stream().map(before::of).toList();
+        }
+        try (Allowance allowance = context.allowance().forTask()) {
+            Function<TableMasks, Optional<List<PartMask>>> derive = known -> allowance
+                    .during(() -> new GroupMasks(source, parts, context.workers(), allowance, growth).derive(known,
+                            isGone));
+            long keptRows = parts.stream().filter(before::has).mapToLong(part -> part.fact().rowCount()).sum();
+            long allRows = parts.stream().mapToLong(part -> part.fact().rowCount()).sum();
+            // After a large merge it is cheaper to look the small parts up in its result.
+            return derive.apply(2 * keptRows < allRows ? TableMasks.NONE : before)
+                    .or(() -> derive.apply(TableMasks.NONE))
+                    .orElseThrow();
+        }
+    }
+
+    /** Empty if the masks before are of no use. */
+    private Optional<List<PartMask>> derive(TableMasks before, Predicate<PartId> isGone) {
+        List<Integer> fresh = new ArrayList<>();
+        for (int position = 0; position < parts.size(); position++) {
+            VisiblePart part = parts.get(position);
+            masks[position] = new PartMask.Builder(before.has(part) ? before.of(part) : PartMask.none(part));
+            masks[position].forget(isGone);
+            (before.has(part) ? compared : fresh).add(position);
+        }
+        fresh.forEach(this::hideDeleted);
+        fresh.sort(Comparator.comparingLong(position -> -parts.get(position).fact().rowCount()));
+        if (compared.isEmpty() && parts.get(fresh.getFirst()).fact().level() > 0) {
+            compared.add(fresh.removeFirst()); // a merge has left one row of each key
+        }
+        for (int from = 0, end = 0; from < fresh.size(); from = end) {
+            for (long rows = 0; end < fresh.size() && rows < MOST_MERGED_ROWS; end++) {
+                rows += Math.min(parts.get(fresh.get(end)).fact().rowCount(), PartLayout.GRANULE_ROWS);
+            }
+            compare(fresh.subList(from, end).stream().sorted().toList());
+        }
+        return Stream.of(masks).allMatch(PartMask.Builder::hidesAllAgain)
+                ? Optional.of(Stream.of(masks).map(PartMask.Builder::build).toList())
+                : Optional.empty();
+    }
+
+    private void hideDeleted(int position) {
+        source.deleted(parts.get(position)).ifPresent(reader -> {
+            for (int granule : allGranules(position)) {
+                allowance.nextBatch();
+                ByteColumn flags = reader.apply(granule);
+                for (int row = 0; row < flags.rowCount(); row++) {
+                    if (flags.valueAt(row) != 0) {
+                        masks[position].delete(granule * PartLayout.GRANULE_ROWS + row);
+                    }
+                }
+            }
+        });
+    }
+
+    private int[] allGranules(int position) {
+        return ColumnShapes.sequence(PartLayout.granuleCount(parts.get(position).fact().rowCount()));
+    }
+
+    /** Steps 2 and 3 for some new parts. */
+    private void compare(List<Integer> fresh) {
+        List<PlacedKeys> sources = fresh.stream().map(PlacedKeys::new).toList();
+        SortedRows merged = MergedRows.inLevels(List.copyOf(sources));
+        List<KeyedBlock> best = new ArrayList<>();
+        long bestBytes = 0;
+        KeyedBlock open = null;
+        for (KeyedBlock next = merged.next(); next != null; next = merged.next()) {
+            allowance.nextBatch();
+            KeyedBlock reduced = bestOfEachKey(open == null ? next : KeyedBlock.concat(List.of(open, next)));
+            open = reduced.slice(reduced.rowCount() - 1, reduced.rowCount()); // its key may go on in the next block
+            best.add(reduced.slice(0, reduced.rowCount() - 1));
+            bestBytes += sizeOf(reduced);
+            if (bestBytes >= LOOKUP_BYTES) {
+                lookUp(KeyedBlock.concat(best));
+                best.clear();
+                bestBytes = 0;
+            }
+        }
+        best.add(Objects.requireNonNull(open, "a part has rows"));
+        lookUp(KeyedBlock.concat(best));
+        sources.forEach(each -> each.hold(0));
+        compared.addAll(fresh);
+    }
+
+    private static long sizeOf(KeyedBlock rows) {
+        return rows.block().sizeBytes() + rows.key().columns().stream().mapToLong(Column::sizeBytes).sum();
+    }
+
+    /** Step 2. Rows with one key come in the order of the table. */
+    private KeyedBlock bestOfEachKey(KeyedBlock rows) {
+        RowComparator keys = rows.keyComparator(rows);
+        RowComparator versions = KeyLookup.versions(rows, rows);
+        LongColumn places = KeyLookup.placesOf(rows);
+        int[] best = new int[rows.rowCount()];
+        int last = 0;
+        for (int row = 1; row < best.length; row++) {
+            if (keys.compare(row - 1, row) != 0) {
+                best[++last] = row;
+            } else if (versions.compare(row, best[last]) >= 0) {
+                replace(places.valueAt(best[last]), places.valueAt(row));
+                best[last] = row;
+            } else {
+                replace(places.valueAt(row), places.valueAt(best[last]));
+            }
+        }
+        return last + 1 == best.length ? rows : rows.gather(best, last + 1);
+    }
+
+    /** Step 3. */
+    private void lookUp(KeyedBlock best) {
+        List<KeyLookup> lookups = compared.stream()
+                .flatMap(position -> KeyLookup.plan(source, parts.get(position), position, best).stream())
+                .toList();
+        try (Workers.Results<long[]> results = workers.inOrder(lookups, lookup -> lookup::pairs,
+                pairs -> (long) Long.BYTES * pairs.length)) {
+            for (long[] pairs = results.next(); pairs != null; pairs = results.next()) {
+                for (int i = 0; i < pairs.length; i += 2) {
+                    replace(pairs[i], pairs[i + 1]);
+                }
+            }
+        }
+        growth.accept(Stream.of(masks).mapToLong(PartMask.Builder::sizeBytes).sum());
+    }
+
+    private void replace(long place, long byPlace) {
+        masks[KeyLookup.positionOf(place)].replace((int) place, parts.get(KeyLookup.positionOf(byPlace)).partId());
+    }
+
+    /** The keys of a part, with the place of each row as their last column. */
+    private final class PlacedKeys implements SortedRows {
+        private final int position;
+        private final int granuleCount;
+        private final IntFunction<KeyedBlock> reader;
+        private int granule;
+        private long heldBytes;
+
+        PlacedKeys(int position) {
+            int[] granules = allGranules(position);
+            this.position = position;
+            this.granuleCount = granules.length;
+            this.reader = source.keys(parts.get(position), granules, true);
+        }
+
+        @Override
+        public @Nullable KeyedBlock next() {
+            if (granule == granuleCount) {
+                return null;
+            }
+            KeyedBlock keys = Allowance.leaving(_ -> 0, () -> reader.apply(granule));
+            long first = KeyLookup.placeOf(position, granule++, 0);
+            long[] places = LongStream.range(first, first + keys.rowCount()).toArray();
+            KeyedBlock placed = new KeyedBlock(new Block(
+                    new Schema(Stream.concat(keys.block().schema().fields().stream(), Stream.of(PLACE)).toList()),
+                    Stream.concat(keys.block().columns().stream(), Stream.of(new LongColumn(places, 0, places.length)))
+                            .toList(),
+                    places.length), keys.key());
+            hold(2 * sizeOf(placed)); // the merge copies them
+            return placed;
+        }
+
+        void hold(long bytes) {
+            allowance.hold(bytes - heldBytes);
+            heldBytes = bytes;
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.millrace.database.table.mask;
+
+import io.millrace.storage.merge.KeyedBlock;
+import io.millrace.storage.part.PartLayout;
+import io.millrace.storage.table.VisiblePart;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.LongColumn;
+import io.millrace.values.type.Bisection;
+import io.millrace.values.type.RowComparator;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/**
+ * Looks for some keys in a few granules of a part. The <i>place</i> of a row is the position of its part in the group, and then its number.
+ * Pure; any thread.
+ *
+ * @param sought distinct keys in their order, with the columns version, if there is one, and place
+ * @param reader by {@link Slice#number}. It gives no versions if all are below those of the sought keys
+ */
+record KeyLookup(KeyedBlock sought, int position, IntFunction<KeyedBlock> reader, List<Slice> slices) {
+    private static final int GRANULES_PER_TASK = 16;
+
+    /** The sought keys that a granule may have. */
+    record Slice(int number, int granule, int fromRow, int endRowExclusive) {}
+
+    /** By bisection of the marks, so it costs what the keys cost, however large the part is. */
+    static List<KeyLookup> plan(KeyedParts source, VisiblePart part, int position, KeyedBlock sought) {
+        KeyedBlock marks = source.marks(part);
+        RowComparator order = marks.keyComparator(sought);
+        int granuleCount = marks.rowCount() - 1;
+        List<Slice> slices = new ArrayList<>();
+        for (int next = 0, row = 0; next < granuleCount && row < sought.rowCount();) {
+            int least = row;
+            int granule = Bisection.first(next, granuleCount, each -> order.compare(each + 1, least) >= 0);
+            if (granule < granuleCount) {
+                int from = Bisection.first(row, sought.rowCount(), each -> order.compare(granule, each) <= 0);
+                int end = Bisection.first(from, sought.rowCount(), each -> order.compare(granule + 1, each) < 0);
+                if (from < end) {
+                    slices.add(new Slice(slices.size(), granule, from, end));
+                }
+                row = Bisection.first(from, end, each -> order.compare(granule + 1, each) <= 0); // a mark may be in two granules
+            }
+            next = granule + 1;
+        }
+        if (slices.isEmpty()) {
+            return List.of();
+        }
+        boolean isOlder = source.greatestVersions(part)
+                .filter(greatest -> areBelow(greatest, slices, sought))
+                .isPresent();
+        IntFunction<KeyedBlock> reader = source.keys(part, slices.stream().mapToInt(Slice::granule).toArray(),
+                !isOlder);
+        return slices.stream()
+                .gather(Gatherers.windowFixed(GRANULES_PER_TASK))
+                .map(some -> new KeyLookup(sought, position, reader, some))
+                .toList();
+    }
+
+    private static boolean areBelow(Column greatest, List<Slice> slices, KeyedBlock sought) {
+        RowComparator order = RowComparator.of(sought.block().schema().field(0).type(), greatest,
+                sought.block().column(0));
+        return slices.stream()
+                .allMatch(slice -> IntStream.range(slice.fromRow(), slice.endRowExclusive())
+                        .allMatch(row -> order.compare(slice.granule(), row) < 0));
+    }
+
+    /** For each two rows with one key: the place of the replaced one, and that of the other. */
+    long[] pairs() {
+        LongStream.Builder pairs = LongStream.builder();
+        for (Slice slice : slices) {
+            var _ = Allowance.leaving(_ -> 0, () -> addPairs(slice, pairs));
+        }
+        return pairs.build().toArray();
+    }
+
+    private LongStream.Builder addPairs(Slice slice, LongStream.Builder pairs) {
+        KeyedBlock stored = reader.apply(slice.number());
+        RowComparator keys = stored.keyComparator(sought);
+        RowComparator versions = versions(stored, sought);
+        LongColumn places = placesOf(sought);
+        int at = 0;
+        for (int row = slice.fromRow(); row < slice.endRowExclusive(); row++) {
+            int wanted = row;
+            at = Bisection.first(at, stored.rowCount(), each -> keys.compare(each, wanted) >= 0);
+            for (; at < stored.rowCount() && keys.compare(at, row) == 0; at++) {
+                long own = placeOf(position, slice.granule(), at);
+                long other = places.valueAt(row);
+                int order = versions.compare(at, row);
+                boolean isReplaced = order < 0 || (order == 0 && own < other);
+                pairs.add(isReplaced ? own : other).add(isReplaced ? other : own);
+            }
+        }
+        return pairs;
+    }
+
+    /** @param placed has the column place too */
+    static RowComparator versions(KeyedBlock rows, KeyedBlock placed) {
+        if (placed.block().columns().size() == 1) {
+            return (_, _) -> 0;
+        }
+        return rows.block().columns().isEmpty() ? (_, _) -> -1
+                : RowComparator.of(placed.block().schema().field(0).type(), rows.block().column(0),
+                        placed.block().column(0));
+    }
+
+    static LongColumn placesOf(KeyedBlock placed) {
+        return (LongColumn) placed.block().columns().getLast();
+    }
+
+    static long placeOf(int position, int granule, int row) {
+        return (long) position << Integer.SIZE | granule * PartLayout.GRANULE_ROWS + row;
+    }
+
+    static int positionOf(long place) {
+        return (int) (place >>> Integer.SIZE);
+    }
+}

@@ -1,0 +1,130 @@
+package io.millrace.database.table.mask;
+
+import io.millrace.sql.table.Granules;
+import io.millrace.sql.table.KnownOutcomes;
+import io.millrace.storage.table.GranuleList;
+import io.millrace.values.column.Column;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Granules without their hidden rows, so that no expression meets those. Any thread. */
+public final class MaskedGranules implements Granules {
+    /** The columns of a granule are read soon after each other, so a few granules keep the numbers of their rows. */
+    private static final int RECENT_COUNT = 64;
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Shown(int granule, int[] rows) {}
+
+    private final Granules stored;
+    private final GranuleList list;
+    private final TableMasks masks;
+    private final int[] rowCounts;
+    private final AtomicReferenceArray<@Nullable Shown> recent = new AtomicReferenceArray<>(RECENT_COUNT);
+
+    /** Takes ownership of the granules, which are those of the list. */
+    public MaskedGranules(Granules stored, GranuleList list, TableMasks masks) {
+        this.stored = stored;
+        this.list = list;
+        this.masks = masks;
+        this.rowCounts = IntStream.range(0, list.count())
+                .map(granule -> masks.shownCount(list.partOf(granule), list.placeInPart(granule)))
+                .toArray();
+    }
+
+    @Override
+    public int count() {
+        return rowCounts.length;
+    }
+
+    @Override
+    public int rowCount(int granule) {
+        return rowCounts[granule];
+    }
+
+    private boolean isWhole(int granule) {
+        return rowCounts[granule] == list.rowCount(granule);
+    }
+
+    private Column shown(int granule, Column all) {
+        if (isWhole(granule)) {
+            return all;
+        }
+        Shown known = recent.get(granule % RECENT_COUNT);
+        if (known == null || known.granule() != granule) {
+            known = new Shown(granule,
+                    masks.of(list.partOf(granule)).shownRows(list.placeInPart(granule), rowCounts[granule]));
+            recent.set(granule % RECENT_COUNT, known);
+        }
+        return all.gather(known.rows(), rowCounts[granule]);
+    }
+
+    @Override
+    public long estimatedBytes(int granule) {
+        return stored.estimatedBytes(granule);
+    }
+
+    @Override
+    public void expect(int granule, Supplier<IntStream> columns) {
+        stored.expect(granule, columns);
+    }
+
+    @Override
+    public Column read(int granule, int column) {
+        return shown(granule, stored.read(granule, column));
+    }
+
+    @Override
+    public Column readCoded(int granule, int column) {
+        return shown(granule, stored.readCoded(granule, column));
+    }
+
+    @Override
+    public Optional<IntFunction<Column>> lengths(int column) {
+        return stored.lengths(column).map(reader -> granule -> shown(granule, reader.apply(granule)));
+    }
+
+    @Override
+    public boolean mayContain(int granule, int column, long value) {
+        return stored.mayContain(granule, column, value);
+    }
+
+    /** The parts keep outcomes for all scans. That no shown row passes says nothing of the hidden ones. */
+    @Override
+    public KnownOutcomes outcomesOf(String condition, List<Integer> columns) {
+        KnownOutcomes ofAllRows = stored.outcomesOf(condition, columns);
+        return new KnownOutcomes() {
+            @Override
+            public boolean hasNoRow(int granule) {
+                return ofAllRows.hasNoRow(granule);
+            }
+
+            @Override
+            public boolean hasRow(int granule) {
+                return ofAllRows.hasRow(granule);
+            }
+
+            @Override
+            public void note(int granule, boolean hasRow) {
+                if (hasRow || isWhole(granule)) {
+                    ofAllRows.note(granule, hasRow);
+                }
+            }
+        };
+    }
+
+    /** Also of the hidden rows, so no row may have them. */
+    @Override
+    public Optional<Column> bounds(int column, boolean isGreatest) {
+        return stored.bounds(column, isGreatest);
+    }
+
+    @Override
+    public void close() {
+        stored.close();
+    }
+}

@@ -1,0 +1,136 @@
+package io.millrace.database.table.mask;
+
+import io.millrace.coordination.log.PartId;
+import io.millrace.storage.part.PartLayout;
+import io.millrace.storage.table.VisiblePart;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.roaringbitmap.RoaringBitmap;
+
+/** The hidden rows of one part. Immutable. */
+final class PartMask {
+    private static final int GRANULE_ROWS = PartLayout.GRANULE_ROWS;
+    private static final int WORDS = GRANULE_ROWS / Long.SIZE;
+    private static final int OBJECT_BYTES = 64;
+
+    /** By granule, a bit for each row; null if none is set. */
+    private final long[][] hidden;
+    /** Each replaced row is in one of them. */
+    private final Map<PartId, RoaringBitmap> byReplacer;
+    private final long sizeBytes;
+
+    private PartMask(long[][] hidden, Map<PartId, RoaringBitmap> byReplacer) {
+        this.hidden = hidden;
+        this.byReplacer = byReplacer;
+        this.sizeBytes = sizeOf(hidden, byReplacer);
+    }
+
+    private static long sizeOf(long[][] hidden, Map<PartId, RoaringBitmap> byReplacer) {
+        return OBJECT_BYTES
+                + Arrays.stream(hidden).mapToLong(words -> Long.BYTES * (words == null ? 1 : WORDS + 3)).sum()
+                + byReplacer.values().stream().mapToLong(rows -> 2 * OBJECT_BYTES + rows.getLongSizeInBytes()).sum();
+    }
+
+    static PartMask none(VisiblePart part) {
+        return new PartMask(new long[PartLayout.granuleCount(part.fact().rowCount())][], Map.of());
+    }
+
+    long sizeBytes() {
+        return sizeBytes;
+    }
+
+    boolean dependsOn(Predicate<PartId> isReplacer) {
+        return byReplacer.keySet().stream().anyMatch(isReplacer);
+    }
+
+    int hiddenCount(int granule) {
+        long[] words = hidden[granule];
+        int count = 0;
+        for (int i = 0; words != null && i < WORDS; i++) {
+            count += Long.bitCount(words[i]);
+        }
+        return count;
+    }
+
+    /** The first so many rows of a granule that are not hidden. It has a hidden one. */
+    int[] shownRows(int granule, int count) {
+        long[] words = Objects.requireNonNull(hidden[granule]);
+        int[] rows = new int[count];
+        int found = 0;
+        for (int i = 0; found < count; i++) {
+            for (long shown = ~words[i]; shown != 0 && found < count; shown &= shown - 1) {
+                rows[found++] = i * Long.SIZE + Long.numberOfTrailingZeros(shown);
+            }
+        }
+        return rows;
+    }
+
+    /** Copies only the granules that it changes. Owned by one thread. */
+    static final class Builder {
+        private final PartMask before;
+        private final long[][] hidden;
+        private final Map<PartId, RoaringBitmap> byReplacer;
+        private final RoaringBitmap shownAgain = new RoaringBitmap();
+
+        Builder(PartMask before) {
+            this.before = before;
+            this.hidden = before.hidden.clone();
+            this.byReplacer = new HashMap<>(before.byReplacer);
+        }
+
+        /** Step 1. */
+        void forget(Predicate<PartId> isGone) {
+            before.byReplacer.forEach((replacer, rows) -> {
+                if (isGone.test(replacer)) {
+                    byReplacer.remove(replacer);
+                    shownAgain.or(rows);
+                }
+            });
+            shownAgain.forEach((int row) -> ownWords(row)[row % GRANULE_ROWS / Long.SIZE] &= ~(1L << row));
+        }
+
+        /** Step 4. */
+        boolean hidesAllAgain() {
+            return shownAgain.stream().allMatch(this::isHidden);
+        }
+
+        /** Before any row is replaced. */
+        void delete(int row) {
+            ownWords(row)[row % GRANULE_ROWS / Long.SIZE] |= 1L << row;
+        }
+
+        /** @param replacer it or this part is new, so its rows are not shared with the mask before */
+        void replace(int row, PartId replacer) {
+            if (!isHidden(row)) {
+                delete(row);
+                byReplacer.computeIfAbsent(replacer, _ -> new RoaringBitmap()).add(row);
+            }
+        }
+
+        private boolean isHidden(int row) {
+            long[] words = hidden[row / GRANULE_ROWS];
+            return words != null && (words[row % GRANULE_ROWS / Long.SIZE] & 1L << row) != 0;
+        }
+
+        private long[] ownWords(int row) {
+            int granule = row / GRANULE_ROWS;
+            long[] words = hidden[granule];
+            if (words == null || words == before.hidden[granule]) {
+                words = words == null ? new long[WORDS] : words.clone();
+                hidden[granule] = words;
+            }
+            return words;
+        }
+
+        long sizeBytes() {
+            return sizeOf(hidden, byReplacer);
+        }
+
+        PartMask build() {
+            return new PartMask(hidden, byReplacer);
+        }
+    }
+}
