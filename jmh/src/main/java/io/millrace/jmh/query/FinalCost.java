@@ -200,7 +200,7 @@ public final class FinalCost {
         return medianMs(server, query, Duration.ZERO);
     }
 
-    /** Of the second half of its runs. @param pause lets each run meet new parts */
+    /** Of the second half of its runs. The pause lets each run meet new parts. */
     private static double medianMs(Server server, String query, Duration pause)
             throws IOException, InterruptedException {
         List<Double> times = new ArrayList<>();

@@ -99,7 +99,10 @@ record PipelineStart(ProposalScript proposal, NodeSession node, PrintStream prog
     }
 
     private Arrival rowsInTable() throws ClientFailure, InterruptedException {
-        long rowCount = node.rows("SELECT count() AS n FROM " + proposal.note("target")).getFirst().path("n").asLong();
+        long rowCount = node.rows("SELECT count() AS n FROM " + proposal.note("target") + " SETTINGS final = 0")
+                .getFirst()
+                .path("n")
+                .asLong();
         return rowCount == 0 ? new Arrival.NotRead() : new Arrival.Done(rowCount + " rows have arrived");
     }
 

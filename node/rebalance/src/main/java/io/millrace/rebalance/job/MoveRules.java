@@ -6,6 +6,7 @@ import io.millrace.catalog.definition.FillingViews;
 import io.millrace.catalog.definition.MergeVariant;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.definition.TableSetting;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.database.table.distributed.DistributedRules;
 import io.millrace.database.table.distributed.KeyedTables;
@@ -235,7 +236,8 @@ final class MoveRules {
         }
         String copy = SqlText.name(QualifiedName.of(table.database(), table.name().name() + "_copy"));
         // FINAL would leave out a row that cancels one in another shard.
-        String finality = engine.variant() == MergeVariant.COLLAPSING ? "" : " FINAL";
+        String finality = engine.variant() != MergeVariant.COLLAPSING ? " FINAL"
+                : TableSetting.FORCE_SELECT_FINAL.isOnIn(table) ? " SETTINGS final = 0" : "";
         return refusal(table,
                 "Some rows are on other shards than its sharding key says, and without a version column nothing tells"
                         + " which row of a key is the newest. Stop its writers and insert the rows again, with an ORDER BY that puts the newest"

@@ -163,7 +163,7 @@ public record RebalanceWork(LiveTables tables, TableServices services, Supplier<
                 .slotSql(request.slotCount());
         Statement.SelectStatement select = (Statement.SelectStatement) SqlParser
                 .parse("SELECT toUInt64(" + slot + "), count() FROM " + SqlText.name(table.name()) + " GROUP BY "
-                        + slot)
+                        + slot + " SETTINGS final = 0") // a delete marker must move too
                 .statement();
         QueryContext context = resources.newContext(Principal.NODE, SettingValues.DEFAULTS)
                 .serverZone(services.server().zone())

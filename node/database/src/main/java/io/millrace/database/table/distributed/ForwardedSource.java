@@ -3,6 +3,7 @@ package io.millrace.database.table.distributed;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Literal;
@@ -131,7 +132,9 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
     public BlockStream scan(ScanRequest request, QueryContext context) {
         List<TableSource> chain = chain();
         return isStoredAlike(request, chain) ? chain.getLast().scan(request, context)
-                : SelectExecutor.execute(query(request.columns(), chain, request.isFinal()), context,
+                : SelectExecutor.execute(query(request.columns(), chain, request.isFinal()),
+                        request.isFinal() || !isFinalByDefault() ? context
+                                : context.withSettings(context.settings().with(QuerySettings.FINAL, "0")),
                         tables.resolver());
     }
 

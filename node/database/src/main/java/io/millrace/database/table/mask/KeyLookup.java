@@ -84,7 +84,9 @@ record KeyLookup(KeyedBlock sought, int position, IntFunction<KeyedBlock> reader
         RowComparator versions = versions(stored, sought);
         LongColumn places = placesOf(sought);
         int at = 0;
-        for (int row = slice.fromRow(); row < slice.endRowExclusive(); row++) {
+        // Marks with only a part of the key leave more than the granule can have.
+        int fromRow = Bisection.first(slice.fromRow(), slice.endRowExclusive(), row -> keys.compare(0, row) <= 0);
+        for (int row = fromRow; row < slice.endRowExclusive() && at < stored.rowCount(); row++) {
             int wanted = row;
             at = Bisection.first(at, stored.rowCount(), each -> keys.compare(each, wanted) >= 0);
             for (; at < stored.rowCount() && keys.compare(at, row) == 0; at++) {

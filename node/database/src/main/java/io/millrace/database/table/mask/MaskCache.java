@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -86,17 +87,22 @@ public final class MaskCache {
         if (allRows >= entry.tooManyRows || entry.mergedRows.addAndGet(request.rowCount()) < work / ADVANCE) {
             return Optional.empty();
         }
-        lock(entry.deriving, context);
+        if (request.rowCount() >= work / ADVANCE) {
+            lock(entry.deriving, context);
+        } else if (!entry.deriving.tryLock()) {
+            return Optional.empty(); // merging is quicker than the wait
+        }
         try {
+            entry.mergedRows.set(0);
             return Optional.of(update(entry, request, context));
         } catch (UserException e) {
+            entry.mergedRows.set(-work); // so that a limit of time or memory does not fail each try
             if (e.code() != ErrorCode.MEMORY_LIMIT_EXCEEDED) {
                 throw e;
             }
             LOG.debug("FINAL merges the rows of table {}: {}", request.key().table(), e.getMessage());
             return Optional.empty();
         } finally {
-            entry.mergedRows.set(0);
             entry.deriving.unlock();
         }
     }
@@ -176,7 +182,7 @@ public final class MaskCache {
     /** For a table that is altered, detached or dropped. */
     public synchronized void forget(UUID table) {
         for (Key key : entries.keySet().stream().filter(key -> key.table().equals(table)).toList()) {
-            resize(entries.remove(key), TableMasks.NONE);
+            resize(Objects.requireNonNull(entries.remove(key)), TableMasks.NONE);
         }
     }
 }

@@ -30,7 +30,7 @@ final class PartMask {
 
     private static long sizeOf(long[][] hidden, Map<PartId, RoaringBitmap> byReplacer) {
         return OBJECT_BYTES
-                + Arrays.stream(hidden).mapToLong(words -> Long.BYTES * (words == null ? 1 : WORDS + 3)).sum()
+                + Arrays.stream(hidden).mapToLong(words -> Long.BYTES * (words == null ? 1L : WORDS + 3L)).sum()
                 + byReplacer.values().stream().mapToLong(rows -> 2 * OBJECT_BYTES + rows.getLongSizeInBytes()).sum();
     }
 
@@ -115,6 +115,7 @@ final class PartMask {
             return words != null && (words[row % GRANULE_ROWS / Long.SIZE] & 1L << row) != 0;
         }
 
+        @SuppressWarnings("ReferenceEquality") // whether the array is shared, not what it holds
         private long[] ownWords(int row) {
             int granule = row / GRANULE_ROWS;
             long[] words = hidden[granule];

@@ -36,6 +36,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.PrimitiveIterator;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -97,7 +100,7 @@ final class FinalScan implements BlockStream {
         this.mergedFetches = new Fetches(all.stream().filter(group -> !group.isMerged()).toList());
         this.ranges = rangesOf(all)
                 .map(each -> context.workers()
-                        .<KeyRange, List<Block>> inOrder(each, range -> () -> combine(range),
+                        .<KeyRange, List<Block>> inOrder(each, this::taskOf,
                                 blocks -> blocks.stream().mapToLong(Block::sizeBytes).sum()))
                 .orElse(null);
     }
@@ -125,9 +128,19 @@ final class FinalScan implements BlockStream {
                                 .sum() <= mostBytes));
     }
 
+    /** It may be repeated when memory is short, and counts what it reads only once. */
+    private Supplier<List<Block>> taskOf(KeyRange range) {
+        AtomicBoolean isCounted = new AtomicBoolean();
+        return Workers.PureTask.of(0, () -> {
+            boolean isFirst = !isCounted.getAndSet(true);
+            return combine(range,
+                    read -> context.addRead(isFirst ? read.rowCount() : 0, isFirst ? read.sizeBytes() : 0));
+        });
+    }
+
     /** Any thread. */
-    private List<Block> combine(KeyRange range) {
-        List<SortedRows> parts = range.parts().stream().map(part -> rowsIn(range, part)).toList();
+    private List<Block> combine(KeyRange range, Consumer<Block> counts) {
+        List<SortedRows> parts = range.parts().stream().map(part -> rowsIn(range, part, counts)).toList();
         SortedRows combined = range.isMerged() ? parts.getFirst() : rule.apply(MergedRows.inLevels(parts));
         List<Block> blocks = new ArrayList<>();
         for (KeyedBlock next = combined.next(); next != null; next = combined.next()) {
@@ -136,7 +149,7 @@ final class FinalScan implements BlockStream {
         return blocks;
     }
 
-    private SortedRows rowsIn(KeyRange range, Selection selection) {
+    private SortedRows rowsIn(KeyRange range, Selection selection, Consumer<Block> counts) {
         VisiblePart part = selection.part();
         ScannedColumns columns = new ScannedColumns(table.meaning().layout(), range.isMerged() ? shown : merged);
         ReadRequest request = table.added().readRequest(columns.stored(), List.of(part), GranulePruner.NONE);
@@ -148,7 +161,7 @@ final class FinalScan implements BlockStream {
             KeyedBlock all = keyed(stored, columns, part, granule, 0, !range.isMerged());
             int fromRow = range.fromRow(all);
             if (fromRow == 0) { // else an earlier range has counted it
-                context.addRead(stored.rowCount(), stored.sizeBytes());
+                counts.accept(stored);
             }
             return all.slice(fromRow, range.endRowExclusive(all));
         });

@@ -7,6 +7,7 @@ import io.millrace.database.table.mask.TableMasks;
 import io.millrace.database.table.mergetree.variant.KeyRule;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ReadLimits;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.storage.merge.KeyedBlock;
 import io.millrace.storage.part.PartManifest;
@@ -24,6 +25,7 @@ import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.enumeration.EnumType;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -39,7 +41,9 @@ record SnapshotKeys(MergeTreeSource table, PartSnapshot snapshot, KeyRule rule,
         MergeTreeRows keys = table.keys().get();
         KeyRule rule = keys.rule().filter(KeyRule::isReplacing).orElse(null);
         long leastRows = context.settings().get(QuerySettings.MIN_ROWS_FOR_FINAL_MASKS);
-        if (rule == null || Long.compareUnsigned(snapshot.rowCount(), leastRows) < 0) {
+        // A merge reads only as far as a limit lets it, and masks need all keys.
+        long wantedRows = Math.min(snapshot.rowCount(), request.limitHint().orElse(Long.MAX_VALUE));
+        if (rule == null || Long.compareUnsigned(wantedRows, leastRows) < 0 || new ReadLimits(context).limitsSize()) {
             return Optional.empty();
         }
         long rowCount = FinalPlan.rowCount(FinalScan.groups(table, snapshot, request, context));
@@ -69,12 +73,14 @@ record SnapshotKeys(MergeTreeSource table, PartSnapshot snapshot, KeyRule rule,
         return marksOf(table, part);
     }
 
-    /** Only the columns that still have their types, since an ALTER may have changed those. */
+    /** Only the columns that still have their types, since an ALTER may have changed those. An Enum keeps its numbers. */
     static KeyedBlock marksOf(MergeTreeSource table, VisiblePart part) {
         PartManifest manifest = part.manifest();
         List<DataType> types = table.keys().get().sortingTypes();
         int count = (int) IntStream.range(0, FinalPlan.markedKeys(table.meaning(), manifest))
-                .takeWhile(i -> manifest.keyTypes().get(i).equals(types.get(i)))
+                .takeWhile(i -> manifest.keyTypes().get(i).equals(types.get(i)) || (types.get(i) instanceof EnumType
+                        && manifest.keyTypes().get(i) instanceof EnumType stored
+                        && stored.shape().equals(types.get(i).shape())))
                 .count();
         return new KeyedBlock(new Block(new Schema(List.of()), List.of(), manifest.granuleCount() + 1),
                 new SortKey(manifest.keyNames().subList(0, count), types.subList(0, count),

@@ -98,6 +98,15 @@ final class RebalanceIT {
         admin(0, "rebalance start --table users");
         assertThat(placementOfUsers().isEnforced()).isTrue();
         assertThat(first.ask(USERS)).isEqualTo("4096\t8292");
+
+        first.run(
+                "CREATE TABLE marked (id UInt64, v UInt8, gone UInt8) ENGINE = ReplacingMergeTree(v, gone) ORDER BY id SETTINGS force_select_final = 1",
+                "CREATE TABLE marked_all AS marked ENGINE = Distributed(default, default, marked, id)",
+                "INSERT INTO marked_all SELECT number, 1, 0 FROM numbers(100)");
+        second.run("INSERT INTO marked SELECT number, 2, 1 FROM numbers(100)");
+        admin(0, "rebalance start --table marked");
+        assertThat(first.ask("SELECT count() FROM marked_all")).as("the delete markers have moved").isEqualTo("0");
+        first.run("DROP TABLE marked_all SYNC", "DROP TABLE marked SYNC");
     }
 
     private void aNewKeyMovesTheRows() throws Exception {

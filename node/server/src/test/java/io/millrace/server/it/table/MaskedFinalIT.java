@@ -84,6 +84,8 @@ final class MaskedFinalIT {
             reader.run("SYSTEM SYNC REPLICA " + table);
             compare(reader, table, shape, random, "seed " + seed + ", " + shape + ", step " + step + ": " + change);
         }
+        one().run(insert(table, shape, 24, random));
+        compare(one(), table, shape, random, "seed " + seed + ", at the end");
         assertThat(maskBytes()).isPositive();
         one().run("DROP TABLE " + table + " SYNC");
         assertThat(maskBytes()).isZero();
@@ -177,6 +179,25 @@ final class MaskedFinalIT {
         one().run("DROP TABLE mended SYNC");
     }
 
+    @Test
+    void masksFollowAnAlterOfTheKeyAndASmallLimitMakesNone() throws Exception {
+        one().run(
+                "CREATE TABLE altered (e Enum8('a' = 1, 'b' = 2), k UInt32, v UInt8) ENGINE = ReplacingMergeTree ORDER BY (e, k)"
+                        + " SETTINGS max_bytes_to_merge_at_max_space_in_pool = 0",
+                "INSERT INTO altered SELECT 1 + number % 2, number, 0 FROM numbers(100000)",
+                "OPTIMIZE TABLE altered FINAL",
+                "ALTER TABLE altered MODIFY COLUMN e Enum8('z' = 0, 'a' = 1, 'b' = 2)",
+                "ALTER TABLE altered ADD COLUMN more UInt8, MODIFY ORDER BY (e, k, more)",
+                "INSERT INTO altered SELECT number % 3, number, 1, number % 5 = 0 FROM numbers(30000)");
+
+        assertThat(one().ask("SELECT k FROM altered FINAL LIMIT 3").lines()).hasSize(3);
+        assertThat(maskBytes()).isZero();
+        String query = "SELECT count(), sum(v) FROM altered FINAL";
+        assertThat(one().ask(query)).isEqualTo("122000\t30000").isEqualTo(one().ask(MERGING, query));
+        assertThat(maskBytes()).isPositive();
+        one().run("DROP TABLE altered SYNC");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"SummingMergeTree(v) ORDER BY (k % 3, k)", "CollapsingMergeTree(sign) ORDER BY k DESC",
         "VersionedCollapsingMergeTree(sign, v) ORDER BY intDiv(k, 20000)", "CoalescingMergeTree ORDER BY toString(k)"})
@@ -201,6 +222,7 @@ final class MaskedFinalIT {
         one().run(
                 "CREATE TABLE current (k UInt32, v UInt8) ENGINE = ReplacingMergeTree ORDER BY k SETTINGS force_select_final = 1, max_bytes_to_merge_at_max_space_in_pool = 0",
                 "CREATE TABLE current_all AS current ENGINE = Distributed(default, default, current, k)",
+                "CREATE TABLE current_wide (k UInt64, v UInt8) ENGINE = Buffer(default, current, 1, 1, 1, 1, 1, 1, 1)",
                 "CREATE VIEW current_view AS SELECT * FROM current_all",
                 "CREATE MATERIALIZED VIEW changes ENGINE = MergeTree ORDER BY k AS SELECT * FROM current",
                 "INSERT INTO current_all VALUES (1, 1), (2, 1)", "INSERT INTO current_all VALUES (1, 2), (2, 2)");
@@ -214,6 +236,9 @@ final class MaskedFinalIT {
                     .isEqualTo("4\t6");
         }
         assertThat(one().ask("SELECT count() FROM current")).isEqualTo("1");
+        assertThat(one().ask(
+                "SELECT count(k) + (SELECT count(k) FROM (SELECT k FROM current_wide SETTINGS final = 0)) FROM current_wide"))
+                .isEqualTo("3");
         assertThat(one().ask("SELECT count() FROM changes")).isEqualTo("2");
         one().run("ALTER TABLE current RESET SETTING force_select_final");
         assertThat(one().ask("SELECT count() FROM current_all")).isEqualTo("4");
