@@ -26,6 +26,7 @@ final class JobOperator {
     /** Of the tables that have their history. All operators share it. */
     private final Map<JobTarget, Integer> worths;
     private final Set<String> cancelled = new HashSet<>();
+    private final Set<String> emptied = new HashSet<>();
 
     /**
      * As ZooKeeper has it, whatever a node shows.
@@ -80,9 +81,16 @@ final class JobOperator {
                     && worths.keySet().stream().noneMatch(each -> each.name().equals(target.source()))) {
                 world.fibers().delay(200 * MS);
             }
-            runJob(target.view(), target.populate(1), "");
+            runJob(target.view(), target.populate(1), "", () -> recreate(target));
         }
         worths.put(target, 1);
+    }
+
+    private void recreate(JobTarget target) {
+        clients.sendUntilDone("DROP TABLE IF EXISTS " + target.whole());
+        clients.sendUntilDone("DROP TABLE IF EXISTS " + target.name());
+        target.tables(() -> world.uuid(dice))
+                .forEach(clients::sendUntilDone);
     }
 
     private void rebuild(JobTarget target, int turn) {
@@ -107,12 +115,25 @@ final class JobOperator {
         return jobs(world).stream().filter(job -> job.name().equals(name));
     }
 
-    /** Sends the statement until one of its jobs is done. Now and then it cancels one. */
     private void runJob(String name, String statement, String settings) {
+        runJob(name, statement, settings, () -> world
+                .report(new Violation(Violation.Kind.STUCK, statement + " has left rows behind")));
+    }
+
+    /**
+     * Sends the statement until one of its jobs is done. Now and then it cancels one.
+     *
+     * @param emptyTarget for a cancelled job that says that its rows stay
+     */
+    private void runJob(String name, String statement, String settings, Runnable emptyTarget) {
         Set<String> earlier = jobsOf(name).map(Stored::id).collect(Collectors.toSet());
         while (jobsOf(name).noneMatch(job -> job.outcome().equals("DONE") && !earlier.contains(job.id()))) {
             Optional<Stored> running = jobsOf(name).filter(job -> job.outcome().isEmpty()).findFirst();
             if (running.isEmpty()) {
+                if (jobsOf(name).filter(job -> job.error().contains("those stay"))
+                        .anyMatch(job -> emptied.add(job.id()))) {
+                    emptyTarget.run();
+                }
                 var _ = clients.send(clients.anyNode(),
                         statement + " SETTINGS wait_for_job = " + (dice.oneIn(4) ? 1 : 0)
                                 + ", max_job_rows_per_second = " + (dice.oneIn(3) ? dice.between(20, 200) : 0)

@@ -184,6 +184,7 @@ public final class DdlApplier implements Runnable {
         long absencesBefore = position.absenceCount();
         List<IndexedStatement> statements = log.read(holder.catalog().ddlIndex(), BATCH);
         if (statements.isEmpty()) {
+            host.reachedEnd();
             hooks.atEnd().run();
             position.reachedEnd(absencesBefore);
         } else {

@@ -29,6 +29,9 @@ public interface TableHost {
      */
     void follow(CatalogStep step);
 
+    /** The log has no statement that was not followed. Called about once a second while that is so. */
+    default void reachedEnd() {}
+
     /** Makes tables follow a configuration that was read again. A table that cannot stays as it is, and logs that. */
     void followConfiguration();
 

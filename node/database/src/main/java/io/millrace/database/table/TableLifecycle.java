@@ -36,6 +36,7 @@ import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -60,6 +61,8 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
     private final Map<UUID, TableEngine> engines;
     private final Consumption consumption;
     private final Consumer<Catalog> listener;
+    /** Shown to queries since the end of the DDL log was last reached. */
+    private final Set<FirstFill> unconfirmed = new HashSet<>();
     private Set<UUID> staged = Set.of();
 
     public TableLifecycle(LiveTables tables) {
@@ -94,7 +97,7 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
         }
         byParts.getOrDefault(false, List.of()).forEach(this::openAtStart);
         followStaged(initial);
-        initial.tables().forEach(table -> fillOf(table).ifPresent(FirstFill::show));
+        initial.tables().forEach(table -> fillOf(table).ifPresent(this::show));
         followSwaps(initial);
         hideShadows(initial);
         KafkaEngine.startOutboxes(tables.catalog(), engines);
@@ -215,9 +218,20 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
     /** Before queries and inserts find the tables that have taken the place of others. */
     private void followSwaps(Catalog next) {
         next.jobs().stream().filter(ShadowJob::isSwapped).flatMap(job -> job.shadows().stream()).forEach(former -> {
-            next.byUuid(former.of()).flatMap(this::fillOf).ifPresent(FirstFill::show);
+            next.byUuid(former.of()).flatMap(this::fillOf).ifPresent(this::show);
             tables.inserts().noteSwap(former.table().uuid(), former.of());
         });
+    }
+
+    private void show(FirstFill fill) {
+        fill.show();
+        unconfirmed.add(fill);
+    }
+
+    @Override
+    public void reachedEnd() {
+        unconfirmed.forEach(FirstFill::confirmShown);
+        unconfirmed.clear();
     }
 
     private void hideShadows(Catalog next) {

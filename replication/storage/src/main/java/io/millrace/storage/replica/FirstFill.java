@@ -37,13 +37,17 @@ public final class FirstFill {
     private final FetchQueue fetches;
     private final MetaSpace space;
     private final String key;
-    /** Keeps the two flags and the key of a hidden table in step. */
+    /** Keeps the flags and the key of a hidden table in step. */
     private final Lock showing = new ReentrantLock();
     private volatile Stage stage;
     private long joinedAtIndex;
     private volatile boolean isHidden;
     /** The table is no longer hidden, and the end of its log is not known yet. */
     private volatile boolean isBeingShown;
+    /** No later statement hides the table again, so its log is not one that a lagging node has made anew after a drop. */
+    private volatile boolean isConfirmed;
+    /** The table was hidden before it was filled. A query that found it until then must not read it. */
+    private volatile boolean isWithdrawn;
     /** The missing part that should arrive last. Until it has, the others need no check. */
     private Optional<PartId> awaited = Optional.empty();
 
@@ -67,7 +71,12 @@ public final class FirstFill {
      * its tail: S3 may be unreachable for hours, and its rows must not be left out meanwhile.
      */
     public boolean isReadable() {
-        return isReadableButForAbsentParts() && storage.index().absentColdParts().isEmpty();
+        return isReadableButForAbsentParts() && !isWithdrawn && storage.index().absentColdParts().isEmpty();
+    }
+
+    /** Ask after {@link #isReadableButForAbsentParts}, which a hidden table answers for its job. */
+    public boolean isWithdrawn() {
+        return isWithdrawn;
     }
 
     /** Whether a query may read it that needs none of the absent parts. */
@@ -109,7 +118,12 @@ public final class FirstFill {
     /** Nothing more will come, so what is here may be read. */
     void giveUp() {
         isBeingShown = false;
-        if (!isFilled()) {
+        noteGone();
+    }
+
+    /** As {@link #giveUp}, but a table that is just being shown stays unreadable: a later rebuild may have dropped it. */
+    void noteGone() {
+        if (stage.compareTo(Stage.READABLE) < 0) {
             stage = Stage.READABLE;
         }
     }
@@ -117,6 +131,7 @@ public final class FirstFill {
     /** No query reads the table for now. So none has seen how far this replica lags. */
     public void hide() {
         changeShowing(() -> {
+            isWithdrawn |= isBeingShown || (!isHidden && stage == Stage.FILLING);
             isBeingShown = false;
             if (!isHidden) {
                 space.put(key + HIDDEN, new byte[1]);
@@ -125,14 +140,23 @@ public final class FirstFill {
         });
     }
 
-    /** If the table was hidden, queries wait until this replica has all that the log has now. */
+    /** If the table was hidden, queries wait for {@link #confirmShown}, and until this replica has all that the log has then. */
     public void show() {
-        changeShowing(() -> isBeingShown = isHidden);
+        changeShowing(() -> {
+            isBeingShown = isHidden;
+            isWithdrawn = false;
+            isConfirmed = false;
+        });
+    }
+
+    /** The node has applied all statements since {@link #show}. */
+    public void confirmShown() {
+        isConfirmed = true;
     }
 
     private void finishShowing(long endOfLog) {
         changeShowing(() -> {
-            if (isBeingShown) {
+            if (isBeingShown && isConfirmed) {
                 refill(endOfLog);
                 space.delete(key + HIDDEN);
                 isHidden = false;
@@ -151,7 +175,7 @@ public final class FirstFill {
     }
 
     void update(long appliedIndex, LongSupplier endOfLog) {
-        if (isBeingShown) {
+        if (isBeingShown && isConfirmed) {
             finishShowing(endOfLog.getAsLong());
         }
         if (!isFilled()) {

@@ -365,7 +365,7 @@ public final class TableReplica {
 
     private void giveUp(String why) {
         lastError = why;
-        firstFill.giveUp();
+        firstFill.noteGone();
         become(ReplicaPhase.GONE, why);
     }
 

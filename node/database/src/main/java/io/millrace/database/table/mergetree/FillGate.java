@@ -6,13 +6,13 @@ import io.millrace.coordination.time.Retry;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
+import io.millrace.storage.replica.FirstFill;
 import io.millrace.storage.replica.ReplicaSummary;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -31,9 +31,13 @@ final class FillGate {
     static PartSnapshot snapshot(MergeTreeSource table, ScanRequest request, QueryContext context) {
         Deadline deadline = table.replica().deadline(TIMEOUT);
         Retry retry = Retry.doubling(Duration.ofMillis(1), Duration.ofMillis(50));
-        BooleanSupplier isReadable = () -> table.replica().firstFill().isReadableButForAbsentParts();
-        if (!retry.await(deadline, isReadable, context::checkRunning)) {
+        FirstFill fill = table.replica().firstFill();
+        if (!retry.await(deadline, fill::isReadableButForAbsentParts, context::checkRunning)) {
             throw stillCopying(table);
+        }
+        if (fill.isWithdrawn() && table.only().isEmpty()) {
+            throw new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE, "Table " + table.definition().fullName()
+                    + " was replaced while this node was still copying it. Send the query again");
         }
         while (true) {
             List<PartFact> lost = table.replica().changes().lostParts();

@@ -1,0 +1,68 @@
+package io.millrace.storage.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.coordination.memory.MemoryZooKeeper;
+import java.time.Instant;
+import java.time.InstantSource;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** When queries may read a hidden table that is shown on a replica which lags. */
+final class HiddenReplicaTest {
+    private final MemoryZooKeeper zooKeeper = new MemoryZooKeeper(InstantSource.fixed(Instant.EPOCH));
+    private final ReplicaRig writer = ReplicaRig.following(zooKeeper, "a");
+    private final ReplicaRig lagging = ReplicaRig.following(zooKeeper, "b");
+    private final FirstFill fill = lagging.table.firstFill();
+
+    @BeforeEach
+    void showBeforeThePartIsHere() {
+        fill.hide();
+        writer.insert(7);
+        writer.follow();
+        fill.show();
+    }
+
+    private void catchUp() {
+        lagging.fetchFrom(writer);
+        lagging.follow();
+        lagging.fetch();
+        lagging.follow();
+    }
+
+    @Test
+    void itIsReadOnlyAfterTheNodeHasAppliedAllStatements() {
+        catchUp();
+        assertThat(fill.isReadable()).isFalse();
+
+        fill.confirmShown();
+        catchUp();
+
+        assertThat(fill.isReadable()).isTrue();
+    }
+
+    @Test
+    void aRollbackDoesNotOpenItToTheQueriesThatWait() {
+        fill.hide();
+
+        assertThat(fill.isReadable()).isFalse();
+        assertThat(fill.isWithdrawn()).isTrue();
+    }
+
+    @Test
+    void itIsReadWhenItIsShownAgainAfterARollback() {
+        fill.hide();
+        fill.show();
+        fill.confirmShown();
+        catchUp();
+
+        assertThat(fill.isReadable()).isTrue();
+    }
+
+    @Test
+    void aDropInZooKeeperDoesNotOpenIt() {
+        fill.noteGone();
+
+        assertThat(fill.isReadable()).isFalse();
+    }
+}
