@@ -32,8 +32,10 @@ final class WaitingLetters {
     /** A count is followed by a pause of this many times its duration. */
     private static final int PAUSE_FACTOR = 200;
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
-    /** Shorter, because a user who has replayed dead letters expects the count to drop soon. */
-    private static final int PAUSE_FACTOR_AFTER_REPLAY = 5;
+    /** For a user who has replayed dead letters and expects the count to drop soon, and for few letters. */
+    private static final int SHORT_PAUSE_FACTOR = 5;
+    /** A slow count of fewer letters says only that the node was busy. */
+    private static final long MANY_LETTERS = 10_000;
 
     private final LiveTables tables;
     private final TableServices services;
@@ -45,7 +47,8 @@ final class WaitingLetters {
 
     private record Count(Sizes of, Optional<Map<QualifiedName, Long>> byTable, long endNs, long durationNs) {
         boolean isOutdated(Sizes now, long nowNs) {
-            int factor = now.replays() == of.replays() ? PAUSE_FACTOR : PAUSE_FACTOR_AFTER_REPLAY;
+            int factor = now.replays() == of.replays() && of.letters() >= MANY_LETTERS ? PAUSE_FACTOR
+                    : SHORT_PAUSE_FACTOR;
             return (!now.equals(of) || byTable.isEmpty())
                     && nowNs - endNs >= Math.min(durationNs * factor, LONGEST_PAUSE.toNanos());
         }
