@@ -19,8 +19,8 @@
  * <li>Log the filling view or the shadows, and create the job, in one transaction. Inserts run neither.</li>
  * <li>Begin a round: stop all merges above the cursor, read the end of the log, and let merges above that go on. In a topic, a round ends
  * at the ledger.</li>
- * <li>Write a few batches of the round at once, and commit the rows of each together with the cursor, in their order. Repeat from step 2 after the last. A rebuild compares the
- * table with its shadow once, between two rounds.</li>
+ * <li>Write a few batches of the round at once, and commit the rows of each together with the cursor, in their order. Repeat from step 2 after
+ * the last. A rebuild compares the table with its shadow once, between two rounds.</li>
  * <li>When a round was short in every log, freeze all of them in one transaction. Each gets one more round. The consumers of a topic are
  * asked to hold instead.</li>
  * <li>The cut, in one transaction: log that the view is filled or that table and shadow are swapped, end the job, remove cursors and
@@ -29,6 +29,9 @@
  * After the swap, inserts feed the former table too. A rollback is steps 4 and 5 again, without a round. An insert with a value that the
  * former table cannot hold marks its cursor as broken first, and that forbids the rollback. A POPULATE that ends without its cut empties
  * the logs whose heads still name it as their only writer.
+ *
+ * <p>A node may apply a swap long after it was rolled back. So its queries read the swapped table only once it has reached the end of the
+ * DDL log, and has the parts that the table's log has then. A query that waits for this fails if the table is hidden again.
  *
  * <p>The view of REPROCESS is live, so its cut comes first: freeze the targets, read where they and the source end, and give each a cursor
  * there. One round fills the shadows. All shards compare, and one transaction <i>seals</i> the job. Then copies of the shadows' table
