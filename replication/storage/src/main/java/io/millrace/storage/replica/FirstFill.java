@@ -44,7 +44,7 @@ public final class FirstFill {
     private volatile boolean isHidden;
     /** The table is no longer hidden, and the end of its log is not known yet. */
     private volatile boolean isBeingShown;
-    /** No later statement hides the table again, so its log is not one that a lagging node has made anew after a drop. */
+    /** The DDL log has no later statement. Until then the table may be dropped already, and this node may have created an empty log for it. */
     private volatile boolean isConfirmed;
     /** The table was hidden before it was filled. A query that found it until then must not read it. */
     private volatile boolean isWithdrawn;
@@ -74,7 +74,7 @@ public final class FirstFill {
         return isReadableButForAbsentParts() && !isWithdrawn && storage.index().absentColdParts().isEmpty();
     }
 
-    /** Ask after {@link #isReadableButForAbsentParts}, which a hidden table answers for its job. */
+    /** Whether it was hidden again before it was filled. {@link #isReadableButForAbsentParts} ignores that, since its job still reads it. */
     public boolean isWithdrawn() {
         return isWithdrawn;
     }
