@@ -34,7 +34,7 @@ final class MirrorReader implements AutoCloseable {
     private final Set<String> changedRoots = ConcurrentHashMap.newKeySet();
     private final Map<String, Watch> watches = new HashMap<>();
 
-    /** @param onNodes called at once when nodes join or leave; it must not block */
+    /** @param onNodes called at once when nodes join or leave, or the topology changes; it must not block */
     MirrorReader(Znodes znodes, Runnable onNodes) {
         this.znodes = znodes;
         this.onNodes = onNodes;
@@ -43,6 +43,9 @@ final class MirrorReader implements AutoCloseable {
     /** The next reading has this znode anew. Any thread. */
     void changed(String path) {
         JournalPaths.rootOf(path).ifPresent(changedRoots::add);
+        if (path.equals(JournalPaths.TOPOLOGY)) {
+            onNodes.run(); // a recovery is refused while no disk has the topology
+        }
     }
 
     /** The roots that have changed since the last call. */
