@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.clustertests.backup.BackupCells;
 import io.millrace.clustertests.cold.ColdCells;
 import io.millrace.clustertests.shard.JobCells;
+import io.millrace.clustertests.shard.RepeatCells;
 import io.millrace.clustertests.shard.ShardCells;
 import java.io.IOException;
 import java.util.List;
@@ -33,7 +34,7 @@ final class RecordClaimsTest {
     void theRecordAgreesWithItsTotalsAndWithTheCells() throws IOException {
         List<String> names = Stream
                 .of(Cells.all().stream().map(Cell::name).toList(), ShardCells.names(), BackupCells.names(),
-                        ColdCells.names(), JobCells.names())
+                        ColdCells.names(), JobCells.names(), RepeatCells.names())
                 .flatMap(List::stream)
                 .toList();
 

@@ -101,18 +101,18 @@ public record LedgerState(String topicId, long nextOffset, int leaderEpoch, Stri
 
     /** The znode's text. */
     public String encode() {
+        Fields counts = new Fields().with("consumed", counters.consumed())
+                .with("inserted", counters.inserted())
+                .with("filtered", counters.filtered())
+                .with("skipped", counters.skipped())
+                .with("deadLettered", counters.deadLettered())
+                .with("gap", counters.gap());
         Fields fields = new Fields().with("topicId", topicId)
                 .with("nextOffset", nextOffset)
                 .with("leaderEpoch", leaderEpoch)
                 .with("owner", owner)
                 .with("epoch", epoch)
-                .with("counters",
-                        new Fields().with("consumed", counters.consumed())
-                                .with("inserted", counters.inserted())
-                                .with("filtered", counters.filtered())
-                                .with("skipped", counters.skipped())
-                                .with("deadLettered", counters.deadLettered())
-                                .with("gap", counters.gap()))
+                .with("counters", counters.repeated() == 0 ? counts : counts.with("repeated", counters.repeated()))
                 .withObjects("gaps",
                         gaps.stream()
                                 .map(gap -> new Fields().with("first", gap.firstOffset())
@@ -136,7 +136,8 @@ public record LedgerState(String topicId, long nextOffset, int leaderEpoch, Stri
                     fields.intValue("leaderEpoch"), fields.string("owner"), fields.longValue("epoch"),
                     new Counters(counts.longValue("consumed"), counts.longValue("inserted"),
                             counts.longValue("filtered"), counts.longValue("skipped"),
-                            counts.longValue("deadLettered"), counts.longValue("gap")),
+                            counts.longValue("deadLettered"), counts.longValue("gap"),
+                            counts.has("repeated") ? counts.longValue("repeated") : 0),
                     fields.objects("gaps")
                             .stream()
                             .map(gap -> new Gap(gap.longValue("first"), gap.longValue("end"), gap.string("reason"),

@@ -37,7 +37,7 @@
  * Seeks, and all writes of batches, pass the node's fence. So its journal has them before any row depends on them.
  *
  * <h2>Guarantees</h2>
- * consumed = inserted + filtered + skipped + deadLettered + gap in every state. The next offset moves only by a write
+ * consumed = inserted + filtered + skipped + deadLettered + gap + repeated in every state. The next offset moves only by a write
  * that expects the version its writer has read, so two owners never both advance from the same state.
  *
  * <h2>After a crash or an unknown outcome</h2>

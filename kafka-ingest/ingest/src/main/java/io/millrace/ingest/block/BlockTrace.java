@@ -3,6 +3,7 @@ package io.millrace.ingest.block;
 import io.millrace.ingest.fetch.Message;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
@@ -40,6 +41,22 @@ public final class BlockTrace {
         unparsed.add(letter);
         sizeBytes += letter.message().sizeBytes() + letter.error().length();
         return letter;
+    }
+
+    /** A copy for the block that is left without these rows. */
+    public BlockTrace without(BitSet rows) {
+        BlockTrace rest = new BlockTrace(maxMessages);
+        rest.unparsed.addAll(unparsed);
+        rest.sizeBytes = sizeBytes;
+        int first = 0;
+        for (KeptMessage message : messages()) {
+            int left = message.rowCount() - rows.get(first, first + message.rowCount()).cardinality();
+            if (left > 0) {
+                rest.messages.add(message.withRowCount(left));
+            }
+            first += message.rowCount();
+        }
+        return rest;
     }
 
     /** Frees all but the dead letters. */

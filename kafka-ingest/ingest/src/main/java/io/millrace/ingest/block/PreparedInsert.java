@@ -2,7 +2,9 @@ package io.millrace.ingest.block;
 
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.LedgerAdvance;
+import io.millrace.coordination.log.SourceRange;
 import java.util.List;
+import java.util.Map;
 
 /** A block whose parts are written but not yet committed or visible. Owned by the consumer's commit thread. */
 public interface PreparedInsert extends AutoCloseable {
@@ -34,6 +36,11 @@ public interface PreparedInsert extends AutoCloseable {
     /** The messages that some view skipped. */
     default List<Rejection> rejections() {
         return List.of();
+    }
+
+    /** How many messages of each range have reached no view, because all their rows were repeats. A range without any may be missing. */
+    default Map<SourceRange, Long> repeats() {
+        return Map.of();
     }
 
     /** Whether the block's rows, or columns made of them, are read after {@link #close}. If not, their memory is used again. */

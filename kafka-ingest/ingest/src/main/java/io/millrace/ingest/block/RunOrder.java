@@ -15,6 +15,7 @@ import io.millrace.values.column.ShortColumn;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.type.Block;
+import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -37,11 +38,29 @@ public record RunOrder(int[] from, int[] end, int rowCount) {
         return new RunOrder(from, end, IntStream.range(0, from.length).map(i -> end[i] - from[i]).sum());
     }
 
+    /** All rows but these, in their order. */
+    public static RunOrder except(BitSet rows, int rowCount) {
+        IntStream.Builder from = IntStream.builder();
+        IntStream.Builder end = IntStream.builder();
+        for (int first = rows.nextClearBit(0); first < rowCount;) {
+            int next = rows.nextSetBit(first) < 0 ? rowCount : rows.nextSetBit(first);
+            from.add(first);
+            end.add(next);
+            first = rows.nextClearBit(next);
+        }
+        return of(from.build().toArray(), end.build().toArray());
+    }
+
+    /** The block itself if there are no such rows. */
+    public static Block without(BitSet rows, Block block) {
+        return rows.isEmpty() ? block : except(rows, block.rowCount()).apply(block, new SpareArrays());
+    }
+
     /** @param memory becomes the copy's; nothing that was copied into it may be in use */
     public Block apply(Block block, SpareArrays memory) {
         memory.rewind();
         List<Column> columns = block.columns().stream().map(column -> apply(column, memory)).toList();
-        return new Block(block.schema(), columns, block.rowCount());
+        return new Block(block.schema(), columns, rowCount);
     }
 
     private Column apply(Column column, SpareArrays memory) {
@@ -67,7 +86,7 @@ public record RunOrder(int[] from, int[] end, int rowCount) {
             case ArrayColumn c -> array(c, memory);
             case TupleColumn c ->
                 new TupleColumn(c.elements().stream().map(element -> apply(element, memory)).toList(), rowCount);
-            case ConstColumn c -> c;
+            case ConstColumn c -> c.slice(0, rowCount);
         };
     }
 

@@ -1,8 +1,10 @@
 package io.millrace.ingest.block;
 
+import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.formats.unknown.UnknownField;
 import io.millrace.values.type.Block;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.LongConsumer;
 
@@ -13,19 +15,31 @@ import java.util.function.LongConsumer;
  * @param block        the table's columns, then the virtual columns that were asked for
  * @param ranges       what was consumed, ordered by topic and topic partition; offsets without a row (tombstones, control
  *                     records, messages passed over) are in them
+ * @param advances     for each range, what its commit does to the ledger. Messages that the sink leaves out still count as inserted
  * @param token        random and new for each block; the token of its commit
  * @param group        the consumer group
  * @param messageCount messages read, those without a row included
  * @param made         is told how many bytes the views have made so far, and throws MEMORY_LIMIT_EXCEEDED (241) if that is too much
  * @param unknownFields those of the messages that the block has no column for
  */
-public record SourceBlock(Block block, List<SourceRange> ranges, String token, String group, long messageCount,
+public record SourceBlock(Block block, List<SourceRange> ranges, List<LedgerAdvance> advances, String token,
+        String group, long messageCount,
         BlockTrace trace, LongConsumer made, List<UnknownField> unknownFields) {
     public SourceBlock {
         ranges = List.copyOf(ranges);
+        advances = List.copyOf(advances);
         unknownFields = List.copyOf(unknownFields);
         if (ranges.isEmpty()) {
             throw new IllegalArgumentException("a block of no topic partition");
         }
+    }
+
+    /** The same without some rows. */
+    public SourceBlock without(BitSet rows) {
+        if (rows.isEmpty()) {
+            return this;
+        }
+        return new SourceBlock(RunOrder.without(rows, block), ranges, advances, token, group, messageCount,
+                trace.without(rows), made, unknownFields);
     }
 }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -38,7 +39,7 @@ record ClosedBlock(Block block, SpareArrays memory, List<OwnedPartition> partiti
     record Counts(long messages, long payloadBytes, long skipped, long filtered, long errorRows, long rejected) {}
 
     SourceBlock toSource(LongConsumer made) {
-        return new SourceBlock(block, ranges, token, group, counts.messages(), trace, made, unknownFields);
+        return new SourceBlock(block, ranges, advances, token, group, counts.messages(), trace, made, unknownFields);
     }
 
     /** All that is needed after the parts are written. */
@@ -74,7 +75,7 @@ record ClosedBlock(Block block, SpareArrays memory, List<OwnedPartition> partiti
                     .map(Map.Entry::getValue)
                     .toList();
             recounted.add(
-                    recounted(advances.get(i), Collections.frequency(own, false), Collections.frequency(own, true)));
+                    recounted(advances.get(i), Collections.frequency(own, false), Collections.frequency(own, true), 0));
         }
         return new ClosedBlock(block, memory, partitions, ranges, recounted, firstMessagesMs, token, group,
                 new Counts(counts.messages(), counts.payloadBytes(),
@@ -83,11 +84,21 @@ record ClosedBlock(Block block, SpareArrays memory, List<OwnedPartition> partiti
                 trace, unknownFields);
     }
 
-    private static LedgerAdvance recounted(LedgerAdvance advance, long skipped, long deadLettered) {
+    /** Counts so many messages of each range not as inserted, but as repeated. */
+    ClosedBlock withRepeats(Map<SourceRange, Long> repeats) {
+        List<LedgerAdvance> recounted = IntStream.range(0, ranges.size())
+                .mapToObj(i -> recounted(advances.get(i), 0, 0, repeats.getOrDefault(ranges.get(i), 0L)))
+                .toList();
+        return new ClosedBlock(block, memory, partitions, ranges, recounted, firstMessagesMs, token, group, counts,
+                trace, unknownFields);
+    }
+
+    private static LedgerAdvance recounted(LedgerAdvance advance, long skipped, long deadLettered, long repeated) {
         LedgerState next = advance.next();
         Counters old = next.counters();
-        Counters counters = new Counters(old.consumed(), old.inserted() - skipped - deadLettered, old.filtered(),
-                old.skipped() + skipped, old.deadLettered() + deadLettered, old.gap());
+        Counters counters = new Counters(old.consumed(), old.inserted() - skipped - deadLettered - repeated,
+                old.filtered(), old.skipped() + skipped, old.deadLettered() + deadLettered, old.gap(),
+                old.repeated() + repeated);
         return advance.to(
                 new LedgerState(next.topicId(), next.nextOffset(), next.leaderEpoch(), next.owner(), next.epoch(),
                         counters, next.gaps(), next.token(), next.formerTopicIds(), next.shard()));

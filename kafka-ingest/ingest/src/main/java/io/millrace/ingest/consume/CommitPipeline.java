@@ -282,6 +282,9 @@ final class CommitPipeline {
                 log.record("messages that a view went without: " + flight.block.counts().rejected() + ". The first: "
                         + rejections.getFirst().error());
             }
+            if (!prepared.repeats().isEmpty()) {
+                flight.block = flight.block.withRepeats(prepared.repeats());
+            }
             Result refused = refusedTopic(flight.block.ranges(), question, meanwhile);
             if (refused != null) {
                 return refused;

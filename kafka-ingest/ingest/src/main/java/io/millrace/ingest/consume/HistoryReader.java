@@ -22,9 +22,11 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -42,6 +44,8 @@ import org.apache.kafka.common.internals.Topic;
 public final class HistoryReader implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private static final int TIMED_MESSAGES = 1000;
 
     private final KafkaTableSettings settings;
     private final TopicIds topics;
@@ -115,19 +119,14 @@ public final class HistoryReader implements AutoCloseable {
      * @throws UserException INCORRECT_DATA (117) for a broken message that would stop a consumer
      */
     public Batch read(List<SourceRange> ranges, MessageRows rows, Limits limits) {
-        Map<TopicPartition, Long> reached = new LinkedHashMap<>();
-        Map<TopicPartition, Long> ends = new HashMap<>();
-        for (SourceRange range : ranges) {
-            TopicPartition partition = new TopicPartition(range.topic(), range.topicPartition());
-            reached.put(partition, range.firstOffset());
-            ends.put(partition, range.endOffsetExclusive());
-        }
         return asking(() -> {
-            client.assign(ends.keySet());
-            client.resume(ends.keySet());
-            reached.forEach(client::seek);
             skippedCount = 0;
-            fill(rows, reached, ends, limits);
+            long[] count = {0};
+            Map<TopicPartition, Long> reached = read(ranges, (partition, message) -> {
+                decode(rows, partition, message);
+                return ++count[0] >= limits.messageCount() || rows.sizeBytes() >= limits.sizeBytes() ? Next.STOP
+                        : Next.MESSAGE;
+            });
             // Ids never come again. So one that is the same afterwards has been the topic's all the time.
             Map<String, Optional<String>> ids = new HashMap<>();
             for (SourceRange range : ranges) {
@@ -141,23 +140,59 @@ public final class HistoryReader implements AutoCloseable {
         });
     }
 
-    /** @param ends loses the topic partitions that are done */
-    private void fill(MessageRows rows, Map<TopicPartition, Long> reached, Map<TopicPartition, Long> ends,
-            Limits limits) {
-        long count = 0;
+    /** For each range that has a message, the earliest timestamp among its first ones. A few wrong clocks cannot make it late. */
+    public Map<SourceRange, Long> earliestTimesMs(List<SourceRange> ranges) {
+        Map<TopicPartition, LongSummaryStatistics> seen = new HashMap<>();
+        var _ = asking(() -> read(ranges, (partition, message) -> {
+            LongSummaryStatistics timesMs = seen.computeIfAbsent(partition, _ -> new LongSummaryStatistics());
+            timesMs.accept(message.timestampMs());
+            return timesMs.getCount() < TIMED_MESSAGES ? Next.MESSAGE : Next.PARTITION;
+        }));
+        Map<SourceRange, Long> earliest = new HashMap<>();
+        ranges.forEach(range -> Optional.ofNullable(seen.get(partitionOf(range)))
+                .ifPresent(timesMs -> earliest.put(range, timesMs.getMin())));
+        return earliest;
+    }
+
+    private static TopicPartition partitionOf(SourceRange range) {
+        return new TopicPartition(range.topic(), range.topicPartition());
+    }
+
+    /** What is read after a message. */
+    private enum Next {
+        MESSAGE,
+        /** No more of its topic partition. */
+        PARTITION,
+        STOP
+    }
+
+    /** Returns the offsets that were reached, in the order of the ranges. */
+    private Map<TopicPartition, Long> read(List<SourceRange> ranges, BiFunction<TopicPartition, Message, Next> taker) {
+        Map<TopicPartition, Long> reached = new LinkedHashMap<>();
+        // Loses the topic partitions that are done.
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        for (SourceRange range : ranges) {
+            reached.put(partitionOf(range), range.firstOffset());
+            ends.put(partitionOf(range), range.endOffsetExclusive());
+        }
+        client.assign(ends.keySet());
+        client.resume(ends.keySet());
+        reached.forEach(client::seek);
         long idlePolls = 0;
         while (!ends.isEmpty()) {
             Map<TopicPartition, Long> before = Map.copyOf(reached);
             for (MessageRun run : ListedRun.of(client.poll(POLL))) {
                 TopicPartition partition = run.topicPartition();
-                long end = ends.getOrDefault(partition, 0L);
                 while (run.hasNext()) {
                     Message message = run.next();
-                    if (message.offset() < end) {
-                        decode(rows, partition, message);
+                    if (message.offset() < ends.getOrDefault(partition, 0L)) {
+                        Next next = taker.apply(partition, message);
                         reached.put(partition, message.offset() + 1);
-                        if (++count >= limits.messageCount() || rows.sizeBytes() >= limits.sizeBytes()) {
-                            return;
+                        if (next == Next.STOP) {
+                            return reached;
+                        }
+                        if (next == Next.PARTITION) {
+                            ends.put(partition, message.offset() + 1);
                         }
                     }
                 }
@@ -177,6 +212,7 @@ public final class HistoryReader implements AutoCloseable {
                         + " within " + TIMEOUT.toSeconds() + " s");
             }
         }
+        return reached;
     }
 
     private void decode(MessageRows rows, TopicPartition partition, Message message) {

@@ -38,7 +38,7 @@
  * <h2>Guarantees</h2>
  * Every message enters every target of the views exactly once, whatever fails: a block that is not committed is read again
  * from the ledger's offset, and one that is committed has moved the ledger in the same transaction. In every commit
- * consumed = inserted + filtered + skipped + dead-lettered + gap.
+ * consumed = inserted + filtered + skipped + dead-lettered + gap + repeated.
  *
  * <h2>When it fails</h2>
  * <ul>

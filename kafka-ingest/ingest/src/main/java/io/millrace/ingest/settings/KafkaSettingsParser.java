@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,7 +45,8 @@ final class KafkaSettingsParser {
             "kafka_map_virtual_columns_on_write", "kafka_view_delivery", "kafka_consumer_acquire_timeout_ms",
             "kafka_keeper_path", "kafka_replica_name", "kafka_read_tombstones", "kafka_max_failed_poll_attempts",
             "kafka_partition_shard_num", "kafka_shard_count", "kafka_new_fields", "kafka_new_fields_column",
-            "kafka_new_fields_in", "kafka_max_added_columns", ReadSettings.PAUSED);
+            "kafka_new_fields_in", "kafka_max_added_columns", ReadSettings.PAUSED, DeduplicationSettings.KEY,
+            DeduplicationSettings.WINDOW);
 
     private static final Set<String> CODECS = Set.of("", "none", "gzip", "snappy", "lz4", "zstd");
     private static final Set<String> PROTOCOLS = Set.of("", "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
@@ -159,7 +161,9 @@ final class KafkaSettingsParser {
                 ShardShare.parse(text("kafka_partition_shard_num"), unsigned("kafka_shard_count", 0)),
                 NewFieldSettings.parse(text("kafka_new_fields"), text("kafka_new_fields_column"),
                         text("kafka_new_fields_in"),
-                        unsigned("kafka_max_added_columns", NewFieldSettings.DEFAULT_MAX_ADDED)));
+                        unsigned("kafka_max_added_columns", NewFieldSettings.DEFAULT_MAX_ADDED)),
+                DeduplicationSettings.parse(text(DeduplicationSettings.KEY),
+                        Optional.ofNullable(values.get(DeduplicationSettings.WINDOW)).map(SettingValue::asUnsigned)));
     }
 
     private void checkLimits() {

@@ -1,5 +1,7 @@
 package io.millrace.ingest.settings;
 
+import java.util.Optional;
+
 /**
  * A Kafka table's switches for reading.
  *
@@ -10,8 +12,8 @@ package io.millrace.ingest.settings;
  */
 public record ReadSettings(boolean commitsOnSelect, boolean detectsRack, boolean readsTombstones, boolean isPaused,
         ShardShare share,
-        NewFieldSettings newFields) {
+        NewFieldSettings newFields, Optional<DeduplicationSettings> deduplication) {
     public static final String PAUSED = "kafka_paused";
     public static final ReadSettings DEFAULT = new ReadSettings(false, false, false, false, ShardShare.ALL,
-            NewFieldSettings.DEFAULT);
+            NewFieldSettings.DEFAULT, Optional.empty());
 }

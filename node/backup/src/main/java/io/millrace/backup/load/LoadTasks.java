@@ -47,6 +47,6 @@ record LoadTasks(RestorePlan plan, BackupManifest manifest, String home) {
 
     /** The table partitions of a table that stays whose present rows go. */
     static Set<String> replacedIn(RestoredTable table, boolean replaces) {
-        return replaces ? table.partitions().orElseThrow() : Set.of();
+        return table.partitions().filter(_ -> replaces).orElse(Set.of());
     }
 }

@@ -7,6 +7,7 @@ import io.millrace.backup.plan.PlanLine;
 import io.millrace.backup.plan.RestoredTable;
 import io.millrace.catalog.deadletter.DeadLetterTables;
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.catalog.definition.TableArguments;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
@@ -100,6 +101,19 @@ final class RepeatLines {
                     + " once more. Delete their earlier letters before a replay, or the tables get their rows twice"));
         }
         tellReplays(rewind.table());
+        tellLostKeys(rewind.table());
+    }
+
+    private void tellLostKeys(KafkaFeed table) {
+        if (KafkaKeyTables.deduplicates(table.table()) && facts.plan()
+                .tables()
+                .stream()
+                .noneMatch(each -> each.loadsRows() && each.name().equals(KafkaKeyTables.nameOf(table.name())))) {
+            lines.accept(notice(table.name(), "The keys of " + table.name()
+                    + " are not restored. If those from before the backup's"
+                    + " positions have expired here, a repeat of one of them reaches the views. To avoid that, restore "
+                    + table.name() + " too"));
+        }
     }
 
     /** The ledger of a replay is named after its shard and table, and does not tell when it ran. */

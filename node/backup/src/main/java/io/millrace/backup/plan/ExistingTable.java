@@ -2,6 +2,7 @@ package io.millrace.backup.plan;
 
 import io.millrace.backup.job.RestoreSettings;
 import io.millrace.backup.plan.RestoredTable.Action;
+import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.catalog.definition.StagedRestore;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
@@ -28,6 +29,10 @@ record ExistingTable(TableEntry existing, boolean isSame, boolean loadsRows, Opt
         if (settings.createTable() == RestoreSettings.Creation.CREATE) {
             throw new UserException(ErrorCode.TABLE_ALREADY_EXISTS,
                     "Table " + existing.name() + " already exists, and create_table is 'create'");
+        }
+        // Keys count only below a consumer's offset, so more of them do no harm. Fewer would, if the position stays.
+        if (KafkaKeyTables.isKeyTable(existing.name())) {
+            return loadsRows ? Action.ADD : Action.KEEP;
         }
         if (settings.replacesExistingTables() && (partitions.isEmpty() || !loadsRows)) {
             if (isSame && !loadsRows) {

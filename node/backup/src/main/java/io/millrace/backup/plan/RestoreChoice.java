@@ -2,6 +2,7 @@ package io.millrace.backup.plan;
 
 import io.millrace.backup.format.SavedSystemTable;
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.sql.access.Principal;
@@ -63,6 +64,11 @@ record RestoreChoice(List<Chosen> tables, Map<String, String> databases, Set<Sav
                             .ifPresent(name -> tables.merge(table.name(),
                                     new Chosen(table, name, source.partitions(stored(table, saved))),
                                     RestoreChoice::both)));
+        }
+        for (Chosen table : List.copyOf(tables.values())) {
+            KafkaKeyTables.of(table.saved(), saved)
+                    .ifPresent(keys -> tables.put(keys.name(),
+                            new Chosen(keys, KafkaKeyTables.nameOf(table.name()), source.partitions(keys))));
         }
         requireDistinct(tables);
         return new RestoreChoice(List.copyOf(tables.values()), databases, SavedSystemTable.takenBy(elements));

@@ -31,9 +31,10 @@ record TableLines(RestoredTable table, Optional<QualifiedName> view, RestoreSett
             case REPLACE -> info(name + dropped(_ -> true, ", which has ", ",") + " is replaced" + origin
                     + loaded(", and then has "));
             case ADD -> info(name + " stays, and gets" + loaded(" ") + origin
-                    + (settings.replacesExistingTables()
-                            ? dropped(table.partitions().orElseThrow()::contains, ", in the place of ", "")
-                            : ""));
+                    + table.partitions()
+                            .filter(_ -> settings.replacesExistingTables())
+                            .map(ids -> dropped(ids::contains, ", in the place of ", ""))
+                            .orElse(""));
             case KEEP -> table.isSame() ? info(name + " exists with the same definition, and stays")
                     : notice(name + " stays, although the backup has another definition");
         });

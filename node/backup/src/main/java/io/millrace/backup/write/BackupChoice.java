@@ -6,6 +6,7 @@ import io.millrace.catalog.access.Directory;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.DatabaseEntry;
 import io.millrace.catalog.definition.FillingViews;
+import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.catalog.definition.Renaming;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
@@ -131,6 +132,9 @@ record BackupChoice(Catalog catalog, Map<QualifiedName, Chosen> tables, Map<Stri
             throw new UserException(ErrorCode.CANNOT_BACKUP_TABLE,
                     "Table " + table.name() + " has no partitions: its engine is " + table.engineName());
         }
+        KafkaKeyTables.of(table, catalog)
+                .ifPresent(keys -> add(new Chosen(keys, KafkaKeyTables.nameOf(chosen.newName()), List.of()), catalog,
+                        tables));
         tables.merge(table.name(), inner.isPresent() ? new Chosen(table, chosen.newName(), List.of()) : chosen,
                 BackupChoice::both);
     }

@@ -27,7 +27,7 @@ public final class CatalogMachine {
 
     /** @throws UserException when the statement is invalid; the catalog stays as it was */
     public static CatalogStep apply(Catalog catalog, DdlStatement statement) {
-        CatalogStep step = stepOf(catalog, statement);
+        CatalogStep step = KafkaKeyTables.follow(catalog, stepOf(catalog, statement));
         FillingViews.check(catalog, step);
         ShadowRules.check(catalog, step);
         return step;
@@ -65,6 +65,7 @@ public final class CatalogMachine {
      */
     public static CatalogStep propose(Catalog catalog, DdlStatement statement) {
         protectBuiltInFunctions(catalog, statement);
+        KafkaKeyTables.check(stepOf(catalog, statement));
         CatalogStep step = apply(catalog, statement);
         for (Effect effect : step.effects()) {
             // ATTACH and UNDROP bring back what was there before.

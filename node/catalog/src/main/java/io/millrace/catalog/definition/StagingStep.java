@@ -92,9 +92,9 @@ public sealed interface StagingStep {
             }
             CatalogStep dropped = new CatalogStep(next.plus(contents), effects);
             CatalogStep kept = keepUntilMs == 0 ? dropped : DroppedTables.keep(dropped, keepUntilMs);
-            return new CatalogStep(kept.next(),
+            return KafkaKeyTables.follow(catalog, new CatalogStep(kept.next(),
                     Stream.concat(kept.effects().stream(), all.tables().flatMap(table -> effect(table).stream()))
-                            .toList());
+                            .toList()));
         }
 
         private Optional<Effect> effect(TableEntry table) {

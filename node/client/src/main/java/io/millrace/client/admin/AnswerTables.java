@@ -128,6 +128,10 @@ record AnswerTables(PrintStream out, boolean isAll) {
                     if (each.hasCounters()) {
                         counters(counters, answer.getNode(), name, partition, each.getCounters());
                     }
+                    if (each.getCounters().getRepeated() > 0) {
+                        remarks.add(name + ", " + partition + ": " + each.getCounters().getRepeated()
+                                + " consumed messages were dropped as repeats");
+                    }
                 }
                 remarks.addAll(remarks(answer.getNode(), name, consumer));
             }

@@ -43,7 +43,7 @@ public final class KafkaGauges {
                         : (double) Math.max(0, committed - standing.log().get().startOffset())));
         meters.gauges("millrace_kafka_messages_total",
                 "Messages of a topic partition since the group first read it, on all nodes, by outcome:"
-                        + " inserted, filtered (no row), skipped (broken), dead_lettered, or missed (in a gap).",
+                        + " inserted, filtered (no row), skipped (broken), dead_lettered, missed (in a gap), or repeated (a key that was seen before).",
                 gauges::messages);
         meters.gauges("millrace_kafka_stalled_seconds",
                 "For how long a topic partition of the table has made no progress although messages wait; 0 if none is stalled.",
@@ -101,6 +101,7 @@ public final class KafkaGauges {
             outcome(to, consumer, partition, "skipped", counters.skipped());
             outcome(to, consumer, partition, "dead_lettered", counters.deadLettered());
             outcome(to, consumer, partition, "missed", counters.gap());
+            outcome(to, consumer, partition, "repeated", counters.repeated());
         });
     }
 

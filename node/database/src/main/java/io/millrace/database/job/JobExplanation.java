@@ -1,6 +1,7 @@
 package io.millrace.database.job;
 
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
@@ -14,6 +15,7 @@ import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.kafka.KafkaAccess;
 import io.millrace.ingest.consume.HistoryReader;
+import io.millrace.ingest.settings.DeduplicationSettings;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.JobStatement;
@@ -62,6 +64,10 @@ record JobExplanation(JobServices shared, ShadowStatements statements,
         List<String> lines = new ArrayList<>();
         lines.add("Reads: " + names.apply(List.of(source)) + ", "
                 + (source.kind() == TableKind.KAFKA ? messages(source) : size(source, Set.of())));
+        if (KafkaKeyTables.deduplicates(source)) {
+            lines.add("Leaves out: the repeats that consumers have dropped. Messages that none has read with "
+                    + DeduplicationSettings.KEY + " are not checked");
+        }
         switch (proposal.subject().work()) {
             case Job.Populate _ -> lines.add("Writes: "
                     + (proposal.written().isEmpty() ? "the view's own table" : names.apply(proposal.written())));

@@ -3,6 +3,7 @@ package io.millrace.database.job;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.FillingViews;
 import io.millrace.catalog.definition.HiddenNames;
+import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.catalog.definition.ShadowDefinitions;
 import io.millrace.catalog.definition.ShadowJob;
 import io.millrace.catalog.definition.TableEntry;
@@ -43,6 +44,7 @@ record JobProposal(Job.Subject subject, TableEntry source, List<TableEntry> writ
             Catalog catalog) {
         TableEntry named = catalog.require(name);
         TableEntry table = named.innerTable().map(catalog::require).orElse(named);
+        KafkaKeyTables.requireOther(name);
         if (statement.columns().isEmpty() && statement.storage().equals(DdlStatement.Storage.NONE)) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "REBUILD TABLE needs a change: MODIFY COLUMN, ENGINE, PARTITION BY, PRIMARY KEY, ORDER BY or SAMPLE BY");

@@ -8,19 +8,24 @@ import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.database.table.deduplication.Deduplicator;
+import io.millrace.database.table.deduplication.KeyTableReader;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.insert.HistoryWriter;
 import io.millrace.database.table.kafka.KafkaAccess;
 import io.millrace.ingest.block.MessageRows;
+import io.millrace.ingest.block.RunOrder;
 import io.millrace.ingest.consume.HistoryReader;
 import io.millrace.ingest.consume.RangeReader;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.source.TopicIds;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -180,19 +185,30 @@ final class TopicBatches implements AutoCloseable {
     private Batches.Reader readerAt(JobScene scene, TopicShare share) {
         KafkaAccess access = access(scene);
         HistoryReader topics = reader(scene);
+        Optional<KeyTableReader> keys = shared.tables()
+                .inserts()
+                .deduplicatorOf((KafkaEngine) shared.engineOf(scene.source()), scene.catalog())
+                .map(Deduplicator::table);
         return (columns, limits, _) -> {
             List<SourceRange> holdings = topics.holdings();
             List<TopicShare.Cursor> cursors = new ArrayList<>(
                     share.cursors().stream().map(cursor -> cursor.within(holdings)).toList());
             List<TopicShare.Cursor> open = cursors.stream().filter(cursor -> cursor.next() < cursor.upTo()).toList();
+            Set<String> wanted = new HashSet<>(columns);
+            keys.ifPresent(_ -> wanted.addAll(KeyTableReader.placeColumns()));
             MessageRows rows = RangeReader.newRows(access.settings(), scene.source().name().name(), access.columns(),
-                    Set.copyOf(columns), shared.tables().services().server().formats());
-            HistoryReader.Batch batch = topics.read(open.stream().map(TopicShare.Cursor::rest).toList(), rows,
+                    wanted,
+                    shared.tables().services().server().formats());
+            List<SourceRange> ranges = open.stream().map(TopicShare.Cursor::rest).toList();
+            HistoryReader.Batch batch = topics.read(ranges, rows,
                     new HistoryReader.Limits(limits.rowCount(), limits.sizeBytes()));
+            Block passed = keys
+                    .map(table -> RunOrder.without(table.recordedRepeats(batch.rows(), ranges), batch.rows()))
+                    .orElse(batch.rows());
             for (int i = 0; i < open.size(); i++) {
                 cursors.set(cursors.indexOf(open.get(i)), open.get(i).at(batch.reached().get(i)));
             }
-            return new Batches.Batch(batch::rows, batch.rows().rowCount(),
+            return new Batches.Batch(() -> passed, batch.rows().rowCount(),
                     written -> advance(scene.job().id(), share, cursors, batch.skippedCount(), written),
                     Optional.of(share.with(cursors))
                             .filter(rest -> !rest.isBetweenRounds())

@@ -81,6 +81,7 @@ final class KafkaTables {
                 gaps.next_offset Array(Int64)
                 gaps.reason Array(String)
                 shard String
+                repeated UInt64
                 """, (sink, scan) -> node.catalog().tables().forEach(table -> {
             scan.context().checkRunning();
             node.ledgers(table).forEach((key, ledger) -> ledgerRow(table, key, ledger, sink));
@@ -95,7 +96,7 @@ final class KafkaTables {
                 n.deadLettered(), n.gap(), ledger.owner(), ledger.epoch(),
                 gaps.stream().map(gap -> Instant.ofEpochMilli(gap.recordedAtMs())).toList(),
                 gaps.stream().map(Gap::firstOffset).toList(), gaps.stream().map(Gap::endOffsetExclusive).toList(),
-                gaps.stream().map(Gap::reason).toList(), ledger.shard());
+                gaps.stream().map(Gap::reason).toList(), ledger.shard(), n.repeated());
     }
 
     private static void row(ConsumerStatus c, long nowMs, RowSink sink) {

@@ -66,6 +66,7 @@ public final class Consumption implements AutoCloseable {
     private final Map<UUID, KafkaTableConsumer> replaced = new ConcurrentHashMap<>();
 
     private volatile Catalog catalog = Catalog.EMPTY;
+    private final InsertPlans inserts;
     private final ShardWrites shards;
     private final NewFields newFields;
     /** The catalog of the plans, which is ahead of the one that the consumers have followed. */
@@ -92,13 +93,14 @@ public final class Consumption implements AutoCloseable {
 
     private record Running(TableEntry entry, String group, KafkaTableConsumer consumer) {}
 
-    Consumption(TableServices services, Function<TableEntry, InsertPlan> plans, ShardWrites shards,
+    Consumption(TableServices services, InsertPlans inserts,
             Supplier<Catalog> planned, NewFields newFields, DdlState ddl) {
         this.ddl = ddl;
-        this.shards = shards;
+        this.inserts = inserts;
+        this.shards = inserts.shards();
         this.planned = planned;
         this.services = services;
-        this.plans = plans;
+        this.plans = inserts::planOf;
         this.newFields = newFields;
     }
 
@@ -249,9 +251,18 @@ public final class Consumption implements AutoCloseable {
 
     ViewSink sinkOf(TableEntry table) {
         return new ViewSink(table.name().toString(), () -> planOf(table), () -> planNamed(DeadLetterTables.LETTERS),
-                shards, services.kafka().maxPartitions(), services.contexts(),
+                () -> deduplicationOf(table), shards, services.kafka().maxPartitions(), services.contexts(),
                 services.storage().ticker(),
                 BlockStage.VIEWS.in(services.kafka().meters()), services.storage().context().store().pool());
+    }
+
+    private Optional<ViewSink.Deduplication> deduplicationOf(TableEntry table) {
+        if (!(planOf(table).table() instanceof KafkaEngine kafka)) {
+            return Optional.empty();
+        }
+        Catalog now = planned.get();
+        return inserts.deduplicatorOf(kafka, now)
+                .map(rows -> new ViewSink.Deduplication(rows, plans.apply(now.require(rows.table().name()))));
     }
 
     private InsertPlan planNamed(QualifiedName table) {
@@ -376,6 +387,7 @@ public final class Consumption implements AutoCloseable {
     @Override
     public void close() {
         stopAll(Departure.RETURN); // the node restarts under the same names, so it keeps its membership in the group
+        inserts.keyIndexes().close();
     }
 
     private void stopAll(Departure departure) {

@@ -3,19 +3,27 @@ package io.millrace.database.table;
 import io.millrace.catalog.definer.Definers;
 import io.millrace.catalog.definer.ViewErrors;
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.ViewSources;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
+import io.millrace.database.table.deduplication.Deduplicator;
+import io.millrace.database.table.deduplication.KeyReplay;
+import io.millrace.database.table.deduplication.KeyTableReader;
+import io.millrace.database.table.deduplication.StreamIndexes;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.insert.InsertPlan;
 import io.millrace.database.table.insert.InsertPlanner;
 import io.millrace.database.table.insert.ShardWrites;
 import io.millrace.database.table.insert.ShipmentIntake;
 import io.millrace.database.table.insert.TableWriter;
+import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.ingest.settings.DeduplicationSettings;
 import io.millrace.sql.access.Principal;
 import io.millrace.storage.partrepair.BlockReplay;
 import io.millrace.storage.shardcommit.ParticipantCall;
@@ -35,6 +43,7 @@ public final class InsertPlans {
     private final LiveTables tables;
     private final TableServices services;
     private final ShardWrites shards;
+    private final StreamIndexes keyIndexes;
     /** Of the present catalog, made when first wanted. */
     private volatile Map<UUID, Planned> plans = new ConcurrentHashMap<>();
     /** For each table that a rebuild has swapped out, the one in its place. Running INSERTs know only the first. */
@@ -49,6 +58,8 @@ public final class InsertPlans {
         this.tables = tables;
         this.services = services;
         this.shards = new ShardWrites(services.storage(), services.contexts());
+        this.keyIndexes = new StreamIndexes(services.kafka().setup().keyIndexBytes(), services.kafka().meters(),
+                services.storage().ticker());
     }
 
     void forget() {
@@ -207,9 +218,35 @@ public final class InsertPlans {
 
     /** Replays a block from Kafka, to rebuild parts that no replica has. */
     public BlockReplay replay() {
-        return (table, ranges, committedAt,
-                taker) -> new ViewReplay(tables.catalog(), this::writable, tables, services.server(),
-                        services.storage().nodeName(), table, shards.router(), services.storage().macros().shard())
-                        .run(ranges, committedAt, taker);
+        KeyReplay keys = new KeyReplay();
+        return (table, ranges, committedAt, taker) -> {
+            Catalog catalog = tables.catalog();
+            return new ViewReplay(catalog, this::writable, tables, services.server(), services.storage().nodeName(),
+                    table,
+                    shards.router(), services.storage().macros().shard(), kafka -> deduplicatorOf(kafka, catalog), keys)
+                    .run(ranges, committedAt, taker);
+        };
+    }
+
+    StreamIndexes keyIndexes() {
+        return keyIndexes;
+    }
+
+    /**
+     * Empty for a table without {@code kafka_deduplicate_by}.
+     *
+     * @throws RetriableException the catalog does not have the table as the engine has it
+     */
+    public Optional<Deduplicator> deduplicatorOf(KafkaEngine kafka, Catalog catalog) {
+        return kafka.settings().reading().deduplication().map(settings -> {
+            TableEntry keys = catalog.byUuid(kafka.entry().uuid())
+                    .flatMap(table -> KafkaKeyTables.of(table, catalog))
+                    .orElseThrow(
+                            () -> new RetriableException("table " + kafka.entry().name() + " has no key table now. "
+                                    + DeduplicationSettings.KEY + " must be in its own SETTINGS"));
+            return new Deduplicator(kafka.key().orElseThrow(), settings.window(),
+                    new KeyTableReader(keys.name(), ((MergeTreeSource) tables.liveOf(keys).rows()).replica(),
+                            keyIndexes));
+        });
     }
 }

@@ -2,18 +2,24 @@ package io.millrace.database.table;
 
 import io.millrace.catalog.deadletter.DeadLetterTables;
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.SourceRange;
+import io.millrace.database.table.deduplication.Deduplicator;
+import io.millrace.database.table.deduplication.KeyReplay;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.distributed.ShardRouter;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.TableEngine;
+import io.millrace.database.table.engine.TableWrite;
 import io.millrace.database.table.insert.InsertPlanner;
 import io.millrace.database.table.insert.ReplayPlan;
 import io.millrace.database.table.outbox.Outbox;
+import io.millrace.ingest.block.BlockTrace;
+import io.millrace.ingest.block.RunOrder;
 import io.millrace.ingest.consume.RangeReader;
 import io.millrace.ingest.settings.TopicPattern;
 import io.millrace.sql.table.QueryContext;
@@ -25,6 +31,7 @@ import io.millrace.values.type.Block;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -42,7 +49,8 @@ import java.util.stream.Stream;
  * and settings made a part, or what {@code now()} was, so all likely ones are offered and the checksum decides. Used once, by one thread.
  */
 record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, TableResolver resolver,
-        ServerDefaults server, String nodeName, UUID target, ShardRouter router, String shard) {
+        ServerDefaults server, String nodeName, UUID target, ShardRouter router, String shard,
+        Function<KafkaEngine, Optional<Deduplicator>> deduplicators, KeyReplay keys) {
     private static final Duration BROKER_TIMEOUT = Duration.ofSeconds(10);
     /** The views ran shortly before the commit, by a clock that may differ a little from ZooKeeper's. */
     private static final List<Integer> SECONDS_FROM_COMMIT = IntStream.rangeClosed(-30, 3)
@@ -94,7 +102,7 @@ record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, Ta
                 leads |= leadsToTarget(next, path, detached);
             }
             if (table.kind().has(TableKind.Feature.STREAM)) {
-                leads |= catalog.entry(DeadLetterTables.LETTERS)
+                leads |= keyTableIfTarget(table).isPresent() || catalog.entry(DeadLetterTables.LETTERS)
                         .filter(letters -> leadsToTarget(letters, path, detached))
                         .isPresent();
             }
@@ -106,6 +114,10 @@ record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, Ta
         return leads;
     }
 
+    private Optional<TableEntry> keyTableIfTarget(TableEntry source) {
+        return KafkaKeyTables.of(source, catalog).filter(table -> table.uuid().equals(target));
+    }
+
     private boolean offer(TableEntry source, List<SourceRange> ranges, Instant committedAt,
             Predicate<InsertRows> taker) {
         if (source.isDetached() || !(engines.apply(source) instanceof KafkaEngine kafka)
@@ -114,17 +126,33 @@ record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, Ta
                         .allMatch(TopicPattern.of(kafka.settings().topics()).asMatchPredicate())) {
             return false;
         }
-        RangeReader reader = new RangeReader(kafka.settings(), source.name().name(), kafka.access().columns(),
-                plan(source, committedAt).requiredColumns(),
+        Optional<Deduplicator> deduplicator = deduplicators.apply(kafka);
+        Set<String> columns = new HashSet<>(plan(source, committedAt).requiredColumns());
+        deduplicator.ifPresent(each -> columns.addAll(each.requiredColumns()));
+        RangeReader reader = new RangeReader(kafka.settings(), source.name().name(), kafka.access().columns(), columns,
                 server.formats(), BROKER_TIMEOUT);
         Block messages = reader.read(kafka.access().config(), "millrace-rebuild-" + nodeName, ranges);
+        Optional<TableEngine> keyTable = keyTableIfTarget(source).map(engines);
+        if (keyTable.isPresent()) {
+            return keys.offer(deduplicator.orElseThrow(), messages, ranges,
+                    rows -> keyTable.get().write(rows, ranges, 0) instanceof TableWrite.Parts parts
+                            && taker.test(parts.rows()));
+        }
+        BitSet repeats = deduplicator.map(each -> each.table().recordedRepeats(messages, ranges))
+                .orElseGet(BitSet::new);
+        return offer(source, RunOrder.without(repeats, messages), reader.trace().without(repeats), ranges, committedAt,
+                taker);
+    }
+
+    private boolean offer(TableEntry source, Block messages, BlockTrace trace, List<SourceRange> ranges,
+            Instant committedAt, Predicate<InsertRows> taker) {
         Optional<UserException> obstacle = Optional.empty();
         for (int seconds : SECONDS_FROM_COMMIT) {
             ReplayPlan plan = plan(source, committedAt.plusSeconds(seconds));
             // The block may date from when there was one shard. The rows of other shards never have the part's checksum.
-            if (plan.offer(messages, reader.trace(), ranges, taker)
+            if (plan.offer(messages, trace, ranges, taker)
                     || plan.within(shard, router.forRebuild(ShardRouter.seedOf(ranges)))
-                            .filter(split -> split.offer(messages, reader.trace(), ranges, taker))
+                            .filter(split -> split.offer(messages, trace, ranges, taker))
                             .isPresent()) {
                 return true;
             }

@@ -28,6 +28,7 @@ import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.database.table.deduplication.KeyReplay;
 import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.definition.MergeServices;
@@ -210,7 +211,7 @@ final class DeadLettersIT {
             }
         }
         return new SourceBlock(rows.build(),
-                List.of(new SourceRange("id", "events", 3, nextOffset - messages.length, nextOffset)),
+                List.of(new SourceRange("id", "events", 3, nextOffset - messages.length, nextOffset)), List.of(),
                 UUID.randomUUID().toString(), "g", messages.length, trace, _ -> {}, List.of());
     }
 
@@ -339,7 +340,7 @@ final class DeadLettersIT {
             TableEntry table = catalog.tables().filter(t -> t.name().toString().equals(name)).findFirst().orElseThrow();
             Block stored = select("SELECT * FROM " + name);
             ReplayPlan plan = new ViewReplay(catalog, this::engine, tables, services.server(), "n1", table.uuid(),
-                    tables.inserts().shards().router(), "01")
+                    tables.inserts().shards().router(), "01", _ -> Optional.empty(), new KeyReplay())
                     .plan(queue(), NOW);
             assertThat(plan.offer(block.block(), block.trace(), block.ranges(),
                     rows -> rowHashes(rows.block()).equals(rowHashes(stored)))).as(name).isTrue();

@@ -65,6 +65,10 @@ public record PipelineProposer(TopicSample sample, SampleParser parser, Pipeline
                                 column.reason() + "."
                                         + lake.map(each -> each.columns().remarksOn(column.name())).orElse(""))));
         lines.addAll(new ProposalNotes(sample, text, parser.hasSchema()).all());
+        if ((envelope.isPlain() && !design.isReplacing()) || parser.table().reading().deduplication().isPresent()) {
+            new RepeatNote(sample, parser, new Schema(new ViewQuery(design).queueColumns())).line()
+                    .ifPresent(lines::add);
+        }
         return new Proposal(lines);
     }
 

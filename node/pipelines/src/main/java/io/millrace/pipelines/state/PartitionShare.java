@@ -20,6 +20,8 @@ import java.util.stream.LongStream;
 record PartitionShare(String node, String topic, int id, PartitionPhase phase, boolean isPaused, long epoch,
         long position, long readOffset, long startOffset, long endOffsetExclusive, long lagMessages, double lagSeconds,
         double retentionLeftSeconds, Optional<Counters> counters) {
+    private static final int WITH_REPEATS = 2;
+
     static PartitionShare of(String node, ConsumerStatus.Assignment shown, long nowMs) {
         ConsumerStatus.Standing standing = shown.standing();
         return new PartitionShare(node, shown.topic(), shown.topicPartition(), shown.phase(), shown.isPaused(),
@@ -74,18 +76,28 @@ record PartitionShare(String node, String topic, int id, PartitionPhase phase, b
         out.i64(lagMessages);
         out.i64(Double.doubleToLongBits(lagSeconds));
         out.i64(Double.doubleToLongBits(retentionLeftSeconds));
-        out.u8(counters.isPresent() ? 1 : 0);
+        // A node of format level 7 reads no counter of repeats, and none has counted any while such a node is left.
+        boolean hasRepeats = counters.filter(n -> n.repeated() > 0).isPresent();
+        out.u8(hasRepeats ? WITH_REPEATS : counters.isPresent() ? 1 : 0);
         counters.ifPresent(n -> LongStream
                 .of(n.consumed(), n.inserted(), n.filtered(), n.skipped(), n.deadLettered(), n.gap())
                 .forEach(out::i64));
+        if (hasRepeats) {
+            out.i64(counters.orElseThrow().repeated());
+        }
     }
 
     static PartitionShare read(String node, ByteReader in) {
         return new PartitionShare(node, in.text(), in.i32(), PartitionPhase.valueOf(in.text()), in.u8() == 1, in.i64(),
                 in.i64(), in.i64(),
                 in.i64(), in.i64(), in.i64(), Double.longBitsToDouble(in.i64()), Double.longBitsToDouble(in.i64()),
-                in.u8() == 1
-                        ? Optional.of(new Counters(in.i64(), in.i64(), in.i64(), in.i64(), in.i64(), in.i64()))
-                        : Optional.empty());
+                readCounters(in));
+    }
+
+    private static Optional<Counters> readCounters(ByteReader in) {
+        int form = in.u8();
+        return form == 0 ? Optional.empty()
+                : Optional.of(new Counters(in.i64(), in.i64(), in.i64(), in.i64(), in.i64(), in.i64(),
+                        form == WITH_REPEATS ? in.i64() : 0));
     }
 }

@@ -27,7 +27,7 @@ final class PipelineTables {
     private static final Disclosure PRESENT = Disclosure.GRANTED.rowsOfTables()
             .withholding("error", Disclosure::mayReadConsumerErrors)
             .withholding("""
-                    messages_per_second lag_messages consumed inserted filtered skipped dead_lettered gaps recent_rates
+                    messages_per_second lag_messages consumed inserted filtered skipped dead_lettered gaps repeated recent_rates
                     partitions.topic partitions.id partitions.node partitions.state partitions.position partitions.start_offset
                     partitions.end_offset partitions.lag_seconds""", Disclosure::isUnfiltered);
 
@@ -73,6 +73,7 @@ final class PipelineTables {
                 partitions.start_offset Array(Nullable(Int64))
                 partitions.end_offset Array(Nullable(Int64))
                 partitions.lag_seconds Array(Nullable(Float64))
+                repeated Nullable(UInt64)
                 """, (sink, scan) -> {
             long endStep = pipelines.endStepExclusive();
             pipelines.present(wanted(scan), scan.viewer()).forEach(each -> row(each, scan.viewer(), endStep, sink));
@@ -109,7 +110,7 @@ final class PipelineTables {
                 each(partitions, one -> one.isPaused() ? "PAUSED" : one.phase().name()),
                 each(partitions, one -> offset(one.position())), each(partitions, one -> offset(one.startOffset())),
                 each(partitions, one -> offset(one.endOffsetExclusive())),
-                each(partitions, one -> known(one.lagSeconds())));
+                each(partitions, one -> known(one.lagSeconds())), balance.map(Counters::repeated).orElse(null));
     }
 
     private static List<Double> recentRates(List<PipelineShare> shares, long endStep) {

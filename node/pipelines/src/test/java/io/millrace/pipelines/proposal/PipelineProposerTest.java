@@ -80,6 +80,22 @@ final class PipelineProposerTest {
     }
 
     @Test
+    void deduplicationIsOfferedForAnIdUnlessItsRepeatsAreInOtherTopicPartitions() {
+        send(40, i -> "{\"user_id\":" + i + ",\"id\":" + i % 4 + ",\"eventId\":\"e" + i % 39 + "\"}");
+        assertThat(note(propose(), "repeats")).isEqualTo("kafka_deduplicate_by = 'eventId'");
+        assertThat(propose().statement("queue")).doesNotContain("deduplicate");
+
+        messages.add(KeptMessage.of("shop.orders", 1, 0, NOW.toEpochMilli(), new byte[0],
+                "{\"user_id\":5,\"id\":1,\"eventId\":\"e5\"}".getBytes(StandardCharsets.UTF_8)));
+        assertThat(lines(propose(), Proposal.Kind.NOTE)).filteredOn(line -> line.name().equals("repeats"))
+                .singleElement()
+                .satisfies(line -> {
+                    assertThat(line.value()).isEmpty();
+                    assertThat(line.reason()).contains("would miss repeats", "several topic partitions: 1.");
+                });
+    }
+
+    @Test
     void trueAndFalseAreNoNumbersUnderAnyName() {
         send(5, _ -> "{\"value\":true,\"order\":{\"discount\":false}}");
         assertThat(columns(propose())).startsWith("value Bool", "order JSON");

@@ -3,6 +3,7 @@ package io.millrace.server.config;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.millrace.api.configfile.ConfigNode;
+import io.millrace.database.table.definition.KafkaSetup;
 import io.millrace.ingest.budget.CommitBudget;
 import io.millrace.storage.replica.ScrubLimits;
 import io.millrace.storage.rocks.StoreOptions;
@@ -15,9 +16,10 @@ import java.lang.management.ManagementFactory;
  * @param scrubBytesPerSecond {@code scrub_bytes_per_second}
  * @param ingestThreadCount   {@code ingest_pool_size}
  * @param commitsPerSecond    {@code kafka_commits_per_second}
+ * @param keyIndexBytes       {@code kafka_key_index_size}
  */
 public record MachineSection(long blockCacheBytes, long scrubBytesPerSecond, int ingestThreadCount,
-        int commitsPerSecond) {
+        int commitsPerSecond, long keyIndexBytes) {
     private static final long MEMTABLE_BYTES = 4L << 20;
     private static final long HEAP_BYTES_FOR_EACH_THREAD = 30L << 20;
 
@@ -34,7 +36,11 @@ public record MachineSection(long blockCacheBytes, long scrubBytesPerSecond, int
                         ingestThreadsFor(Runtime.getRuntime().availableProcessors(), Runtime.getRuntime().maxMemory()),
                         0, 1024),
                 (int) NodeConfigParser.number(root, "kafka_commits_per_second",
-                        CommitBudget.commitsPerSecondFor(Runtime.getRuntime().availableProcessors()), 1, 100_000));
+                        CommitBudget.commitsPerSecondFor(Runtime.getRuntime().availableProcessors()), 1, 100_000),
+                NodeConfigParser.number(root, "kafka_key_index_size",
+                        Math.max(KafkaSetup.LEAST_KEY_INDEX_BYTES,
+                                (machineBytes - Runtime.getRuntime().maxMemory()) / 4),
+                        0, 1L << 40));
     }
 
     /** Each consumer has two threads of its own, so two cores need no pool. */

@@ -31,7 +31,7 @@ public final class NodeConfigParser {
             "http_port",
             "https_port",
             "include_from",
-            "ingest_pool_size", "kafka_commits_per_second",
+            "ingest_pool_size", "kafka_commits_per_second", "kafka_key_index_size",
             "interserver_http_credentials",
             "interserver_http_host",
             "interserver_http_port",

@@ -37,6 +37,11 @@ record NodeKafkaSetup(Supplier<NodeConfig> config, Supplier<Catalog> catalog,
     }
 
     @Override
+    public long keyIndexBytes() {
+        return config.get().machine().keyIndexBytes();
+    }
+
+    @Override
     public Optional<String> availabilityZone() {
         return config.get().availabilityZone();
     }

@@ -38,7 +38,8 @@ public final class ServerCommand {
             interserver_https_port, interserver_https_host, interserver_http_credentials { user, password, old { user, password }, allow_empty }, \
             openSSL { server, client }, rpc_port (9100), rpc_secure, zookeeper { node { host, port }, root, session_timeout_ms, identity, acl, secure }, macros, kafka { … }, profiles { default }, \
             users { NAME { password, networks, profile } }, timezone, logger { level, log }, block_cache_size, ingest_pool_size, \
-            kafka_commits_per_second, scrub_bytes_per_second, distributed_ddl { task_timeout }; and \
+            kafka_commits_per_second, kafka_key_index_size, scrub_bytes_per_second, \
+            distributed_ddl { task_timeout }; and \
             for tests of the distribution only: test { failpoints, arm, chore_interval_ms, kept_entries, max_hashes, store_quota_bytes }.""";
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 

@@ -51,6 +51,7 @@ import io.millrace.database.system.ShardWarning;
 import io.millrace.database.system.StorageFacts;
 import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.Consumption;
+import io.millrace.database.table.KeyExpiry;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.TableLifecycle;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
@@ -317,6 +318,9 @@ final class TableWiring {
         start.keep(new LostPartRepair(context, replicas, storage.merges(), live.inserts().replay(),
                 storage.mergeLimits().repairAfter(),
                 start.meters()));
+        start.keep(new KeyExpiry(live, new CurrentCatalog(log, cluster.fence, catalog::catalog),
+                drop -> ddl.execute(drop, Catalog.DEFAULT_DATABASE, ClusterWiring.OPERATION_TIMEOUT, _ -> List.of()))
+                .start());
         start.keep(retention).start();
         start.keep(retention.tiers()).start();
         cluster.unlessRescued(sweeps::start).ifPresent(start::keep);

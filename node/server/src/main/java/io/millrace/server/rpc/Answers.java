@@ -138,6 +138,7 @@ public final class Answers {
                 .setSkipped(counters.skipped())
                 .setDeadLettered(counters.deadLettered())
                 .setGap(counters.gap())
+                .setRepeated(counters.repeated())
                 .build();
     }
 

@@ -112,6 +112,7 @@ final class DocumentedStepsTest {
             Map.entry("replication/cold", "it only reads, and its cache is checked when it is used"),
             Map.entry("node/remote", "it only reads, and nothing of it is durable"),
             Map.entry("node/table/mask", "it only reads, and its masks are in memory"),
+            Map.entry("node/table/deduplication", "only its last step is durable, and that is the commit of the block"),
             Map.entry("replication/journal",
                     "each step is one write, and the planner reckons with any that is missing"),
             Map.entry("replication/zkrecovery", "the plan is a pure function"),

@@ -8,6 +8,7 @@ import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.feature.Feature;
+import io.millrace.database.feature.FeatureContext;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.health.ProcessEnd;
 import java.io.IOException;
@@ -19,7 +20,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A whole node in the test's process, on free ports, and an HTTP client for it. Any thread. */
 public final class TestNode implements AutoCloseable {
@@ -31,6 +34,7 @@ public final class TestNode implements AutoCloseable {
     private final ProcessEnd end = new ProcessEnd();
     private final NodeServer server;
     private final HttpClient client;
+    private final AtomicReference<FeatureContext> inside = new AtomicReference<>();
 
     private TestNode(Path data, String name, String keys) throws IOException {
         this(data, name, keys, _ -> true);
@@ -41,8 +45,9 @@ public final class TestNode implements AutoCloseable {
         this.name = name;
         Path config = configure(keys);
         ConfigInForce inForce = new ConfigInForce(() -> ConfigFiles.load(config));
-        server = NodeServer.start(inForce, List.of(), NodeFeatures.all(inForce).stream().filter(isWanted).toList(),
-                end);
+        Feature peeking = (node, _) -> inside.set(node);
+        server = NodeServer.start(inForce, List.of(),
+                Stream.concat(NodeFeatures.all(inForce).stream().filter(isWanted), Stream.of(peeking)).toList(), end);
         client = HttpClient.newHttpClient();
     }
 
@@ -81,6 +86,11 @@ public final class TestNode implements AutoCloseable {
                 interserver_http_port: 0
                 rpc_port: 0
                 """.formatted(name, data) + keys);
+    }
+
+    /** For a test that runs a background task itself, at a time of its choice. */
+    public FeatureContext inside() {
+        return inside.get();
     }
 
     public int httpPort() {

@@ -99,8 +99,9 @@ public final class DiskOffsets {
 
     /** The mirror may be ahead by a seek, a gap or blocks without rows. If it is ahead by rows, the tables may lack them. */
     private static LedgerState laterWithoutRows(LedgerState known, LedgerState seen) {
-        return LedgerStates.ORDER.compare(seen, known) >= 0 && seen.counters().inserted() == known.counters().inserted()
-                && seen.counters().deadLettered() == known.counters().deadLettered() ? seen : known;
+        return LedgerStates.ORDER.compare(seen, known) >= 0 && seen.counters().stored() == known.counters().stored()
+                ? seen
+                : known;
     }
 
     /** All ledgers that the disk knows of. */

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /** The Kafka offsets of a merged part. */
-final class JoinedRanges {
+public final class JoinedRanges {
     /** Keeps the log entry small. */
-    static final int MAX_RANGES = 256;
+    public static final int MAX_RANGES = 256;
 
     private record Origin(String topicId, String topic, int topicPartition) {}
 

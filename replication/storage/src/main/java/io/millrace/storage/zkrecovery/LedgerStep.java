@@ -45,6 +45,6 @@ record LedgerStep(String ledger, long consumedBefore, LedgerState after) {
 
     /** How many messages have had rows, up to this state. */
     static long stored(LedgerState state) {
-        return state.counters().inserted() + state.counters().deadLettered();
+        return state.counters().stored();
     }
 }

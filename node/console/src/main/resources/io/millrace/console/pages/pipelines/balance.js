@@ -6,6 +6,7 @@ import { count, counted } from '../../text/format.js';
 const TERMS = /** @type {const} */ ([
   ['inserted', 'inserted', 'Messages that gave rows to the views'],
   ['filtered', 'filtered', 'Messages without a row'],
+  ['repeated', 'repeated', 'Messages that were dropped because their key was seen before'],
   ['skipped', 'skipped', 'Messages that failed and were left out'],
   ['dead_lettered', 'dead-lettered', 'Messages that failed and were kept'],
   ['gaps', 'gaps', 'Offsets that were never read'],

@@ -18,7 +18,7 @@ import { compact, duration } from '../../text/format.js';
 
 /** @typedef {{name: string, source: string, target: string, engine: string}} Edge */
 /** @typedef {{topic: string, id: number, node: string, state: string, position: number | null, start: number | null, end: number | null, lag: number | null}} Partition */
-/** @typedef {Record<'consumed' | 'inserted' | 'filtered' | 'skipped' | 'dead_lettered' | 'gaps', number | null>} Balance */
+/** @typedef {Record<'consumed' | 'inserted' | 'filtered' | 'repeated' | 'skipped' | 'dead_lettered' | 'gaps', number | null>} Balance */
 
 /**
  * @typedef {object} Details

@@ -11,6 +11,8 @@ import java.util.Optional;
 
 /** What a Kafka table needs besides its own definition, as it is now. Any thread. */
 public interface KafkaSetup {
+    long LEAST_KEY_INDEX_BYTES = 16L << 20;
+
     /** The configuration's {@code kafka} section. */
     KafkaSection section();
 
@@ -36,6 +38,11 @@ public interface KafkaSetup {
     /** Likewise. */
     default CommitBudget commits() {
         return new CommitBudget(CommitBudget.commitsPerSecondFor(1));
+    }
+
+    /** {@code kafka_key_index_size}. */
+    default long keyIndexBytes() {
+        return LEAST_KEY_INDEX_BYTES;
     }
 
     default ReadingClients clients() {

@@ -1,14 +1,19 @@
 package io.millrace.database.table.engine;
 
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.database.system.OutboxStatus;
+import io.millrace.database.table.deduplication.KeyExpression;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.KafkaServices;
+import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.kafka.KafkaAccess;
 import io.millrace.database.table.kafka.KafkaDefinition;
+import io.millrace.database.table.kafka.KafkaFeed;
 import io.millrace.database.table.kafka.KafkaSettingNames;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.database.table.outbox.OutboxDestination;
@@ -23,6 +28,7 @@ import io.millrace.ingest.consume.KafkaTableConsumer;
 import io.millrace.ingest.consume.Tuning;
 import io.millrace.ingest.pin.ShardRules;
 import io.millrace.ingest.produce.KafkaTableProducer;
+import io.millrace.ingest.settings.DeduplicationSettings;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.sql.settings.QuerySettings;
@@ -40,6 +46,7 @@ import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,6 +63,7 @@ public final class KafkaEngine implements OutboxEngine {
     private final TableServices services;
     private volatile @Nullable KafkaAccess access;
     private volatile @Nullable Outbox outbox;
+    private volatile @Nullable KeyExpression compiledKey;
 
     KafkaEngine(TableEntry entry, TableServices services) {
         this.entry = entry;
@@ -119,7 +127,48 @@ public final class KafkaEngine implements OutboxEngine {
         currentSettings().reading().share().fault().ifPresent(fault -> {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, fault);
         });
+        checkDeduplication(after);
         checkedCopy().close();
+    }
+
+    private void checkDeduplication(Catalog after) {
+        if (key().isPresent() && !KafkaKeyTables.deduplicates(entry)) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    DeduplicationSettings.KEY + " belongs into the SETTINGS of the table, not into a named collection");
+        }
+        KafkaFeed own = feedOf(entry);
+        after.tables()
+                .filter(other -> other.kind() == TableKind.KAFKA && !other.uuid().equals(entry.uuid())
+                        && (KafkaKeyTables.deduplicates(entry) || KafkaKeyTables.deduplicates(other)))
+                .map(this::feedOf)
+                .filter(other -> other.sharesMessagesWith(own)
+                        && !Collections.disjoint(other.groupNames(), own.groupNames()))
+                .findFirst()
+                .ifPresent(_ -> {
+                    throw new UserException(ErrorCode.BAD_ARGUMENTS, "Another table reads a topic of " + entry.name()
+                            + " in the same group. With " + DeduplicationSettings.KEY
+                            + " each would miss the keys of the other. Use one table with kafka_num_consumers");
+                });
+    }
+
+    private KafkaFeed feedOf(TableEntry table) {
+        Macros macros = services.storage().macros();
+        return KafkaFeed.of(table, macros, services.kafka().setup(), services.kafka().defaults(),
+                List.of(macros.shard()));
+    }
+
+    /** Empty if the table does not deduplicate. @throws UserException what is wrong with {@code kafka_deduplicate_by} */
+    public Optional<KeyExpression> key() {
+        KafkaTableSettings settings = settings();
+        return settings.reading().deduplication().map(written -> {
+            KeyExpression known = compiledKey;
+            if (known == null) {
+                known = new KeyExpression(written.key(), entry, messageColumns(), virtualColumns(settings),
+                        services.contexts());
+                compiledKey = known;
+            }
+            return known;
+        });
     }
 
     /** An open engine for the same table, under the present configuration. @throws UserException when it could not consume */

@@ -11,6 +11,7 @@ import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.table.TablePath;
+import io.millrace.database.table.deduplication.Deduplicator;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.engine.TableWrite;
 import io.millrace.database.table.kafka.KafkaAccess;
@@ -81,6 +82,8 @@ final class PreparedWrites implements PreparedInsert {
     private boolean isSent;
     private boolean isLocalWritten;
     private List<Rejection> rejections = List.of();
+    private Map<SourceRange, Long> repeats = Map.of();
+    private Runnable onVisible = () -> {};
 
     /**
      * Writes the parts, here and on the participants of other shards.
@@ -237,7 +240,10 @@ final class PreparedWrites implements PreparedInsert {
         }
         quorum.committed(outcome);
         switch (outcome) {
-            case CommitOutcome.Committed c -> writeLocalTargets();
+            case CommitOutcome.Committed c -> {
+                writeLocalTargets();
+                onVisible.run();
+            }
             case CommitOutcome.Duplicate d -> {
                 // An earlier commit has stored the rows.
             }
@@ -303,6 +309,18 @@ final class PreparedWrites implements PreparedInsert {
     @Override
     public List<Rejection> rejections() {
         return rejections;
+    }
+
+    /** See {@link Deduplicator.Decided}. */
+    PreparedWrites deduplicated(Map<SourceRange, Long> repeatedMessages, Runnable whenVisible) {
+        repeats = repeatedMessages;
+        onVisible = whenVisible;
+        return this;
+    }
+
+    @Override
+    public Map<SourceRange, Long> repeats() {
+        return repeats;
     }
 
     /** Waits until the parts that an INSERT waits for have left their outboxes. A consumer does not wait. */

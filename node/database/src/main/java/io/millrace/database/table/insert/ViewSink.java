@@ -7,6 +7,7 @@ import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.database.table.deduplication.Deduplicator;
 import io.millrace.database.table.distributed.ShardChoice;
 import io.millrace.database.table.distributed.ShardRouter;
 import io.millrace.database.table.distributed.Splitter;
@@ -45,6 +46,7 @@ public final class ViewSink implements BlockSink {
     private final String table;
     private final Supplier<InsertPlan> plans;
     private final Supplier<InsertPlan> letterPlans;
+    private final Supplier<Optional<Deduplication>> deduplications;
     private final ShardWrites shards;
     private final long maxPartitions;
     private final Supplier<QueryContext> profile;
@@ -55,19 +57,25 @@ public final class ViewSink implements BlockSink {
     private volatile Duration leastBlockAge = Duration.ZERO;
     private volatile FlushDelay flushDelay = FlushDelay.NONE;
 
+    /** What drops the table's repeats, and the plan of its key table. */
+    public record Deduplication(Deduplicator rows, InsertPlan keyPlan) {}
+
     /**
      * @param plans the plan of the newest catalog; throws what is wrong with it
      * @param letterPlans the same for the table of dead letters
+     * @param deduplications of the newest catalog too; empty for a table without a key
      * @param profile has the settings of the default profile, as they are now
      * @param views how long the queries of all views take for a block
      */
-    public ViewSink(String table, Supplier<InsertPlan> plans, Supplier<InsertPlan> letterPlans, ShardWrites shards,
+    public ViewSink(String table, Supplier<InsertPlan> plans, Supplier<InsertPlan> letterPlans,
+            Supplier<Optional<Deduplication>> deduplications, ShardWrites shards,
             long maxPartitions,
             Supplier<QueryContext> profile, Ticker ticker,
             Histogram views, ThreadPool pool) {
         this.table = table;
         this.plans = plans;
         this.letterPlans = letterPlans;
+        this.deduplications = deduplications;
         this.shards = shards;
         this.maxPartitions = maxPartitions;
         this.profile = profile;
@@ -78,7 +86,13 @@ public final class ViewSink implements BlockSink {
 
     @Override
     public Set<String> requiredColumns() {
-        return plans.get().columnsOfViews();
+        return columnsOf(plans.get(), deduplications.get());
+    }
+
+    private static Set<String> columnsOf(InsertPlan plan, Optional<Deduplication> deduplication) {
+        Set<String> names = new HashSet<>(plan.columnsOfViews());
+        deduplication.ifPresent(each -> names.addAll(each.rows().requiredColumns()));
+        return names;
     }
 
     @Override
@@ -98,7 +112,8 @@ public final class ViewSink implements BlockSink {
             // The last view was dropped while the block was being filled: its rows must stay in Kafka.
             throw new RetriableException("no materialized view reads from " + table);
         }
-        Set<String> missing = new HashSet<>(plan.columnsOfViews());
+        Optional<Deduplication> deduplication = deduplications.get();
+        Set<String> missing = columnsOf(plan, deduplication);
         source.block().schema().fields().forEach(field -> missing.remove(field.name()));
         if (!missing.isEmpty()) {
             throw new IllegalStateException(
@@ -111,12 +126,25 @@ public final class ViewSink implements BlockSink {
         // Until then each part costs as much as it did in the last release, on all replicas.
         flushDelay = !shards.storage().context().store().hasSecondLayout()
                 ? new FlushDelay(FlushDelay.LONGEST, "not all nodes are upgraded")
-                : plan.tables().map(TableEngine::flushDelay).reduce(delayForWriters(plan), FlushDelay::or);
+                : Stream.concat(plan.tables().map(TableEngine::flushDelay),
+                        deduplication.stream().map(each -> each.rows().table().flushDelay()))
+                        .reduce(delayForWriters(plan, deduplication.isPresent()), FlushDelay::or);
+        if (deduplication.isEmpty()) {
+            return prepare(plan, source, List.of());
+        }
+        Deduplicator.Decided decided = deduplication.get().rows().decide(source);
+        List<InsertPlan.Routed> keys = new ArrayList<>();
+        decided.keyRows().forEach(rows -> deduplication.get().keyPlan().insert(rows, null, keys::add));
+        return prepare(plan, decided.passed(), keys).deduplicated(decided.repeatedMessages(), decided.onVisible());
+    }
+
+    /** @param keys rows for the key table */
+    private PreparedWrites prepare(InsertPlan plan, SourceBlock source, List<InsertPlan.Routed> keys) {
         try {
             Instant now = profile.get().now();
             Splitter splitter = shards.router()
                     .splitter(ShardChoice.BY_KEY_OR_OWN, ShardRouter.seedOf(source.ranges()));
-            return BlockTime.during(now, () -> prepare(plan.splitBy(splitter), splitter, source, now));
+            return BlockTime.during(now, () -> prepare(plan.splitBy(splitter), splitter, source, keys, now));
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError thrown) {
             UserException e = ViewFailure.errorOf(thrown); // keys are computed after the views, and may fail as well
             throw ViewFailure.isOfValue(e) && !source.trace().isOn() ? new PoisonException(e) : e;
@@ -124,16 +152,18 @@ public final class ViewSink implements BlockSink {
     }
 
     /** Every replica applies the blocks of all writers, so a log gets no more of them in a large cluster than in a small one. */
-    private FlushDelay delayForWriters(InsertPlan plan) {
+    private FlushDelay delayForWriters(InsertPlan plan, boolean hasKeyTable) {
         Topology topology = shards.storage().topologies().current();
-        boolean isSpread = plan.tables().anyMatch(table -> table.entry().kind() == TableKind.DISTRIBUTED);
+        boolean isSpread = hasKeyTable
+                || plan.tables().anyMatch(table -> table.entry().kind() == TableKind.DISTRIBUTED);
         int count = (isSpread ? topology.withEmptied() : Stream.of(topology.own()))
                 .mapToInt(shard -> shard.liveNodes().size())
                 .sum();
         return new FlushDelay(PERIOD_FOR_EACH_WRITER.multipliedBy(count), count + " nodes write to its tables");
     }
 
-    private PreparedInsert prepare(InsertPlan plan, Splitter splitter, SourceBlock source, Instant now) {
+    private PreparedWrites prepare(InsertPlan plan, Splitter splitter, SourceBlock source, List<InsertPlan.Routed> keys,
+            Instant now) {
         List<InsertPlan.Routed> routed = new ArrayList<>();
         List<Rejection> rejections = List.of();
         if (source.block().rowCount() > 0) {
@@ -153,6 +183,7 @@ public final class ViewSink implements BlockSink {
         }
         ViewTrial.letters(plan, source.trace(), rejections, now)
                 .ifPresent(letters -> letterPlans.get().splitBy(splitter).insert(letters, null, routed::add));
+        routed.addAll(keys);
         // No block hash: the ledger's version lets each range in once, and a range read again after a seek is wanted again.
         return new PreparedWrites(source.token(), routed, source.ranges(),
                 (viewPath, write) -> Optional.empty(),
@@ -163,6 +194,7 @@ public final class ViewSink implements BlockSink {
 
     @Override
     public void check(KeptMessage message, Block rows) {
+        deduplications.get().ifPresent(each -> each.rows().check(rows, List.of(message)));
         ViewResults results = new ViewResults(rows, _ -> {});
         results.during(() -> isolate(shards.route(plans.get(), ShardChoice.BY_KEY_OR_OWN), rows, List.of(message),
                 results, new ArrayList<>()));

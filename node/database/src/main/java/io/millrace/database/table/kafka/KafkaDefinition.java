@@ -5,6 +5,7 @@ import io.millrace.catalog.namedcollection.CollectionArguments;
 import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.database.table.definition.KafkaSetup;
 import io.millrace.database.table.definition.Macros;
+import io.millrace.ingest.settings.DeduplicationSettings;
 import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.SettingValue;
@@ -26,8 +27,9 @@ import java.util.stream.Stream;
 
 /** Reads the engine arguments and SETTINGS of a Kafka table. Pure. */
 public final class KafkaDefinition {
-    /** Their braces are not macros: patterns and templates. */
-    private static final Pattern VERBATIM = Pattern.compile("format_(regexp|template|custom).*");
+    /** Their braces are not macros: patterns, templates and expressions. */
+    private static final Pattern VERBATIM = Pattern
+            .compile("format_(regexp|template|custom).*|" + DeduplicationSettings.KEY);
     /** The settings of ORC, CapnProto, JSON, Dynamic and inference, and some of CSV. */
     private static final Pattern ONCE_IGNORED = Pattern
             .compile("(.*format_(orc|capn_proto)|type_json_skip)_.*|.*(_infer_|_inference|msgpack_number).*"

@@ -4,6 +4,7 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.commit.StaleBlockException;
+import io.millrace.coordination.log.SourceRange;
 import io.millrace.formats.unknown.UnknownField;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.FlushDelay;
@@ -15,6 +16,7 @@ import io.millrace.ingest.settings.NewFieldSettings;
 import io.millrace.values.type.Block;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Holds back the blocks of one Kafka table that need new columns, and counts the unknown fields of the others. Any thread. */
@@ -98,6 +100,11 @@ record NewFieldSink(BlockSink views, TableEntry table, NewFieldSettings settings
         @Override
         public List<Rejection> rejections() {
             return insert.rejections();
+        }
+
+        @Override
+        public Map<SourceRange, Long> repeats() {
+            return insert.repeats();
         }
 
         @Override

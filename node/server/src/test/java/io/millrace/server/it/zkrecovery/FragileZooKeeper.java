@@ -14,19 +14,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A ZooKeeper that comes back at the same address with other data. */
-final class FragileZooKeeper implements AutoCloseable {
+public final class FragileZooKeeper implements AutoCloseable {
     private final Path directory;
     private final int port;
     private EmbeddedZooKeeper server;
 
-    FragileZooKeeper(Path directory) throws IOException {
+    public FragileZooKeeper(Path directory) throws IOException {
         this.directory = directory;
         this.server = EmbeddedZooKeeper.start(directory, "127.0.0.1", 0);
         this.port = server.port();
     }
 
     /** The configuration of a node. A client leaves its session only after the timeout, so that is short. */
-    String keys(String root) {
+    public String keys(String root) {
         return "zookeeper: {root: %s, session_timeout_ms: 4000, node: [{host: 127.0.0.1, port: %d}]}\n".formatted(root,
                 port);
     }
@@ -45,7 +45,7 @@ final class FragileZooKeeper implements AutoCloseable {
         start();
     }
 
-    void empty() throws IOException {
+    public void empty() throws IOException {
         server.close();
         SavedDirectory.delete(directory);
         start();

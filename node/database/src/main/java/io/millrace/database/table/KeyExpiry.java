@@ -1,0 +1,192 @@
+package io.millrace.database.table;
+
+import io.millrace.catalog.ddl.CurrentCatalog;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.KafkaKeyTables;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.ledger.Ledgers;
+import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.coordination.log.TableGoneException;
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.OnFailure;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.znode.Versioned;
+import io.millrace.database.table.deduplication.Deduplicator;
+import io.millrace.database.table.deduplication.ExpiredParts;
+import io.millrace.database.table.definition.KafkaServices;
+import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.database.table.kafka.KafkaFeed;
+import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.ingest.consume.HistoryReader;
+import io.millrace.ingest.source.TopicIds;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.storage.mergescheduler.TableMerges;
+import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.table.TableStorage;
+import io.millrace.storage.table.VisiblePart;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Drops the expired parts of key tables, and the key tables that have lost their Kafka table. Owned by the thread {@code key-expiry}. */
+public final class KeyExpiry {
+    private static final Logger LOG = LoggerFactory.getLogger(KeyExpiry.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(20);
+    /** Repeats stay as long as their messages, so the brokers are seldom asked only for them. */
+    private static final Duration REPEATS_INTERVAL = Duration.ofMinutes(10);
+    /** So long after a DROP, a Kafka table that is created again goes on with its keys. */
+    private static final Duration KEPT_WITHOUT_OWNER = Duration.ofHours(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final LiveTables tables;
+    private final StorageServices storage;
+    private final CurrentCatalog catalog;
+    private final Consumer<DdlStatement> ddl;
+    /** By key table. */
+    private final Map<UUID, Instant> ownerlessSince = new HashMap<>();
+    private final Map<UUID, Instant> askedAt = new HashMap<>();
+
+    /** @param ddl runs a statement on all nodes */
+    public KeyExpiry(LiveTables tables, CurrentCatalog catalog, Consumer<DdlStatement> ddl) {
+        this.tables = tables;
+        this.storage = tables.services().storage();
+        this.catalog = catalog;
+        this.ddl = ddl;
+    }
+
+    public Loop start() {
+        ReplicaContext context = storage.context();
+        return context.loops()
+                .create(LoopSpec.of("key-expiry", "expiring the keys of Kafka tables", OnFailure.STOP_NODE, INTERVAL),
+                        _ -> doWork(context.clock().instant()))
+                .start();
+    }
+
+    /** One round. */
+    public void doWork(Instant now) {
+        tables.inserts().keyIndexes().freeIdle();
+        Catalog applied = catalog.applied().get();
+        List<TableEntry> all = applied.tables().filter(table -> KafkaKeyTables.isKeyTable(table.name())).toList();
+        Set<UUID> ids = all.stream().map(TableEntry::uuid).collect(Collectors.toSet());
+        ownerlessSince.keySet().retainAll(ids);
+        askedAt.keySet().retainAll(ids);
+        for (TableEntry keys : all) {
+            try {
+                if (!storage.rescue().isOn()) {
+                    KafkaKeyTables.ownerOf(keys.name(), applied).ifPresentOrElse(owner -> {
+                        ownerlessSince.remove(keys.uuid());
+                        expire(keys, owner, applied, now);
+                    }, () -> dropIfDue(keys, now));
+                }
+            } catch (RetriableException | UnknownOutcomeException | CorruptionException | TableGoneException
+                    | UserException e) {
+                LOG.info("The keys in {} expire later: {}", keys.name(), e.getMessage());
+            }
+        }
+    }
+
+    private void dropIfDue(TableEntry keys, Instant now) {
+        if (ownerlessSince.computeIfAbsent(keys.uuid(), _ -> now).plus(KEPT_WITHOUT_OWNER).isBefore(now)
+                && catalog.require().entry(keys.name()).isPresent()) {
+            LOG.info("Dropping {}, which no Kafka table needs", keys.name());
+            ddl.accept(new DdlStatement.Drop(DdlStatement.EntityKind.TABLE, false, true, List.of(keys.name()), null,
+                    true));
+        }
+    }
+
+    private void expire(TableEntry keys, TableEntry owner, Catalog applied, Instant now) {
+        Optional<TableMerges> merges = storage.merging().merges().find(keys.uuid());
+        if (owner.isDetached() || merges.isEmpty() || !(tables.liveOf(owner) instanceof KafkaEngine kafka)) {
+            return;
+        }
+        Optional<Deduplicator> source = tables.inserts().deduplicatorOf(kafka, applied);
+        TableStorage stored = ((MergeTreeSource) tables.liveOf(keys).rows()).replica().storage();
+        try (PartSnapshot parts = stored.snapshot()) {
+            boolean areRepeatsDue = askedAt.getOrDefault(keys.uuid(), Instant.EPOCH)
+                    .plus(REPEATS_INTERVAL)
+                    .isBefore(now);
+            if (source.isEmpty() || parts.parts()
+                    .stream()
+                    .noneMatch(part -> ExpiredParts.isOld(part, source.get().window(), now)
+                            && (areRepeatsDue || ExpiredParts.hasKeys(part)))
+                    || !merges.get().isExecutorOf(parts.parts().getFirst().fact().tablePartition())) {
+                return;
+            }
+            askedAt.put(keys.uuid(), now);
+            ExpiredParts expired = ask(kafka, source.get(), now);
+            Set<PartId> ids = parts.parts()
+                    .stream()
+                    .filter(expired::includes)
+                    .map(VisiblePart::partId)
+                    .collect(Collectors.toSet());
+            // A missing part may have to be decided again, with the keys before it.
+            if (!ids.isEmpty() && isWhole(stored, merges.get().sync(TIMEOUT))) {
+                var _ = merges.get()
+                        .drop(part -> ids.contains(part.partId()), () -> requireSame(owner), "expired keys", TIMEOUT);
+            }
+        }
+    }
+
+    private boolean isWhole(TableStorage stored, long upToIndex) {
+        return Retry.every(Duration.ofMillis(50))
+                .await(Deadline.after(storage.ticker(), Duration.ofSeconds(2)),
+                        () -> stored.index().holds(0, upToIndex), () -> {});
+    }
+
+    /** Its window may have grown. */
+    private void requireSame(TableEntry owner) {
+        if (!catalog.require().entry(owner.name()).equals(Optional.of(owner))) {
+            throw new UserException(ErrorCode.ABORTED, "Table " + owner.name() + " has changed");
+        }
+    }
+
+    /** If each shard has a consumer group of its own, the slowest counts. */
+    private ExpiredParts ask(KafkaEngine kafka, Deduplicator source, Instant now) {
+        KafkaServices services = tables.services().kafka();
+        Ledgers ledgers = services.ledgers();
+        Set<String> groups = KafkaFeed
+                .of(kafka.entry(), storage.macros(), services.setup(), services.defaults(),
+                        storage.topologies().current().names())
+                .groupNames();
+        try (HistoryReader topics = kafka.access().newHistoryReader()) {
+            String cluster = topics.cluster();
+            List<SourceRange> held = topics.holdings();
+            List<SourceRange> unread = new ArrayList<>();
+            for (SourceRange range : held) {
+                groups.stream()
+                        .flatMap(group -> ledgers
+                                .read(ledgers.names().find(cluster, group, range.topic(), range.topicPartition()))
+                                .stream())
+                        .map(Versioned::value)
+                        .filter(ledger -> !TopicIds.areOfTwo(ledger.topicId(), range.topicId()))
+                        .mapToLong(ledger -> Math.max(ledger.nextOffset(), range.firstOffset()))
+                        .filter(next -> next < range.endOffsetExclusive())
+                        .min()
+                        .ifPresent(next -> unread
+                                .add(new SourceRange(range.topicId(), range.topic(), range.topicPartition(), next,
+                                        range.endOffsetExclusive())));
+            }
+            return new ExpiredParts(source, now, held, topics.earliestTimesMs(unread));
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package io.millrace.database.table.deduplication;
+
+import io.millrace.coordination.commit.LedgerAdvance;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.ingest.block.ErrorPolicy;
+import io.millrace.ingest.block.KeptMessage;
+import io.millrace.ingest.block.PoisonException;
+import io.millrace.ingest.block.PoisonSearch;
+import io.millrace.ingest.block.Rejection;
+import io.millrace.ingest.block.SourceBlock;
+import io.millrace.ingest.settings.DeduplicationSettings;
+import io.millrace.values.column.StringColumn;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Decides the blocks of one Kafka table. Any thread, and one block of a topic partition at a time. */
+public record Deduplicator(KeyExpression key, Duration window, KeyTableReader table) {
+    /** A block loads this share of the table's keys into indexes that lack them, or at least so many. */
+    private static final int LOADED_ONE_IN = 6;
+    private static final long LEAST_LOADED_KEYS = 4_000_000;
+
+    /**
+     * A decided block.
+     *
+     * @param passed           what the views get
+     * @param keyRows          for the key table, in the same commit
+     * @param repeatedMessages by range, the messages of which no row has passed
+     * @param onVisible        call it once the block is committed, and this node has applied it
+     */
+    public record Decided(SourceBlock passed, List<Block> keyRows, Map<SourceRange, Long> repeatedMessages,
+            Runnable onVisible) {}
+
+    /** The columns of the Kafka table that it reads, virtual ones included. */
+    public Set<String> requiredColumns() {
+        return key.requiredColumns();
+    }
+
+    /**
+     * Steps 1 to 3.
+     *
+     * @throws RetriableException this node does not have all earlier keys yet
+     * @throws PoisonException    the key's expression fails on a message
+     */
+    public Decided decide(SourceBlock source) {
+        StringColumn keys = keysOf(source);
+        List<MessageRuns.Run> runs = MessageRuns.of(source.block(), source.ranges());
+        Map<SourceRange, LedgerAdvance> advances = new HashMap<>();
+        for (int i = 0; i < source.ranges().size(); i++) {
+            advances.put(source.ranges().get(i), source.advances().get(i));
+        }
+        AtomicLong budget = new AtomicLong(
+                Math.max(LEAST_LOADED_KEYS, table.replica().storage().index().totals().rowCount() / LOADED_ONE_IN));
+        List<KeyTableRows.Decided> decided = table.indexes()
+                .pool()
+                .map(runs.size(), i -> decide(runs.get(i), keys,
+                        Objects.requireNonNull(advances.get(runs.get(i).range())), budget));
+        BitSet repeats = new BitSet();
+        Map<SourceRange, Long> repeatedMessages = new HashMap<>();
+        for (KeyTableRows.Decided each : decided) {
+            each.repeats().stream().forEach(row -> repeats.set(each.run().firstRow() + row));
+            repeatedMessages.put(each.run().range(), each.run().messagesWithin(each.repeats()));
+        }
+        KeyTableRows rows = KeyTableRows.of(decided, key.identity());
+        Map<SourceRange, PassedKeys> passed = rows.passed();
+        return new Decided(source.without(repeats), rows.blocks(), repeatedMessages,
+                () -> table.indexes()
+                        .pool()
+                        .forEach(List.copyOf(advances.entrySet()),
+                                each -> committed(each.getKey(), each.getValue(),
+                                        Optional.ofNullable(passed.get(each.getKey())))));
+    }
+
+    private KeyTableRows.Decided decide(MessageRuns.Run run, StringColumn keys, LedgerAdvance advance,
+            AtomicLong budget) {
+        RepeatSearch search = new RepeatSearch(run, keys, window.toMillis());
+        StreamIndex.Position ledger = new StreamIndex.Position(run.range().firstOffset(), advance.consumedBefore());
+        table.indexes().use(idOf(run.range()), index -> index.showEarlier(search, run, ledger, table, budget));
+        return search.decide(); // step 3
+    }
+
+    /** Step 4. */
+    private void committed(SourceRange range, LedgerAdvance advance, Optional<PassedKeys> rows) {
+        table.indexes()
+                .use(idOf(range),
+                        index -> index.committed(rows,
+                                new StreamIndex.Position(range.firstOffset(), advance.consumedBefore()),
+                                new StreamIndex.Position(range.endOffsetExclusive(),
+                                        advance.next().counters().consumed())));
+    }
+
+    private StreamIndexes.Id idOf(SourceRange range) {
+        return new StreamIndexes.Id(table.replica().tableId(), streamOf(range), window.toMillis());
+    }
+
+    long streamOf(SourceRange range) {
+        return KeyTableRows.streamOfKeys(range, key.identity());
+    }
+
+    private StringColumn keysOf(SourceBlock source) {
+        try {
+            return key.apply(source.block());
+        } catch (UserException e) {
+            if (e.isOfStatement()) {
+                throw e;
+            }
+            if (!source.trace().isOn()) {
+                throw new PoisonException(e);
+            }
+            check(source.block(), source.trace().messages());
+            throw e;
+        }
+    }
+
+    /**
+     * Nobody can tell whether a message without a computable key is a repeat, so its topic partition waits at it.
+     *
+     * @throws PoisonException which names the first such message of each topic partition
+     */
+    public void check(Block rows, List<KeptMessage> messages) {
+        var _ = new PoisonSearch(rows, messages, () -> false).run(List.of(new PoisonSearch.Trial() {
+            @Override
+            public boolean tryAll(Block some) {
+                return failureOn(some).isEmpty();
+            }
+
+            @Override
+            public List<Rejection> tryOne(KeptMessage message, Block its) {
+                return failureOn(its).stream()
+                        .map(e -> Rejection.of(message, List.of(DeduplicationSettings.KEY), e, ErrorPolicy.STOP))
+                        .toList();
+            }
+        }));
+    }
+
+    private Optional<UserException> failureOn(Block rows) {
+        try {
+            var _ = key.apply(rows);
+            return Optional.empty();
+        } catch (UserException e) {
+            if (e.isOfStatement()) {
+                throw e;
+            }
+            return Optional.of(e.withDetail(": while computing " + DeduplicationSettings.KEY));
+        }
+    }
+}

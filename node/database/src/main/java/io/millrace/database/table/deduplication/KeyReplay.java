@@ -1,0 +1,84 @@
+package io.millrace.database.table.deduplication;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.ingest.block.SourceBlock;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.table.PartSnapshot;
+import io.millrace.values.column.StringColumn;
+import io.millrace.values.type.Block;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Predicate;
+
+/**
+ * Decides blocks again whose part of a key table is lost. The blocks of a merged part are rebuilt one by one, and none is in the table
+ * before the last. So it remembers their keys for the later ones. Owned by the thread that repairs parts.
+ */
+public final class KeyReplay {
+    /** Several times the largest merged part. */
+    private static final long MOST_REMEMBERED_BYTES = 128 << 20;
+
+    private final Deque<Rebuilt> rebuilt = new ArrayDeque<>();
+
+    private record Rebuilt(UUID table, long stream, long endOffsetExclusive, PassedKeys rows, long sizeBytes) {}
+
+    /**
+     * Offers the rows of each table partition, until some are taken.
+     *
+     * @param messages in the order of a {@link SourceBlock}
+     * @throws RetriableException none were taken, and the part of an earlier block is missing too
+     */
+    public boolean offer(Deduplicator source, Block messages, List<SourceRange> ranges, Predicate<Block> taker) {
+        KeyTableReader table = source.table();
+        StringColumn keys = source.key().apply(messages);
+        KeyTableRows rows = KeyTableRows
+                .of(MessageRuns.of(messages, ranges).stream().map(run -> decide(source, run, keys)).toList(),
+                        source.key().identity());
+        if (rows.blocks().stream().anyMatch(taker)) {
+            remember(source, rows);
+            return true;
+        }
+        for (SourceRange range : ranges) {
+            for (PartFact part : table.missing(KeyTableRows.KEYS, range, range.firstOffset())) {
+                if (part.sourceRanges()
+                        .stream()
+                        .anyMatch(its -> KeyTableReader.isSamePartition(its, range)
+                                && its.endOffsetExclusive() <= range.firstOffset())) {
+                    throw table.waitingFor(part);
+                }
+            }
+        }
+        return false;
+    }
+
+    private KeyTableRows.Decided decide(Deduplicator source, MessageRuns.Run run, StringColumn keys) {
+        TableReplica replica = source.table().replica();
+        SourceRange range = run.range();
+        long stream = source.streamOf(range);
+        RepeatSearch search = new RepeatSearch(run, keys, source.window().toMillis());
+        try (PartSnapshot parts = replica.storage().snapshot()) {
+            source.table().read(parts, stream, range.firstOffset(), _ -> true, search::show);
+        }
+        rebuilt.stream()
+                .filter(each -> each.table().equals(replica.tableId()) && each.stream() == stream
+                        && each.endOffsetExclusive() <= range.firstOffset())
+                .forEach(each -> search.show(each.rows()));
+        return search.decide();
+    }
+
+    private void remember(Deduplicator source, KeyTableRows more) {
+        long shareBytes = more.blocks().getFirst().sizeBytes() / more.passed().size();
+        more.passed()
+                .forEach((range, rows) -> rebuilt
+                        .add(new Rebuilt(source.table().replica().tableId(), source.streamOf(range),
+                                range.endOffsetExclusive(), rows, shareBytes)));
+        long sizeBytes = rebuilt.stream().mapToLong(Rebuilt::sizeBytes).sum();
+        while (sizeBytes > Math.min(MOST_REMEMBERED_BYTES, Runtime.getRuntime().maxMemory() / 8)) {
+            sizeBytes -= rebuilt.removeFirst().sizeBytes();
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.millrace.database.table.deduplication;
+
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.values.column.IntColumnBuilder;
+import io.millrace.values.column.LongColumn;
+import io.millrace.values.column.LongColumnBuilder;
+import io.millrace.values.column.StringColumn;
+import io.millrace.values.hash.Xxh3;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
+/**
+ * The rows that one block gives the key table. See the package's layout. They share no memory with the block.
+ *
+ * @param blocks at most one for each table partition, in the table's order
+ * @param passed a view of the keys of each range that has rows
+ */
+record KeyTableRows(List<Block> blocks, Map<SourceRange, PassedKeys> passed) {
+    static final Schema SCHEMA = new Schema(List.of(new Field("is_repeat", NumberType.UINT8),
+            new Field("stream", NumberType.UINT64), new Field("offset", NumberType.UINT64),
+            new Field("row_in_message", NumberType.UINT32), new Field("timestamp_ms", NumberType.INT64),
+            new Field("hash", NumberType.UINT64), new Field("key", StringType.STRING)));
+
+    /** The ids of the table partitions. */
+    static final String KEYS = "0";
+    static final String REPEATS = "1";
+
+    /** Positions in the schema. */
+    static final int STREAM = 1;
+    static final int OFFSET = 2;
+    static final int ROW_IN_MESSAGE = 3;
+    static final int TIMESTAMP = 4;
+    static final int HASH = 5;
+    static final int KEY = 6;
+
+    /** A run after step 3. Its rows are counted from its first. */
+    record Decided(MessageRuns.Run run, StringColumn keys, LongColumn hashes, BitSet repeats) {}
+
+    /** Not negative, so that it sorts alike with and without a sign. */
+    static long streamOfKeys(SourceRange range, String keyIdentity) {
+        byte[] name = (range.topicId() + " " + range.topic() + " " + range.topicPartition() + " " + keyIdentity)
+                .getBytes(StandardCharsets.UTF_8);
+        return Xxh3.hash(name, 0, name.length) >>> 1;
+    }
+
+    /** A repeat stays one when the key's expression changes. */
+    static long streamOfRepeats(SourceRange range) {
+        return streamOfKeys(range, "");
+    }
+
+    static KeyTableRows of(List<Decided> runs, String keyIdentity) {
+        Map<SourceRange, PassedKeys> passed = new HashMap<>();
+        return new KeyTableRows(
+                Stream.of(keysOf(runs, keyIdentity, passed), repeatsOf(runs))
+                        .filter(rows -> rows.rowCount() > 0)
+                        .toList(),
+                passed);
+    }
+
+    private static Block keysOf(List<Decided> runs, String keyIdentity, Map<SourceRange, PassedKeys> out) {
+        int most = runs.stream().mapToInt(each -> each.run().rowCount()).sum();
+        long[] streams = new long[most];
+        long[] offsets = new long[most];
+        long[] timesMs = new long[most];
+        long[] hashes = new long[most];
+        int[] ends = new int[most + 1];
+        byte[] bytes = new byte[runs.stream()
+                .map(Decided::keys)
+                .mapToInt(keys -> keys.endAt(keys.rowCount() - 1) - keys.startAt(0))
+                .sum()];
+        int count = 0;
+        for (Decided each : inOrder(runs, range -> streamOfKeys(range, keyIdentity))) {
+            int first = count;
+            StringColumn keys = each.keys();
+            for (int row = 0; row < keys.rowCount(); row++) {
+                if (keys.lengthAt(row) > 0 && !each.repeats().get(row)) {
+                    offsets[count] = each.run().offsets().valueAt(row);
+                    timesMs[count] = each.run().timesMs().valueAt(row);
+                    hashes[count] = each.hashes().valueAt(row);
+                    System.arraycopy(keys.bytes(), keys.startAt(row), bytes, ends[count], keys.lengthAt(row));
+                    ends[count + 1] = ends[count] + keys.lengthAt(row);
+                    count++;
+                }
+            }
+            Arrays.fill(streams, first, count, streamOfKeys(each.run().range(), keyIdentity));
+            int own = count - first;
+            out.put(each.run().range(),
+                    new PassedKeys(new LongColumn(offsets, first, own), new LongColumn(timesMs, first, own),
+                            new LongColumn(hashes, first, own), new StringColumn(bytes, ends, first, own)));
+        }
+        return new Block(SCHEMA,
+                List.of(ColumnShapes.constantLong(NumberType.UINT8, 0, count), new LongColumn(streams, 0, count),
+                        new LongColumn(offsets, 0, count), ColumnShapes.constantLong(NumberType.UINT32, 0, count),
+                        new LongColumn(timesMs, 0, count), new LongColumn(hashes, 0, count),
+                        new StringColumn(bytes, ends, 0, count)),
+                count);
+    }
+
+    private static Block repeatsOf(List<Decided> runs) {
+        int count = runs.stream().mapToInt(each -> each.repeats().cardinality()).sum();
+        LongColumnBuilder streams = new LongColumnBuilder(count);
+        LongColumnBuilder offsets = new LongColumnBuilder(count);
+        IntColumnBuilder rowsInMessage = new IntColumnBuilder(count);
+        LongColumnBuilder timesMs = new LongColumnBuilder(count);
+        for (Decided each : inOrder(runs, KeyTableRows::streamOfRepeats)) {
+            MessageRuns.Run run = each.run();
+            long stream = streamOfRepeats(run.range());
+            each.repeats().stream().forEach(row -> {
+                streams.append(stream);
+                offsets.append(run.offsets().valueAt(row));
+                rowsInMessage.append(run.rowInMessage(row));
+                timesMs.append(run.timesMs().valueAt(row));
+            });
+        }
+        return new Block(SCHEMA,
+                List.of(ColumnShapes.constantLong(NumberType.UINT8, 1, count), streams.build(), offsets.build(),
+                        rowsInMessage.build(), timesMs.build(), ColumnShapes.constantLong(NumberType.UINT64, 0, count),
+                        ColumnShapes.constantString("", count)),
+                count);
+    }
+
+    private static Collection<Decided> inOrder(List<Decided> runs, ToLongFunction<SourceRange> stream) {
+        SortedMap<Long, Decided> byStream = new TreeMap<>();
+        runs.forEach(each -> byStream.put(stream.applyAsLong(each.run().range()), each));
+        return byStream.values();
+    }
+}
