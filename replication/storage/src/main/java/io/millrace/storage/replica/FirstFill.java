@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Whether a new replica has got the parts that the table had when the replica joined. The same for a hidden table that
@@ -33,21 +34,37 @@ public final class FirstFill {
         COMPLETE
     }
 
+    /** The store has the key of a hidden table in all but the first. */
+    private enum Visibility {
+        SHOWN, HIDDEN,
+        /** Hidden before it was filled. A query that found it until then must not read it. */
+        WITHDRAWN,
+        /** No longer hidden. But it may be dropped already, and this node may have created an empty log for it. */
+        UNCONFIRMED,
+        /** The DDL log has no later statement, and the end of the table's log is not known yet. */
+        CONFIRMED;
+
+        boolean isBeingShown() {
+            return this == UNCONFIRMED || this == CONFIRMED;
+        }
+    }
+
+    /** What a query finds that needs none of the absent parts. */
+    public enum Access {
+        FILLING, READABLE,
+        /** It was hidden again before it was filled. Only its job may read it. */
+        WITHDRAWN
+    }
+
     private final TableStorage storage;
     private final FetchQueue fetches;
     private final MetaSpace space;
     private final String key;
-    /** Keeps the flags and the key of a hidden table in step. */
+    /** Keeps the visibility and the key of a hidden table in step. */
     private final Lock showing = new ReentrantLock();
     private volatile Stage stage;
     private long joinedAtIndex;
-    private volatile boolean isHidden;
-    /** The table is no longer hidden, and the end of its log is not known yet. */
-    private volatile boolean isBeingShown;
-    /** The DDL log has no later statement. Until then the table may be dropped already, and this node may have created an empty log for it. */
-    private volatile boolean isConfirmed;
-    /** The table was hidden before it was filled. A query that found it until then must not read it. */
-    private volatile boolean isWithdrawn;
+    private volatile Visibility visibility;
     /** The missing part that should arrive last. Until it has, the others need no check. */
     private Optional<PartId> awaited = Optional.empty();
 
@@ -56,7 +73,7 @@ public final class FirstFill {
         this.fetches = fetches;
         this.space = store.space(SPACE);
         this.key = storage.tableId().toString();
-        this.isHidden = space.get(key + HIDDEN) != null;
+        this.visibility = space.get(key + HIDDEN) != null ? Visibility.HIDDEN : Visibility.SHOWN;
         byte[] stored = space.get(key);
         if (stored != null) {
             joinedAtIndex = ByteBuffer.wrap(stored).getLong();
@@ -71,22 +88,29 @@ public final class FirstFill {
      * its tail: S3 may be unreachable for hours, and its rows must not be left out meanwhile.
      */
     public boolean isReadable() {
-        return isReadableButForAbsentParts() && !isWithdrawn && storage.index().absentColdParts().isEmpty();
+        return access() == Access.READABLE && storage.index().absentColdParts().isEmpty();
     }
 
-    /** Whether it was hidden again before it was filled. {@link #isReadableButForAbsentParts} ignores that, since its job still reads it. */
-    public boolean isWithdrawn() {
-        return isWithdrawn;
-    }
-
-    /** Whether a query may read it that needs none of the absent parts. */
-    public boolean isReadableButForAbsentParts() {
-        return isFilled() && storage.swap().isReadable();
+    public Access access() {
+        Visibility now = visibility;
+        if (!isFilled(now) || !storage.swap().isReadable()) {
+            return Access.FILLING;
+        }
+        return now == Visibility.WITHDRAWN ? Access.WITHDRAWN : Access.READABLE;
     }
 
     /** Whether all parts that can still come have come. */
     public boolean isFilled() {
-        return !isBeingShown && stage.compareTo(Stage.READABLE) >= 0;
+        return isFilled(visibility);
+    }
+
+    private boolean isFilled(Visibility now) {
+        return !now.isBeingShown() && stage.compareTo(Stage.READABLE) >= 0;
+    }
+
+    /** Whether it waits for this node to apply the rest of the DDL log. */
+    public boolean awaitsStatements() {
+        return visibility == Visibility.UNCONFIRMED;
     }
 
     /** Whether this disk has had the whole table at some time. */
@@ -117,7 +141,7 @@ public final class FirstFill {
 
     /** Nothing more will come, so what is here may be read. */
     void giveUp() {
-        isBeingShown = false;
+        change(now -> now.isBeingShown() ? Visibility.HIDDEN : now);
         noteGone();
     }
 
@@ -130,52 +154,50 @@ public final class FirstFill {
 
     /** No query reads the table for now. So none has seen how far this replica lags. */
     public void hide() {
-        changeShowing(() -> {
-            isWithdrawn |= isBeingShown || (!isHidden && stage == Stage.FILLING);
-            isBeingShown = false;
-            if (!isHidden) {
-                space.put(key + HIDDEN, new byte[1]);
-                isHidden = true;
-            }
+        change(now -> switch (now) {
+            case SHOWN -> stage == Stage.FILLING ? Visibility.WITHDRAWN : Visibility.HIDDEN;
+            case HIDDEN -> Visibility.HIDDEN;
+            case WITHDRAWN, UNCONFIRMED, CONFIRMED -> Visibility.WITHDRAWN;
         });
     }
 
     /** If the table was hidden, queries wait for {@link #confirmShown}, and until this replica has all that the log has then. */
     public void show() {
-        changeShowing(() -> {
-            isBeingShown = isHidden;
-            isWithdrawn = false;
-            isConfirmed = false;
-        });
+        change(now -> now == Visibility.SHOWN ? now : Visibility.UNCONFIRMED);
     }
 
     /** The node has applied all statements since {@link #show}. */
     public void confirmShown() {
-        isConfirmed = true;
+        change(now -> now == Visibility.UNCONFIRMED ? Visibility.CONFIRMED : now);
     }
 
     private void finishShowing(long endOfLog) {
-        changeShowing(() -> {
-            if (isBeingShown && isConfirmed) {
-                refill(endOfLog);
-                space.delete(key + HIDDEN);
-                isHidden = false;
-                isBeingShown = false;
+        change(now -> {
+            if (now != Visibility.CONFIRMED) {
+                return now;
             }
+            refill(endOfLog);
+            return Visibility.SHOWN;
         });
     }
 
-    private void changeShowing(Runnable change) {
+    private void change(UnaryOperator<Visibility> step) {
         showing.lock();
         try {
-            change.run();
+            Visibility next = step.apply(visibility);
+            if (next == Visibility.SHOWN && visibility != Visibility.SHOWN) {
+                space.delete(key + HIDDEN);
+            } else if (next != Visibility.SHOWN && visibility == Visibility.SHOWN) {
+                space.put(key + HIDDEN, new byte[1]);
+            }
+            visibility = next;
         } finally {
             showing.unlock();
         }
     }
 
     void update(long appliedIndex, LongSupplier endOfLog) {
-        if (isBeingShown && isConfirmed) {
+        if (visibility == Visibility.CONFIRMED) {
             finishShowing(endOfLog.getAsLong());
         }
         if (!isFilled()) {
@@ -216,7 +238,7 @@ public final class FirstFill {
     /** The table is dropped. */
     void deleteAll() {
         delete();
-        if (isHidden) {
+        if (visibility != Visibility.SHOWN) {
             space.delete(key + HIDDEN);
         }
     }

@@ -46,7 +46,7 @@ final class HiddenReplicaTest {
         fill.hide();
 
         assertThat(fill.isReadable()).isFalse();
-        assertThat(fill.isWithdrawn()).isTrue();
+        assertThat(fill.access()).isEqualTo(FirstFill.Access.WITHDRAWN);
     }
 
     @Test

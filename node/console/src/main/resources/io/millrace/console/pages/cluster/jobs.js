@@ -11,7 +11,7 @@ import { Table } from '../../parts/table.js';
 import { ago, compact } from '../../text/format.js';
 
 const JOBS = `SELECT toString(id) AS job, upper(kind) AS verb, database || '.' || table AS name, status, stage, progress, read_rows, waits_for,
-    waits_for || exception || warning AS note, cancel_statement != '' AS can_cancel, former_table_until IS NOT NULL AS is_kept,
+    arrayStringConcat(arrayFilter(text -> text != '', [waits_for, exception, warning]), ' · ') AS note, cancel_statement != '' AS can_cancel, former_table_until IS NOT NULL AS is_kept,
     toUnixTimestamp(start_time) AS started
   FROM system.jobs ORDER BY status = 'running' DESC, start_time DESC LIMIT 20`;
 

@@ -32,10 +32,14 @@ final class FillGate {
         Deadline deadline = table.replica().deadline(TIMEOUT);
         Retry retry = Retry.doubling(Duration.ofMillis(1), Duration.ofMillis(50));
         FirstFill fill = table.replica().firstFill();
-        if (!retry.await(deadline, fill::isReadableButForAbsentParts, context::checkRunning)) {
-            throw stillCopying(table);
+        FirstFill.Access access = fill.access();
+        for (; access == FirstFill.Access.FILLING; access = fill.access()) {
+            context.checkRunning();
+            if (!retry.pause(deadline)) {
+                throw stillCopying(table);
+            }
         }
-        if (fill.isWithdrawn() && table.only().isEmpty()) {
+        if (access == FirstFill.Access.WITHDRAWN && table.only().isEmpty()) {
             throw new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE, "Table " + table.definition().fullName()
                     + " was replaced while this node was still copying it. Send the query again");
         }
@@ -79,6 +83,11 @@ final class FillGate {
     }
 
     private static UserException stillCopying(MergeTreeSource table) {
+        if (table.replica().firstFill().awaitsStatements()) {
+            return new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE, "Table " + table.definition().fullName()
+                    + " was rebuilt, and this node has not applied the statements since then. Send the query to another node,"
+                    + " or try again later");
+        }
         ReplicaSummary view = table.replica().view();
         return new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE,
                 "This node is still copying table " + table.definition().fullName() + ", with " + view.queueSize()
