@@ -3,6 +3,7 @@ package io.millrace.clustertests.simulation;
 import io.millrace.catalog.ddl.DdlFailpoints;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
+import io.millrace.database.job.JobFailpoints;
 import io.millrace.sql.settings.SettingValues;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,6 +44,8 @@ final class JobWork {
     private final Map<String, Set<List<Long>>> shown = new HashMap<>();
     private final List<Fibers.Fiber> users = new ArrayList<>();
     private @Nullable SimulatedProcess outside;
+    /** By shard, the node whose batch waits until another has committed one. */
+    private final Map<String, SimulatedNode> overtaken = new HashMap<>();
     private boolean isSetUp;
     private boolean isJudged;
     private String difference = "";
@@ -200,7 +203,31 @@ final class JobWork {
             plain(worths.keySet())
                     .forEach(target -> fibers.start(outside, "quick reader", () -> read(target, node, false)));
         }
+        overtake(node, process, failpoint);
         strike(node, process, failpoint);
+    }
+
+    /** A node loses its lease just before it commits a batch, and tries that commit between two batches of its successor. */
+    private void overtake(SimulatedNode node, SimulatedProcess process, String failpoint) {
+        if (!failpoint.startsWith("job.3") || !world.isChaos() || world.plan().faults().isEmpty()) {
+            return;
+        }
+        String shard = macrosOf(node.name()).get("shard");
+        if (failpoint.equals(JobFailpoints.AFTER_BATCH)) {
+            if (!overtaken.getOrDefault(shard, node).equals(node)) {
+                overtaken.remove(shard);
+                fibers.delay(500 * MS);
+            }
+        } else if (!overtaken.containsKey(shard) && dice.oneIn(15)) {
+            world.trace(process, "is overtaken at " + failpoint);
+            world.fired(FaultKind.ZK_EXPIRED);
+            overtaken.put(shard, node);
+            node.ifUp(running -> running.link().expire());
+            for (int i = 0; i < 100 && node.equals(overtaken.get(shard)); i++) {
+                fibers.delay(50 * MS);
+            }
+            overtaken.remove(shard, node);
+        }
     }
 
     /** Kills, pauses or disconnects a node at a step of a job. */
