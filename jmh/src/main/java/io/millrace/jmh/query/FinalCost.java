@@ -121,8 +121,9 @@ public final class FinalCost {
         if (!first.rows().equals(theirs.ask(query).rows())) {
             throw new CommandException("ClickHouse has another answer to " + query);
         }
-        double plain = medianMs(ours, QUERY.formatted("plain"));
-        double masked = medianMs(ours, query);
+        List<Double> both = mediansMs(ours, List.of(QUERY.formatted("plain"), query), Duration.ZERO);
+        double plain = both.getFirst();
+        double masked = both.getLast();
         verdicts.add("milliseconds on a plain table with the same inserts", plain);
         verdicts.add("time of FINAL that merges on one thread, by that", merging / plain);
         verdicts.add("time of the first FINAL, which makes the masks, by that", first.elapsedMs() / plain);
@@ -200,16 +201,28 @@ public final class FinalCost {
         return medianMs(server, query, Duration.ZERO);
     }
 
-    /** Of the second half of its runs. The pause lets each run meet new parts. */
     private static double medianMs(Server server, String query, Duration pause)
             throws IOException, InterruptedException {
-        List<Double> times = new ArrayList<>();
-        for (long startNs = System.nanoTime(); times.size() < 4 || System.nanoTime() - startNs < TIMING.toNanos();) {
-            times.add(server.ask(query).elapsedMs());
-            Thread.sleep(pause);
+        return mediansMs(server, List.of(query), pause).getFirst();
+    }
+
+    /** Of the second half of each query's runs. They take turns, so they meet the same machine. The pause lets each run meet new parts. */
+    private static List<Double> mediansMs(Server server, List<String> queries, Duration pause)
+            throws IOException, InterruptedException {
+        List<List<Double>> times = queries.stream().<List<Double>> map(_ -> new ArrayList<>()).toList();
+        long endNs = System.nanoTime() + queries.size() * TIMING.toNanos();
+        while (times.getFirst().size() < 4 || System.nanoTime() - endNs < 0) {
+            for (int i = 0; i < queries.size(); i++) {
+                times.get(i).add(server.ask(queries.get(i)).elapsedMs());
+                Thread.sleep(pause);
+            }
         }
-        List<Double> warm = times.subList(times.size() / 2, times.size()).stream().sorted().toList();
-        System.err.println(Numbers.decimal(warm.get(warm.size() / 2)) + " ms: " + query);
-        return warm.get(warm.size() / 2);
+        List<Double> medians = new ArrayList<>();
+        for (List<Double> all : times) {
+            List<Double> warm = all.subList(all.size() / 2, all.size()).stream().sorted().toList();
+            System.err.println(Numbers.decimal(warm.get(warm.size() / 2)) + " ms: " + queries.get(medians.size()));
+            medians.add(warm.get(warm.size() / 2));
+        }
+        return medians;
     }
 }

@@ -34,12 +34,16 @@ public record SourceBlock(Block block, List<SourceRange> ranges, List<LedgerAdva
         }
     }
 
-    /** The same without some rows. */
-    public SourceBlock without(BitSet rows) {
-        if (rows.isEmpty()) {
-            return this;
-        }
-        return new SourceBlock(RunOrder.without(rows, block), ranges, advances, token, group, messageCount,
-                trace.without(rows), made, unknownFields);
+    /**
+     * The same without some rows. Their copy counts as made, like the rows of views.
+     *
+     * @param otherBytes have been made beside it
+     */
+    public SourceBlock without(BitSet rows, long otherBytes) {
+        Block rest = RunOrder.without(rows, block);
+        long madeBytes = otherBytes + (rows.isEmpty() ? 0 : rest.sizeBytes());
+        made.accept(madeBytes);
+        return new SourceBlock(rest, ranges, advances, token, group, messageCount, trace.without(rows),
+                ofViews -> made.accept(madeBytes + ofViews), unknownFields);
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.database.table;
 
 import io.millrace.catalog.deadletter.DeadLetterTables;
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.catalog.definition.StagedRestore;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
@@ -267,6 +268,10 @@ public final class Consumption implements AutoCloseable {
 
     private InsertPlan planNamed(QualifiedName table) {
         return plans.apply(catalog.require(table));
+    }
+
+    public boolean deduplicates(QualifiedName table) {
+        return catalog.entry(table).filter(KafkaKeyTables::deduplicates).isPresent();
     }
 
     /** SYSTEM REPLAY DEAD LETTERS. */

@@ -539,7 +539,7 @@ public final class QuerySettings {
     public static final SettingKey<Long> KEEP_FORMER_TABLE_SECONDS = unsigned("keep_former_table_seconds", 3600,
             "How long the former table is still fed after REBUILD, so that ROLLBACK can bring it back.");
     public static final SettingKey<Long> MIN_ROWS_FOR_FINAL_MASKS = unsigned("min_rows_for_final_masks", 65_536,
-            "FINAL on a ReplacingMergeTree merges fewer rows than these, and reads more with masks.");
+            "FINAL on a ReplacingMergeTree uses masks if it reads at least this many rows. Below that, it merges them.");
     public static final SettingKey<Boolean> WAIT_FOR_KAFKA = bool("wait_for_kafka", false,
             "The query sees every message that the topics of its tables held when it began.");
     public static final SettingKey<Duration> WAIT_FOR_KAFKA_TIMEOUT_MS = millis("wait_for_kafka_timeout_ms", 30_000,

@@ -5,6 +5,8 @@ import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.insert.LetterReplay;
+import io.millrace.ingest.settings.DeduplicationSettings;
+import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
@@ -21,8 +23,12 @@ public record ReplayDeadLetters(LiveTables tables) implements StatementTask<Stat
             throw new UserException(ErrorCode.SYNTAX_ERROR,
                     "Syntax error: SYSTEM REPLAY DEAD LETTERS takes the name of a Kafka table and nothing else");
         }
-        LetterReplay.Report report = tables.consumption()
-                .replayLetters(command.target().inDatabase(context.currentDatabase()), tables, context.allowance());
+        QualifiedName table = command.target().inDatabase(context.currentDatabase());
+        LetterReplay.Report report = tables.consumption().replayLetters(table, tables, context.allowance());
+        if (report.replayed() > 0 && tables.consumption().deduplicates(table)) {
+            context.notice("A replay does not look at " + DeduplicationSettings.KEY
+                    + ". If a message that could not be parsed was sent twice, the views have got it twice");
+        }
         return call.texts(List.of("replayed", "remaining", "first_error"), List
                 .of(List.of(Long.toString(report.replayed()), Long.toString(report.remaining()), report.firstError())));
     }

@@ -72,7 +72,8 @@ public record Deduplicator(KeyExpression key, Duration window, KeyTableReader ta
         }
         KeyTableRows rows = KeyTableRows.of(decided, key.identity());
         Map<SourceRange, PassedKeys> passed = rows.passed();
-        return new Decided(source.without(repeats), rows.blocks(), repeatedMessages,
+        return new Decided(source.without(repeats, rows.blocks().stream().mapToLong(Block::sizeBytes).sum()),
+                rows.blocks(), repeatedMessages,
                 () -> table.indexes()
                         .pool()
                         .forEach(List.copyOf(advances.entrySet()),

@@ -74,6 +74,25 @@ class ColdStorageIT {
     }
 
     @Test
+    void finalHidesRowsOfColdPartsAndByThem() throws Exception {
+        first.run("CREATE TABLE keyed (k UInt32, v UInt8) ENGINE = ReplacingMergeTree(v) ORDER BY k"
+                + " SETTINGS storage_policy = 'tiers', max_bytes_to_merge_at_max_space_in_pool = 0",
+                "INSERT INTO keyed SELECT number, 2 * (number % 2) FROM numbers(100000)");
+        String query = "SELECT count(), sum(v) FROM keyed FINAL SETTINGS min_rows_for_final_masks = 0";
+        first.run("INSERT INTO keyed VALUES (0, 9)");
+        assertThat(first.ask(query)).isEqualTo("100000\t100009");
+
+        first.run("ALTER TABLE keyed MOVE PARTITION tuple() TO VOLUME 'cold'",
+                "INSERT INTO keyed SELECT number, 1 FROM numbers(50000)");
+        nodes.awaitDisks("keyed", "cached default");
+
+        for (TestNode node : List.of(first, second)) {
+            node.await(query, "100000\t125008");
+        }
+        first.run("DROP TABLE keyed SYNC");
+    }
+
+    @Test
     void aStatementMovesAPartitionOnceForAllReplicasAndBack() throws Exception {
         first.run(create("by_hand", "SETTINGS storage_policy = 'tiers'"), fill("by_hand"),
                 "SYSTEM STOP MERGES by_hand");

@@ -329,6 +329,20 @@ final class DeduplicationIT {
     }
 
     @Test
+    void aUserNeedsNoGrantOnTheKeyTable() throws Exception {
+        RepeatedEvents events = new RepeatedEvents(broker, "granted", 1);
+        node.run("CREATE DATABASE granted", "CREATE USER ann", "GRANT ALL ON granted.q TO ann",
+                "GRANT ALL ON granted.r TO ann",
+                "GRANT KAFKA ON *.* TO ann");
+        for (String statement : List.of(events.table("granted.q", ""), "RENAME TABLE granted.q TO granted.r",
+                "DROP TABLE granted.r")) {
+            assertThat(node.ask("user=ann", statement)).as(statement).isEmpty();
+        }
+        assertThat(node.ask("user=ann", "SELECT key FROM granted.`.inner_keys.r`")).startsWith("Code: 497.");
+        node.run("DROP DATABASE granted", "DROP USER ann");
+    }
+
+    @Test
     void whatCannotWorkIsRefusedWithItsCause() throws Exception {
         String create = "CREATE TABLE refused.%s (id String, tags Array(String)%s) ENGINE = Kafka('"
                 + broker.bootstrap()
