@@ -77,7 +77,7 @@ public final class KeyExpiry {
     public Loop start() {
         ReplicaContext context = storage.context();
         return context.loops()
-                .create(LoopSpec.of("key-expiry", "expiring the keys of Kafka tables", OnFailure.STOP_NODE, INTERVAL),
+                .create(LoopSpec.of("key-expiry", "expiring the keys of Kafka tables", OnFailure.RETRY, INTERVAL),
                         _ -> doWork(context.clock().instant()))
                 .start();
     }

@@ -8,6 +8,8 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Which parts of a key table no consumer or job can need any more. It only reads.
@@ -29,7 +31,10 @@ public record ExpiredParts(Deduplicator source, Instant now, List<SourceRange> h
     }
 
     public boolean includes(VisiblePart part) {
-        if (!isOld(part, source.window(), now)) {
+        // Brokers that do not list a topic may only lack the right to, or lag behind.
+        Set<String> listed = held.stream().map(SourceRange::topic).collect(Collectors.toSet());
+        if (!isOld(part, source.window(), now)
+                || !part.fact().sourceRanges().stream().map(SourceRange::topic).allMatch(listed::contains)) {
             return false;
         }
         return hasKeys(part)
@@ -46,7 +51,7 @@ public record ExpiredParts(Deduplicator source, Instant now, List<SourceRange> h
         if (spans.isEmpty() || part.changedAtMs() < neededFromMs) {
             return false;
         }
-        PartReader reader = part.stored().newReader();
+        PartReader reader = part.stored().newOnePassReader();
         return spans.reversed()
                 .stream()
                 .map(span -> new SpanRows(reader, span, Long.MAX_VALUE).timesMs())

@@ -146,7 +146,7 @@ public final class KeyTableReader {
                     .filter(span -> span.firstOffset() < endOffsetExclusive && isWanted.test(span))
                     .toList();
             if (!spans.isEmpty()) {
-                PartReader reader = part.stored().newReader();
+                PartReader reader = part.stored().newOnePassReader();
                 spans.forEach(span -> out.accept(new SpanRows(reader, span, endOffsetExclusive)));
             }
         }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 record StreamSpan(int granule, int firstRow, int endRowExclusive, long firstOffset, long lastOffset) {
     /** By stream. Only the granules that have several streams are read. */
     static Map<Long, List<StreamSpan>> allIn(StoredPart part) {
-        PartReader reader = part.newReader();
+        PartReader reader = part.newOnePassReader();
         PartManifest manifest = reader.manifest();
         ManifestColumn streams = manifest.columns().get(KeyTableRows.STREAM);
         ManifestColumn offsets = manifest.columns().get(KeyTableRows.OFFSET);
