@@ -1,5 +1,7 @@
 package io.millrace.coordination.ledger;
 
+import io.millrace.coordination.codec.StoredAs;
+
 /**
  * What became of the messages of one topic partition, since its ledger exists. In messages, and always
  * {@code consumed = inserted + filtered + skipped + deadLettered + gap + repeated}.
@@ -15,6 +17,17 @@ public record Counters(long consumed, long inserted, long filtered, long skipped
         long repeated) {
     /** Nothing yet. */
     public static final Counters ZERO = new Counters(0, 0, 0, 0, 0, 0);
+    static final StoredAs<Counters, Sent> STORED_AS = new StoredAs<>(Counters.class, Sent.class, Counters::toSent,
+            Sent::counters);
+
+    /** The form in messages between nodes, which is that of format level 7. The repeats are the rest of the sum. */
+    public record Sent(long consumed, long inserted, long filtered, long skipped, long deadLettered, long gap) {
+        /** @throws IllegalArgumentException the parts are more than their sum */
+        public Counters counters() {
+            return new Counters(consumed, inserted, filtered, skipped, deadLettered, gap,
+                    consumed - inserted - filtered - skipped - deadLettered - gap);
+        }
+    }
 
     public Counters {
         if (inserted < 0 || filtered < 0 || skipped < 0 || deadLettered < 0 || gap < 0 || repeated < 0
@@ -28,6 +41,10 @@ public record Counters(long consumed, long inserted, long filtered, long skipped
     /** Without repeats. */
     public Counters(long consumed, long inserted, long filtered, long skipped, long deadLettered, long gap) {
         this(consumed, inserted, filtered, skipped, deadLettered, gap, 0);
+    }
+
+    private Sent toSent() {
+        return new Sent(consumed, inserted, filtered, skipped, deadLettered, gap);
     }
 
     /** The messages for which a commit may have stored rows. */

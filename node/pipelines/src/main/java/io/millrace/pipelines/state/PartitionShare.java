@@ -20,8 +20,6 @@ import java.util.stream.LongStream;
 record PartitionShare(String node, String topic, int id, PartitionPhase phase, boolean isPaused, long epoch,
         long position, long readOffset, long startOffset, long endOffsetExclusive, long lagMessages, double lagSeconds,
         double retentionLeftSeconds, Optional<Counters> counters) {
-    private static final int WITH_REPEATS = 2;
-
     static PartitionShare of(String node, ConsumerStatus.Assignment shown, long nowMs) {
         ConsumerStatus.Standing standing = shown.standing();
         return new PartitionShare(node, shown.topic(), shown.topicPartition(), shown.phase(), shown.isPaused(),
@@ -76,15 +74,10 @@ record PartitionShare(String node, String topic, int id, PartitionPhase phase, b
         out.i64(lagMessages);
         out.i64(Double.doubleToLongBits(lagSeconds));
         out.i64(Double.doubleToLongBits(retentionLeftSeconds));
-        // A node of format level 7 reads no counter of repeats, and none has counted any while such a node is left.
-        boolean hasRepeats = counters.filter(n -> n.repeated() > 0).isPresent();
-        out.u8(hasRepeats ? WITH_REPEATS : counters.isPresent() ? 1 : 0);
+        out.u8(counters.isPresent() ? 1 : 0);
         counters.ifPresent(n -> LongStream
                 .of(n.consumed(), n.inserted(), n.filtered(), n.skipped(), n.deadLettered(), n.gap())
                 .forEach(out::i64));
-        if (hasRepeats) {
-            out.i64(counters.orElseThrow().repeated());
-        }
     }
 
     static PartitionShare read(String node, ByteReader in) {
@@ -95,9 +88,7 @@ record PartitionShare(String node, String topic, int id, PartitionPhase phase, b
     }
 
     private static Optional<Counters> readCounters(ByteReader in) {
-        int form = in.u8();
-        return form == 0 ? Optional.empty()
-                : Optional.of(new Counters(in.i64(), in.i64(), in.i64(), in.i64(), in.i64(), in.i64(),
-                        form == WITH_REPEATS ? in.i64() : 0));
+        return in.u8() == 0 ? Optional.empty()
+                : Optional.of(new Counters.Sent(in.i64(), in.i64(), in.i64(), in.i64(), in.i64(), in.i64()).counters());
     }
 }

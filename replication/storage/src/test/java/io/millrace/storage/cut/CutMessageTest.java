@@ -65,6 +65,19 @@ class CutMessageTest {
     }
 
     @Test
+    void thePositionOfALedgerKeepsItsRepeats() {
+        LedgerPosition position = new LedgerPosition(new LedgerKey("g", "t", 1), 3, "id", 21, 0, 1,
+                new Counters(21, 1, 2, 3, 4, 5, 6), "01", 5);
+        LedgerHistory history = new LedgerHistory();
+        history.note(entry(40, new CommitScope(1, List.of(position), Optional.empty())));
+
+        CutMessage read = CutMessage.CODEC.decode(CutMessage.CODEC.encode(new CutMessage.Done(history)));
+
+        assertThat(LedgerHistory.STORED_AS.toStored().apply(((CutMessage.Done) read).history()).latest())
+                .containsExactly(new LedgerHistory.Step(position, 40));
+    }
+
+    @Test
     void aLaterVersionIsRefused() {
         assertThatThrownBy(() -> CutMessage.CODEC.decode(new byte[] {2, 2}))
                 .isInstanceOf(CorruptionException.class)
