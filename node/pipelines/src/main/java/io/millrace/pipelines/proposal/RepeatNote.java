@@ -85,7 +85,7 @@ record RepeatNote(TopicSample sample, SampleParser parser, Schema queue) {
         return spreadCount(keys) > 0
                 ? Proposal.Line.note(NAME, "", "The setting " + setting + " would miss repeats. " + finding(keys))
                 : Proposal.Line.note(NAME, setting,
-                        "If " + name + " is the id of an event, this setting of the Kafka table drops"
+                        "If " + name + " is the id of an event, the Kafka table's setting " + setting + " drops"
                                 + " events that a producer sends twice. " + finding(keys));
     }
 

@@ -83,6 +83,8 @@ final class PipelineProposerTest {
     void deduplicationIsOfferedForAnIdUnlessItsRepeatsAreInOtherTopicPartitions() {
         send(40, i -> "{\"user_id\":" + i + ",\"id\":" + i % 4 + ",\"eventId\":\"e" + i % 39 + "\"}");
         assertThat(note(propose(), "repeats")).isEqualTo("kafka_deduplicate_by = 'eventId'");
+        assertThat(lines(propose(), Proposal.Kind.NOTE)).as("a script shows only the reason of a note")
+                .anyMatch(line -> line.reason().contains("kafka_deduplicate_by = 'eventId'"));
         assertThat(propose().statement("queue")).doesNotContain("deduplicate");
 
         messages.add(KeptMessage.of("shop.orders", 1, 0, NOW.toEpochMilli(), new byte[0],
