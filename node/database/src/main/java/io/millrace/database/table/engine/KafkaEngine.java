@@ -134,7 +134,7 @@ public final class KafkaEngine implements OutboxEngine {
     private void checkDeduplication(Catalog after) {
         if (key().isPresent() && !KafkaKeyTables.deduplicates(entry)) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                    DeduplicationSettings.KEY + " belongs into the SETTINGS of the table, not into a named collection");
+                    DeduplicationSettings.KEY + " belongs in the SETTINGS of the table, not in a named collection");
         }
         KafkaFeed own = feedOf(entry);
         after.tables()
