@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** EXPLAIN of a statement that starts a job: what it would read, write and hold up. It changes nothing. Any thread. */
@@ -99,17 +100,19 @@ record JobExplanation(JobServices shared, ShadowStatements statements,
         return lines;
     }
 
-    /** Of all shards together. */
+    /** Of all shards together. The rows are counted in the table, since only a query of that makes a replica catch up. */
     private String size(TableEntry table, Set<String> partitions) {
-        String chosen = partitions.isEmpty() ? ""
-                : partitions.stream()
-                        .map(SqlText::string)
-                        .collect(Collectors.joining(", ", " AND partition_id IN (", ")"));
-        List<String> row = shared.ask("SELECT toString(sum(rows)), formatReadableSize(sum(bytes_on_disk)) FROM "
-                + (ShardPaths.isOneLog(table) ? "system.parts" : shared.inAllShards("system.parts"))
-                + " WHERE active AND database = " + SqlText.string(table.database()) + " AND table = "
-                + SqlText.string(table.name().name()) + chosen, shared.tables()).getFirst();
-        return row.getFirst() + " rows in " + row.getLast();
+        UnaryOperator<String> whole = name -> ShardPaths.isOneLog(table) ? name : shared.inAllShards(name);
+        UnaryOperator<String> isChosen = column -> partitions.isEmpty() ? "1"
+                : partitions.stream().map(SqlText::string).collect(Collectors.joining(", ", column + " IN (", ")"));
+        shared.tables().catchUp(table);
+        String rows = shared.ask("SELECT toString(count()) FROM " + whole.apply(SqlText.name(table.name())) + " WHERE "
+                + isChosen.apply("_partition_id") + " SETTINGS final = 0", shared.tables()).getFirst().getFirst();
+        return rows + " rows in "
+                + shared.ask("SELECT formatReadableSize(sum(bytes_on_disk)) FROM " + whole.apply("system.parts")
+                        + " WHERE active AND database = " + SqlText.string(table.database()) + " AND table = "
+                        + SqlText.string(table.name().name()) + " AND " + isChosen.apply("partition_id"),
+                        shared.tables()).getFirst().getFirst();
     }
 
     private String messages(TableEntry table) {
