@@ -98,8 +98,9 @@ public final class KeyExpiry {
                         expire(keys, owner, applied, now);
                     }, () -> dropIfDue(keys, now));
                 }
-            } catch (RetriableException | UnknownOutcomeException | CorruptionException | TableGoneException
-                    | UserException e) {
+            } catch (CorruptionException e) {
+                LOG.warn("The keys in {} cannot expire while its data is damaged", keys.name(), e);
+            } catch (RetriableException | UnknownOutcomeException | TableGoneException | UserException e) {
                 LOG.info("The keys in {} expire later: {}", keys.name(), e.getMessage());
             }
         }

@@ -136,7 +136,11 @@ record KeyTableRows(List<Block> blocks, Map<SourceRange, PassedKeys> passed) {
 
     private static Collection<Decided> inOrder(List<Decided> runs, ToLongFunction<SourceRange> stream) {
         SortedMap<Long, Decided> byStream = new TreeMap<>();
-        runs.forEach(each -> byStream.put(stream.applyAsLong(each.run().range()), each));
+        for (Decided each : runs) {
+            if (byStream.put(stream.applyAsLong(each.run().range()), each) != null) {
+                throw new IllegalArgumentException("a block has two runs of rows of " + each.run().range());
+            }
+        }
         return byStream.values();
     }
 }
