@@ -150,7 +150,7 @@ public final class IcebergArguments {
         for (IcebergSetting setting : IcebergSetting.values()) {
             if (shared.text(setting.key()).isPresent()
                     && (setting.role() == IcebergSetting.Role.SENDING || AS_KEYS.containsKey(setting))) {
-                throw bad(setting.key() + " belongs into SETTINGS, not into named collection " + shared.name());
+                throw bad(setting.key() + " belongs in SETTINGS, not in named collection " + shared.name());
             }
         }
         Map<String, String> all = new HashMap<>(isLocal() ? Settings.texts(
