@@ -1,19 +1,31 @@
 package io.millrace.formats.avro;
 
 import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.TextEscapes;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
 
-/** Writes Avro values as JSON, for fields that no column takes. The values have been skipped before, so they are whole. */
+/** Writes Avro values as JSON. Throws {@link ParseFailure}. */
 final class AvroJson {
     private final AvroCursor in;
     private final ByteSink out;
     private final int maxBytes;
+    private final boolean writesBase64;
 
-    /** @param maxBytes a few bytes of Avro can stand for any amount of text, so it stops at about this much */
     AvroJson(AvroCursor in, ByteSink out, int maxBytes) {
+        this(in, out, maxBytes, false);
+    }
+
+    /**
+     * @param maxBytes     a few bytes of Avro can stand for any amount of text, so it stops at about this much
+     * @param writesBase64 for bytes and decimals, as Kafka Connect does
+     */
+    AvroJson(AvroCursor in, ByteSink out, int maxBytes, boolean writesBase64) {
+        this.writesBase64 = writesBase64;
         this.in = in;
         this.out = out;
         this.maxBytes = maxBytes;
@@ -33,11 +45,11 @@ final class AvroJson {
             case UNION -> {
                 return write(type.inner.get(in.readIndex(type.inner.size(), "union")));
             }
-            case ARRAY, MAP -> {
-                return items(type);
-            }
-            case RECORD -> {
-                return fields(type);
+            case ARRAY, MAP, RECORD -> {
+                in.enter();
+                boolean isWhole = type.kind == AvroType.Kind.RECORD ? fields(type) : items(type);
+                in.leave();
+                return isWhole;
             }
         }
         return out.length() <= maxBytes;
@@ -52,7 +64,11 @@ final class AvroJson {
         int from = in.take(length);
         boolean isDecimal = type.kind != AvroType.Kind.STRING && type.meaning().equals("decimal") && length > 0
                 && length <= 32;
-        if (isDecimal) {
+        if (writesBase64 && (type.kind == AvroType.Kind.BYTES || type.kind == AvroType.Kind.FIXED)) {
+            out.put('"');
+            out.put(Base64.getEncoder().encode(Arrays.copyOfRange(in.bytes, from, from + length)));
+            out.put('"');
+        } else if (isDecimal) {
             out.put(new BigDecimal(new BigInteger(in.bytes, from, length), type.scale).toString());
         } else {
             TextEscapes.json(in.bytes, from, Math.min(length, maxBytes), false, false, out);

@@ -73,6 +73,9 @@ final class AvroSchemaParser {
             type.connectName = json.path("connect.name").asText();
             type.precision = json.path("precision")
                     .asInt(json.path("connect.parameters").path("connect.decimal.precision").asInt(DEFAULT_PRECISION));
+            type.statesPrecision = json.path("connect.parameters").has("connect.decimal.precision")
+                    || (json.has("precision") && !json.has("connect.parameters"));
+            type.connectType = json.path("connect.type").asText();
             type.scale = json.path("scale").asInt(json.path("connect.parameters").path("scale").asInt());
         }
         return type;
@@ -110,6 +113,7 @@ final class AvroSchemaParser {
         if (kind == Kind.RECORD) {
             for (JsonNode field : list(json, "fields", full)) {
                 type.names.add(name(field.path("name"), "a field of " + full));
+                type.defaults.add(field.path("default"));
                 type.inner.add(type(field.path("type"), full.substring(0, Math.max(0, dot))));
             }
             type.isEmpty = type.inner.stream().allMatch(field -> field.isEmpty);

@@ -1,5 +1,6 @@
 package io.millrace.formats.avro;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,12 +20,17 @@ final class AvroType {
     final List<AvroType> inner = new ArrayList<>();
     /** The names of a record's fields, or the symbols of an enum. */
     final List<String> names = new ArrayList<>();
+    /** The defaults of a record's fields; a missing node where there is none. */
+    final List<JsonNode> defaults = new ArrayList<>();
     /** Without its namespace. The kind, for a type without a name. */
     String name;
     String logicalType = "";
     /** See {@link ConnectNames}. */
     String connectName = "";
+    /** Kafka Connect's own type, if that is narrower: {@code int8} or {@code int16}. */
+    String connectType = "";
     int precision;
+    boolean statesPrecision;
     int scale;
     /** Of a fixed. */
     int sizeBytes;

@@ -10,6 +10,19 @@ final class ConnectNames {
                 || name.equals("io.debezium.time.ZonedTime");
     }
 
+    /** The other way round; empty if there is none. */
+    static String nameOf(String logicalType) {
+        return switch (logicalType) {
+            case "date" -> "io.debezium.time.Date";
+            case "time-millis" -> "io.debezium.time.Time";
+            case "time-micros" -> "io.debezium.time.MicroTime";
+            case "timestamp-millis" -> "io.debezium.time.Timestamp";
+            case "timestamp-micros" -> "io.debezium.time.MicroTimestamp";
+            case "decimal" -> "org.apache.kafka.connect.data.Decimal";
+            default -> "";
+        };
+    }
+
     /** The logical type that has the same unit; empty if there is none. Avro itself has no {@code time-nanos}. */
     static String logicalTypeOf(String name) {
         return switch (name) {

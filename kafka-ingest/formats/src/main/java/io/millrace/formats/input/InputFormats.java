@@ -131,7 +131,8 @@ public final class InputFormats {
             @Nullable ValuesExpressionFallback fallback) {
         Format format = BY_NAME.get(name);
         if (format == null) {
-            throw new UserException(ErrorCode.UNKNOWN_FORMAT, "Unknown format " + name);
+            throw new UserException(ErrorCode.UNKNOWN_FORMAT, "Unknown format " + name
+                    + (name.equalsIgnoreCase("Debezium") ? ": only Kafka tables have it" : ""));
         }
         SchemalessLayout.checkFormat(name, schema, true);
         return format.open(schema, settings, fallback);

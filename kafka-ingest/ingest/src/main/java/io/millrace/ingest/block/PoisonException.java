@@ -18,6 +18,11 @@ public final class PoisonException extends RuntimeException {
         this.isTooLarge = false;
     }
 
+    /** The topic partitions of these messages must wait at them. At most one for each. */
+    public static PoisonException stoppingAt(Collection<Rejection> stops) {
+        return new PoisonException(stops, false);
+    }
+
     PoisonException(Collection<Rejection> stops, boolean isTooLarge) {
         super(stops.stream().map(Rejection::error).findFirst().orElse("too many messages fail for one block"));
         this.stops = List.copyOf(stops);

@@ -1,5 +1,6 @@
 package io.millrace.ingest.block;
 
+import io.millrace.formats.debezium.DebeziumDecoder;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.formats.input.RowDecoder;
@@ -14,8 +15,6 @@ import io.millrace.values.text.ChangedTimes;
 import io.millrace.values.text.SchemaId;
 import io.millrace.values.text.UnknownSchemaException;
 import java.util.List;
-import org.apache.kafka.common.header.Header;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes the payload of one message: all its rows or none. Owned by the consumer's thread.
@@ -53,6 +52,11 @@ public record RecordDecoder(RowDecoder rows, int skipBytes, List<Column> tombsto
      */
     public int decode(String topic, Message message, BlockBuilder target) {
         unknownFields.beginMessage();
+        if (rows instanceof DebeziumDecoder changes) {
+            changes.nextIs(new ChangeMessage(topic, message));
+            int length = message.hasValue() ? message.valueLength() - skipBytes : 0;
+            return length < 0 ? TOO_SHORT : decodeValue(message, length, target);
+        }
         if (!message.hasValue()) {
             for (int i = 0; i < tombstoneRow.size(); i++) {
                 target.column(i).appendFrom(tombstoneRow.get(i), 0);
@@ -66,7 +70,7 @@ public record RecordDecoder(RowDecoder rows, int skipBytes, List<Column> tombsto
         if (!rows.readsSchemaIds()) {
             return decodeValue(message, length, target);
         }
-        byte[] schemaId = schemaIdOf(message);
+        byte[] schemaId = new ChangeMessage(topic, message).header(SchemaId.HEADER);
         rows.nextIsFrom(topic, schemaId);
         try {
             return decodeValue(message, length, target);
@@ -113,15 +117,4 @@ public record RecordDecoder(RowDecoder rows, int skipBytes, List<Column> tombsto
         unknownFields.forgetMessage();
     }
 
-    /** The last header of that name counts. An empty one is none, since a dead letter keeps a null value as an empty one. */
-    private static byte @Nullable [] schemaIdOf(Message message) {
-        List<Header> headers = message.headers();
-        for (int i = headers.size() - 1; i >= 0; i--) {
-            if (headers.get(i).key().equals(SchemaId.HEADER)) {
-                byte[] id = headers.get(i).value();
-                return id == null || id.length == 0 ? null : id;
-            }
-        }
-        return null;
-    }
 }

@@ -34,6 +34,12 @@ public record SourceBlock(Block block, List<SourceRange> ranges, List<LedgerAdva
         }
     }
 
+    /** The same with other values in its rows, of which so many bytes have been made. */
+    public SourceBlock with(Block rows, long madeBytes) {
+        return new SourceBlock(rows, ranges, advances, token, group, messageCount, trace,
+                ofViews -> made.accept(madeBytes + ofViews), unknownFields);
+    }
+
     /**
      * The same without some rows. Their copy counts as made, like the rows of views.
      *

@@ -356,8 +356,11 @@ final class BlockFiller {
             } catch (DecoderUnavailableException e) {
                 String why = place(partition.topicPartition(), message) + " waits and will be tried again: "
                         + e.getMessage();
-                log.record(why);
-                waitAtMessage(partition, PartitionPhase.DECODER_UNAVAILABLE, why);
+                if (!e.isRoutine()) {
+                    log.record(why);
+                }
+                partition.become(PartitionPhase.DECODER_UNAVAILABLE, why, e.isRoutine());
+                partition.sleepUntil(timing.inNs(partition.backoff().nextPause()));
                 return Stop.STANDS_STILL;
             }
             if (mayDecodeAhead(run, partition)) {
@@ -399,7 +402,7 @@ final class BlockFiller {
                     : kept + " waits and will be tried again: " + e.getMessage();
             log.broken();
             log.record(why);
-            waitAtMessage(partition, PartitionPhase.BROKEN_MESSAGE, why);
+            waitAtBroken(partition, why);
             return false;
         }
     }
@@ -444,12 +447,12 @@ final class BlockFiller {
             return true;
         }
         log.record(named.describe());
-        waitAtMessage(partition, PartitionPhase.BROKEN_MESSAGE, "offset " + message.offset() + ": " + e.getMessage());
+        waitAtBroken(partition, "offset " + message.offset() + ": " + e.getMessage());
         return false;
     }
 
-    private void waitAtMessage(OwnedPartition partition, PartitionPhase phase, String why) {
-        partition.become(phase, why);
+    private void waitAtBroken(OwnedPartition partition, String why) {
+        partition.become(PartitionPhase.BROKEN_MESSAGE, why);
         partition.sleepUntil(timing.inNs(partition.backoff().nextPause()));
     }
 

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -152,6 +153,12 @@ public final class HistoryReader implements AutoCloseable {
         ranges.forEach(range -> Optional.ofNullable(seen.get(partitionOf(range)))
                 .ifPresent(timesMs -> earliest.put(range, timesMs.getMin())));
         return earliest;
+    }
+
+    /** Hands out the first messages of each range, for as long as the taker returns true. They are valid only during the call. */
+    public void peek(List<SourceRange> ranges, BiPredicate<String, Message> taker) {
+        var _ = asking(() -> read(ranges,
+                (partition, message) -> taker.test(partition.topic(), message) ? Next.MESSAGE : Next.PARTITION));
     }
 
     private static TopicPartition partitionOf(SourceRange range) {

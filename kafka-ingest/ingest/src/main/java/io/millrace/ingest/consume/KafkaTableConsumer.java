@@ -9,6 +9,7 @@ import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.formats.debezium.DebeziumDecoder;
 import io.millrace.formats.input.RowDecoder;
 import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.block.BlockSink;
@@ -177,9 +178,13 @@ public final class KafkaTableConsumer implements AutoCloseable {
                 : schema.fields().stream().map(field -> Columns.defaults(field.type(), 1).single()).toList();
         return () -> {
             ChangedTimes changed = new ChangedTimes();
-            RowDecoder rows = OneColumnDecoder.ifNeeded(settings.format(), schema,
-                    settings.output().mapsVirtualColumns(),
-                    newFields.laidOver(format).counting(changed));
+            RowDecoder rows = DebeziumDecoder.isFormat(settings.format())
+                    ? settings.reading()
+                            .debezium()
+                            .decoder(schema, settings.reading().readsTombstones(), format.counting(changed))
+                    : OneColumnDecoder.ifNeeded(settings.format(), schema,
+                            settings.output().mapsVirtualColumns(),
+                            newFields.laidOver(format).counting(changed));
             return new RecordDecoder(rows, settings.skipBytes(), tombstoneRow, changed,
                     newFields.watch(rows, settings.format(), schema));
         };

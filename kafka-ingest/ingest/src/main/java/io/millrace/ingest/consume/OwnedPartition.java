@@ -154,6 +154,11 @@ final class OwnedPartition {
     }
 
     void become(PartitionPhase to, String reason) {
+        become(to, reason, to == PartitionPhase.RUNNING);
+    }
+
+    /** @param isRoutine otherwise it is logged as a warning */
+    void become(PartitionPhase to, String reason, boolean isRoutine) {
         if (to == phase) {
             return;
         }
@@ -161,7 +166,7 @@ final class OwnedPartition {
             throw new IllegalStateException(
                     topicPartition + ": no way from " + phase + " to " + to + " (" + reason + ")");
         }
-        LOG.atLevel(to == PartitionPhase.RUNNING ? org.slf4j.event.Level.INFO : org.slf4j.event.Level.WARN)
+        LOG.atLevel(isRoutine ? org.slf4j.event.Level.INFO : org.slf4j.event.Level.WARN)
                 .log("{}: {} -> {}: {}", key, phase, to, reason);
         phase = to;
         parkedFor = "";

@@ -46,7 +46,8 @@ final class KafkaSettingsParser {
             "kafka_keeper_path", "kafka_replica_name", "kafka_read_tombstones", "kafka_max_failed_poll_attempts",
             "kafka_partition_shard_num", "kafka_shard_count", "kafka_new_fields", "kafka_new_fields_column",
             "kafka_new_fields_in", "kafka_max_added_columns", ReadSettings.PAUSED, DeduplicationSettings.KEY,
-            DeduplicationSettings.WINDOW);
+            DeduplicationSettings.WINDOW, DebeziumSettings.PLACEHOLDER, DebeziumSettings.HISTORY, DebeziumSettings.VIEW,
+            DebeziumSettings.STATE);
 
     private static final Set<String> CODECS = Set.of("", "none", "gzip", "snappy", "lz4", "zstd");
     private static final Set<String> PROTOCOLS = Set.of("", "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
@@ -163,7 +164,8 @@ final class KafkaSettingsParser {
                         text("kafka_new_fields_in"),
                         unsigned("kafka_max_added_columns", NewFieldSettings.DEFAULT_MAX_ADDED)),
                 DeduplicationSettings.parse(text(DeduplicationSettings.KEY),
-                        Optional.ofNullable(values.get(DeduplicationSettings.WINDOW)).map(SettingValue::asUnsigned)));
+                        Optional.ofNullable(values.get(DeduplicationSettings.WINDOW)).map(SettingValue::asUnsigned)),
+                DebeziumSettings.parse(this::text));
     }
 
     private void checkLimits() {

@@ -12,8 +12,8 @@ import java.util.Optional;
  */
 public record ReadSettings(boolean commitsOnSelect, boolean detectsRack, boolean readsTombstones, boolean isPaused,
         ShardShare share,
-        NewFieldSettings newFields, Optional<DeduplicationSettings> deduplication) {
+        NewFieldSettings newFields, Optional<DeduplicationSettings> deduplication, DebeziumSettings debezium) {
     public static final String PAUSED = "kafka_paused";
     public static final ReadSettings DEFAULT = new ReadSettings(false, false, false, false, ShardShare.ALL,
-            NewFieldSettings.DEFAULT, Optional.empty());
+            NewFieldSettings.DEFAULT, Optional.empty(), DebeziumSettings.DEFAULT);
 }

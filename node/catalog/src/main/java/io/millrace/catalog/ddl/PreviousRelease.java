@@ -1,6 +1,7 @@
 package io.millrace.catalog.ddl;
 
 import io.millrace.catalog.namedcollection.CollectionArguments;
+import io.millrace.formats.debezium.DebeziumDecoder;
 import io.millrace.formats.input.InputFormats;
 import io.millrace.formats.output.OutputFormats;
 import io.millrace.ingest.settings.KafkaTableSettings;
@@ -144,7 +145,8 @@ final class PreviousRelease {
     }
 
     private Stream<String> format(String name) {
-        return unlisted("format", name).filter(_ -> InputFormats.isKnown(name) || OutputFormats.isKnown(name));
+        return unlisted("format", name).filter(
+                _ -> InputFormats.isKnown(name) || OutputFormats.isKnown(name) || DebeziumDecoder.isFormat(name));
     }
 
     /** @param kind {@code DropColumn} is named DROP COLUMN */

@@ -28,6 +28,10 @@ import picocli.CommandLine.Option;
                   ./millrace pipe kafka:9093 logs --set kafka_security_protocol=SASL_SSL \\
                       --set kafka_sasl_mechanism=PLAIN --set kafka_sasl_username=ann --kafka-password-file secret
 
+                A topic of Debezium's becomes a mirror of its source table. With * in TOPIC, all such topics become a database:
+
+                  ./millrace pipe kafka:9092 'shop.public.*' --create
+
                 BROKERS is host:port[,host:port] as the node reaches them. A word without a port is a named collection.
 
                 With --lake, the rows go to an Apache Iceberg table in the lake's folder DATABASE/TABLE:
@@ -49,6 +53,9 @@ final class PipeOptions {
 
     @Option(names = "--table", paramLabel = "NAME", description = "the table to create; named after the topic if not given")
     String table = "";
+
+    @Option(names = "--into", paramLabel = "DATABASE", description = "the database to create for a TOPIC with *; named after its first word if not given")
+    String into = "";
 
     @Option(names = "--group", paramLabel = "NAME", description = "the consumer group; a new one if not given")
     String group = "";
@@ -103,6 +110,7 @@ final class PipeOptions {
         }
         Map<String, String> options = new LinkedHashMap<>();
         options.put("table", table);
+        options.put("database", into);
         options.put("group", group);
         options.put("format", format);
         options.put("structure", structure);
@@ -110,6 +118,9 @@ final class PipeOptions {
         options.put("since", since);
         options.put("lake", lake);
         options.values().removeIf(String::isEmpty);
+        if (!into.isEmpty() && !words.getLast().contains("*")) {
+            throw new UsageException("--into needs a TOPIC with *. For one topic, choose the database with --database");
+        }
         if (words.size() == 1 && (creates || !options.isEmpty())) {
             throw new UsageException(
                     "--" + (creates ? "create" : options.keySet().iterator().next()) + " needs a TOPIC");
@@ -177,7 +188,7 @@ final class PipeOptions {
     /** Names, passwords and delimiters stay texts, whatever they look like. */
     private static String literal(String name, String value) {
         boolean isNumber = value.matches("0|[1-9]\\d{0,17}")
-                && !name.matches("table|group|lake|storage_.*|.*(sasl|client_id|delimiter).*");
+                && !name.matches("table|database|group|lake|storage_.*|.*(sasl|client_id|delimiter).*");
         return isNumber ? value : SqlText.string(value);
     }
 }

@@ -30,7 +30,12 @@ record PipelineStart(ProposalScript proposal, NodeSession node, PrintStream prog
         }
         create();
         if (expectsRows && maxWait.isPositive()) {
-            awaitRows(maxWait);
+            if (proposal.findStatement("database").isPresent()) {
+                new MirrorArrival(proposal.note("target"), Integer.parseInt(proposal.note("accepted")), node, progress)
+                        .await(maxWait);
+            } else {
+                awaitRows(maxWait);
+            }
         }
         progress.println("\nTry:      millrace sql " + Stream
                 .concat(Stream.of(proposal.note("query")), node.connectionWords().stream())
@@ -77,6 +82,7 @@ record PipelineStart(ProposalScript proposal, NodeSession node, PrintStream prog
 
     private static QualifiedName nameOf(ProposalScript.Row statement) {
         return switch (SqlParser.parse(statement.value()).statement()) {
+            case DdlStatement.CreateDatabase database -> QualifiedName.of(database.name());
             case DdlStatement.CreateTable table -> table.name();
             case DdlStatement.CreateMaterializedView view -> view.name();
             default -> throw new IllegalStateException("the statement '" + statement.name() + "' creates nothing");

@@ -4,6 +4,7 @@ import { h } from 'preact';
 const PATHS = {
   pipelines: 'M1.5 6h3v4h-3zM11.5 2h3v4h-3zM11.5 10h3v4h-3zM4.5 8H8M11.5 4H8v8h3.5',
   new: 'M8 1.5a6.5 6.5 0 1 0 0 13 6.5 6.5 0 0 0 0-13M8 5v6M5 8h6',
+  mirrors: 'M8 1.5v13M5.5 4.5v7h-4zM10.5 4.5v7h4z',
   letters: 'M1.5 3.5h13v9h-13zM1.5 4 8 9l6.5-5',
   cluster: 'M2 2.5h12v4.5H2zM2 9h12v4.5H2zM4.5 4.75h.5M4.5 11.25h.5',
   sql: 'M2.5 4l4 4-4 4M8.5 12.5h5',

@@ -33,6 +33,11 @@ public final class StatementTasks {
         entries.add(new Entry<>(kind, task));
     }
 
+    /** For a feature's special case of a statement that the node has a task for. */
+    public <S extends Statement> void addFirst(Class<S> kind, StatementTask<S> task) {
+        entries.addFirst(new Entry<>(kind, task));
+    }
+
     public void add(Set<SystemAction> actions, StatementTask<Statement.SystemCommand> task) {
         actions.forEach(action -> commands.put(action, task));
     }

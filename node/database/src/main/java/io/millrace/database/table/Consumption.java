@@ -19,10 +19,12 @@ import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.insert.InsertPlan;
 import io.millrace.database.table.insert.LetterReplay;
-import io.millrace.database.table.insert.ShardWrites;
 import io.millrace.database.table.insert.ViewSink;
 import io.millrace.database.table.kafka.KafkaSettingNames;
+import io.millrace.database.table.mirror.LastVersions;
+import io.millrace.database.table.mirror.LookupSink;
 import io.millrace.database.table.newfield.NewFields;
+import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.consume.ConsumerCommand;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.ingest.consume.KafkaTableConsumer;
@@ -45,7 +47,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -61,14 +62,13 @@ public final class Consumption implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final TableServices services;
-    private final Function<TableEntry, InsertPlan> plans;
     private final Map<UUID, Running> running = new ConcurrentHashMap<>();
     /** Consumers that were stopped for the current statement, or for a RESTORE. */
     private final Map<UUID, KafkaTableConsumer> replaced = new ConcurrentHashMap<>();
 
     private volatile Catalog catalog = Catalog.EMPTY;
     private final InsertPlans inserts;
-    private final ShardWrites shards;
+    private final TableResolver resolver;
     private final NewFields newFields;
     /** The catalog of the plans, which is ahead of the one that the consumers have followed. */
     private final Supplier<Catalog> planned;
@@ -94,14 +94,13 @@ public final class Consumption implements AutoCloseable {
 
     private record Running(TableEntry entry, String group, KafkaTableConsumer consumer) {}
 
-    Consumption(TableServices services, InsertPlans inserts,
+    Consumption(TableServices services, InsertPlans inserts, TableResolver resolver,
             Supplier<Catalog> planned, NewFields newFields, DdlState ddl) {
         this.ddl = ddl;
         this.inserts = inserts;
-        this.shards = inserts.shards();
+        this.resolver = resolver;
         this.planned = planned;
         this.services = services;
-        this.plans = inserts::planOf;
         this.newFields = newFields;
     }
 
@@ -203,8 +202,11 @@ public final class Consumption implements AutoCloseable {
     }
 
     private void start(KafkaEngine table) {
+        ViewSink views = sinkOf(table.entry());
+        BlockSink sink = lastVersionsOf(table).<BlockSink> map(versions -> new LookupSink(views, versions))
+                .orElse(views);
         KafkaTableConsumer consumer = table.newConsumer(
-                new CaughtUpSink(newFields.before(sinkOf(table.entry()), table), ddl.hasCaughtUp()),
+                new CaughtUpSink(newFields.before(sink, table), ddl.hasCaughtUp()),
                 new TableShardRules(table.entry(), table.settings(), services.storage(), this::keyedTables,
                         ddl.hasCaughtUp(), ddl.appliedIndex()));
         if (!table.access().config().withoutEffect().isEmpty()) {
@@ -230,6 +232,10 @@ public final class Consumption implements AutoCloseable {
                 table.settings().group());
     }
 
+    private Optional<LastVersions> lastVersionsOf(KafkaEngine table) {
+        return LastVersions.of(table.entry(), table.settings(), planned, resolver, services);
+    }
+
     private KeyedTables keyedTables() {
         Catalog now = planned.get();
         KeyedTables known = keyed;
@@ -252,7 +258,7 @@ public final class Consumption implements AutoCloseable {
 
     ViewSink sinkOf(TableEntry table) {
         return new ViewSink(table.name().toString(), () -> planOf(table), () -> planNamed(DeadLetterTables.LETTERS),
-                () -> deduplicationOf(table), shards, services.kafka().maxPartitions(), services.contexts(),
+                () -> deduplicationOf(table), inserts.shards(), services.kafka().maxPartitions(), services.contexts(),
                 services.storage().ticker(),
                 BlockStage.VIEWS.in(services.kafka().meters()), services.storage().context().store().pool());
     }
@@ -263,11 +269,11 @@ public final class Consumption implements AutoCloseable {
         }
         Catalog now = planned.get();
         return inserts.deduplicatorOf(kafka, now)
-                .map(rows -> new ViewSink.Deduplication(rows, plans.apply(now.require(rows.table().name()))));
+                .map(rows -> new ViewSink.Deduplication(rows, inserts.planOf(now.require(rows.table().name()))));
     }
 
     private InsertPlan planNamed(QualifiedName table) {
-        return plans.apply(catalog.require(table));
+        return inserts.planOf(catalog.require(table));
     }
 
     public boolean deduplicates(QualifiedName table) {
@@ -275,7 +281,7 @@ public final class Consumption implements AutoCloseable {
     }
 
     /** SYSTEM REPLAY DEAD LETTERS. */
-    public LetterReplay.Report replayLetters(QualifiedName table, TableResolver resolver, Allowance allowance) {
+    public LetterReplay.Report replayLetters(QualifiedName table, Allowance allowance) {
         long replayed = 0;
         while (true) {
             if (catalog.require(table).kind() != TableKind.KAFKA
@@ -286,8 +292,9 @@ public final class Consumption implements AutoCloseable {
             if (!DeadLetterTables.areIn(catalog)) {
                 return new LetterReplay.Report(0, 0, "");
             }
-            LetterReplay replay = new LetterReplay(kafka, this::planNamed, resolver, services, shards, newFields,
-                    allowance);
+            LetterReplay replay = new LetterReplay(kafka, this::planNamed, resolver, services, inserts.shards(),
+                    newFields,
+                    lastVersionsOf(kafka), allowance);
             LetterReplay.Report report = replay.run();
             replayed += report.replayed();
             if (!replay.hasAwaitedColumns()) {
@@ -298,7 +305,7 @@ public final class Consumption implements AutoCloseable {
 
     /** The plan of the newest catalog: a view may have come or gone since the consumer started. */
     private InsertPlan planOf(TableEntry entry) {
-        InsertPlan plan = plans.apply(entry);
+        InsertPlan plan = inserts.planOf(entry);
         if (plan.table().entry().schemaVersion() != entry.schemaVersion()) {
             // Only a consumer that did not stop in time gets here.
             throw new RetriableException("table " + entry.name() + " was altered; the block is read again");

@@ -74,7 +74,7 @@ public final class LiveTables implements TableResolver {
                 services.kafka());
         this.reads = new ShardReads(services.storage(), this.services.server(), this, () -> catalog);
         this.inserts = new InsertPlans(this, this.services);
-        this.consumption = new Consumption(this.services, inserts, this::catalog,
+        this.consumption = new Consumption(this.services, inserts, this, this::catalog,
                 new NewFields(this.services, this::catalog, entry -> newEngine(entry, this.services, this)),
                 this.additions.ddl());
         this.kafkaWaits = new KafkaWaits(this.services, this::catalog, this::engine, consumption);

@@ -237,7 +237,7 @@ final class DeadLettersIT {
     }
 
     private LetterReplay.Report replay() {
-        return tables.consumption().replayLetters(queue().name(), tables, Allowance.unlimited());
+        return tables.consumption().replayLetters(queue().name(), Allowance.unlimited());
     }
 
     @ParameterizedTest

@@ -42,14 +42,19 @@ public record DryRun(Function<DdlStatement.CreateTable, SampleParser> parsers, T
     /** The proposal with the messages that its pipeline would reject, and the count of the rows that it would store. */
     public Proposal of(Proposal proposal, List<KeptMessage> messages) {
         Outcome outcome = run(proposal, messages);
-        List<RejectedMessage> rejected = outcome.rejected();
-        long rowCount = outcome.stored().stream().mapToLong(Block::rowCount).sum();
         List<Proposal.Line> lines = new ArrayList<>(proposal.lines());
+        lines.addAll(linesOf(outcome.stored().stream().mapToLong(Block::rowCount).sum(), outcome.rejected(),
+                messages.size()));
+        return new Proposal(lines);
+    }
+
+    static List<Proposal.Line> linesOf(long rowCount, List<RejectedMessage> rejected, int messageCount) {
+        List<Proposal.Line> lines = new ArrayList<>();
         rejected.stream().limit(SHOWN_MESSAGES).map(DryRun::lineOf).forEach(lines::add);
         lines.add(Proposal.Line.note("accepted", rowCount, "A dry run of the sample gave " + rowCount
                 + " rows, and rejected "
-                + (rejected.isEmpty() ? "no message." : rejected.size() + " of " + messages.size() + " messages.")));
-        return new Proposal(lines);
+                + (rejected.isEmpty() ? "no message." : rejected.size() + " of " + messageCount + " messages.")));
+        return lines;
     }
 
     Outcome run(Proposal proposal, List<KeptMessage> messages) {

@@ -95,6 +95,11 @@ record ProposalNotes(TopicSample sample, PipelineText text, boolean hasSchema) {
         } else if (sample.messages().stream().anyMatch(message -> !message.content().hasValue())) {
             note.accept("tombstones", "The topic is not known to be compacted, so its tombstones delete nothing.");
         }
+        if (envelope.isChange()) {
+            note.accept("no_mirror",
+                    "This is no mirror, and does not follow the source's columns. With PostgreSQL the table needs"
+                            + " REPLICA IDENTITY FULL, or an update stores a placeholder for a large value that it leaves as it is.");
+        }
         if (envelope.isChange() && !envelope.isWrapped() && !hasSchema) {
             note.accept("no_schema",
                     "Without a schema, Debezium's decimals look like Base64 texts, and its dates like numbers."
@@ -110,7 +115,7 @@ record ProposalNotes(TopicSample sample, PipelineText text, boolean hasSchema) {
         }
     }
 
-    private static boolean hasSecret(List<Setting> settings) {
+    static boolean hasSecret(List<Setting> settings) {
         return settings.stream().anyMatch(setting -> !SecretText.shown(setting).equals(setting));
     }
 }

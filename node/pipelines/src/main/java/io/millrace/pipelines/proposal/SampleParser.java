@@ -1,5 +1,8 @@
 package io.millrace.pipelines.proposal;
 
+import io.millrace.formats.debezium.ChangeColumns;
+import io.millrace.formats.debezium.ChangeSample;
+import io.millrace.formats.debezium.DebeziumDecoder;
 import io.millrace.formats.infer.DetectedFormat;
 import io.millrace.formats.infer.FormatDetection;
 import io.millrace.formats.infer.SchemaInference;
@@ -11,6 +14,8 @@ import io.millrace.ingest.block.VirtualColumn;
 import io.millrace.ingest.consume.KafkaTableReader;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.pipelines.mirror.ChangeSamples;
+import io.millrace.pipelines.mirror.MirrorDesign;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -19,6 +24,7 @@ import io.millrace.values.text.ExternalSchemas;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.SchemaId;
+import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -26,7 +32,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Reads messages as a Kafka table with these settings would. A schema registry is asked through the format settings.
@@ -69,7 +77,31 @@ public record SampleParser(KafkaTableSettings table, FormatSettings base) {
 
     /** The columns of the messages. Those that are broken, or do not fit the others, do not count. */
     public Schema infer(List<KeptMessage> messages) {
+        if (DebeziumDecoder.isFormat(table.format())) {
+            return new Schema(Stream.concat(
+                    MirrorDesign.layoutOf(changes(messages))
+                            .columns()
+                            .stream()
+                            .map(column -> new Field(column.name(), column.parsedType())),
+                    Stream.of(ChangeColumns.VERSION, ChangeColumns.DELETED).map(ChangeColumns::field)).toList());
+        }
         return infer(table.format(), topicOf(messages), valuesOrLatest(messages));
+    }
+
+    /** The messages as Debezium's changes. Without any, the schemas that the registry has for the topic. */
+    public ChangeSample changes(List<KeptMessage> messages) {
+        try {
+            ChangeSample changes = ChangeSamples.of(messages, table, base);
+            if (messages.isEmpty()) {
+                Function<String, Optional<SchemaId>> id = suffix -> latest(suffix).stream()
+                        .findFirst()
+                        .map(bytes -> SchemaId.read(bytes, 0, table.topics().getFirst()));
+                id.apply("-value").ifPresent(value -> changes.addRegistered(value, id.apply("-key")));
+            }
+            return changes;
+        } catch (DecoderUnavailableException e) {
+            throw e.toUser("the sample");
+        }
     }
 
     /** Whether the registry can tell the format and the columns of a topic without messages. */
@@ -89,7 +121,7 @@ public record SampleParser(KafkaTableSettings table, FormatSettings base) {
     private List<byte[]> latest(String suffix) {
         FormatSettings settings = formats();
         if (settings.text(FormatSetting.FORMAT_AVRO_SCHEMA_REGISTRY_URL).isEmpty()
-                || !table.format().matches("(?i)|.*Confluent")) {
+                || !table.format().matches("(?i)|.*Confluent|Debezium")) {
             return List.of();
         }
         String topic = table.topics().getFirst();

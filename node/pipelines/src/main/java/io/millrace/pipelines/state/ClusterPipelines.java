@@ -10,6 +10,7 @@ import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.ingest.consume.ConsumerState;
 import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.pipelines.mirror.Mirrors;
 import io.millrace.sql.access.Principal;
 import io.millrace.storage.call.Service;
 import io.millrace.storage.part.BinaryCodec;
@@ -31,8 +32,15 @@ public final class ClusterPipelines {
     private static final Service<List<UUID>, List<Trace>> HISTORY = new Service<>("pipeline-history",
             new SequenceCodec<>((table, out) -> out.text(table.toString()), in -> UUID.fromString(in.text())),
             new SequenceCodec<>(Trace::write, Trace::read), NodePoll.TIMEOUT);
+    private static final Service<AllTables, List<Mirrors.Problem>> MIRROR_PROBLEMS = new Service<>("mirror-problems",
+            BinaryCodec.of(AllTables.class),
+            new SequenceCodec<>(
+                    (problem, out) -> List.of(problem.table(), problem.topic(), problem.text()).forEach(out::text),
+                    in -> new Mirrors.Problem(in.text(), in.text(), in.text())),
+            NodePoll.TIMEOUT);
 
     private final NodeFacts node;
+    private final Mirrors mirrors;
     private final LiveTables tables;
     private final StorageServices storage;
     private final OwnShares own;
@@ -47,7 +55,8 @@ public final class ClusterPipelines {
     record Pipeline(Flow flow, Optional<KafkaTableSettings> settings, PipelineFacts facts,
             List<PipelineShare> shares) {}
 
-    public ClusterPipelines(NodeFacts node, LiveTables tables, TableServices services) {
+    public ClusterPipelines(NodeFacts node, LiveTables tables, TableServices services, Mirrors mirrors) {
+        this.mirrors = mirrors;
         this.node = node;
         this.tables = tables;
         this.storage = services.storage();
@@ -55,14 +64,28 @@ public final class ClusterPipelines {
     }
 
     public List<RowTable> systemTables() {
-        return List.of(PipelineTables.present(this), PipelineTables.history(this));
+        return List.of(PipelineTables.present(this), PipelineTables.history(this), new MirrorsTable(this).table());
     }
 
     /** From now on the node answers other nodes. It keeps the history until the result is closed. */
     public AutoCloseable start() {
         SHARES.serve(storage.calls(), _ -> own.now());
         HISTORY.serve(storage.calls(), own::histories);
+        MIRROR_PROBLEMS.serve(storage.calls(), _ -> mirrors.problems());
         return own.start();
+    }
+
+    Catalog catalog() {
+        return node.catalog();
+    }
+
+    /** Of all nodes that answer. */
+    List<Mirrors.Problem> mirrorProblems() {
+        return NodePoll.ask(storage, MIRROR_PROBLEMS, new AllTables(), mirrors::problems)
+                .answers()
+                .stream()
+                .flatMap(List::stream)
+                .toList();
     }
 
     private Known known() {

@@ -1,11 +1,13 @@
 package io.millrace.pipelines.state;
 
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.ledger.Counters;
 import io.millrace.database.system.Disclosure;
 import io.millrace.database.system.RowSink;
 import io.millrace.database.system.RowTable;
 import io.millrace.database.system.TextRows;
+import io.millrace.database.table.mirror.MirrorTables;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.QualifiedName;
@@ -76,13 +78,21 @@ final class PipelineTables {
                 repeated Nullable(UInt64)
                 """, (sink, scan) -> {
             long endStep = pipelines.endStepExclusive();
-            pipelines.present(wanted(scan), scan.viewer()).forEach(each -> row(each, scan.viewer(), endStep, sink));
+            Catalog catalog = pipelines.catalog();
+            // The table that lists the topics of a mirrored database is no pipeline.
+            pipelines
+                    .present(wanted(scan).and(table -> MirrorTables.statusViewOf(table, catalog).isEmpty()),
+                            scan.viewer())
+                    .forEach(each -> row(each, catalog, scan.viewer(), endStep, sink));
         });
     }
 
-    private static void row(ClusterPipelines.Pipeline pipeline, Principal viewer, long endStep, RowSink sink) {
+    private static void row(ClusterPipelines.Pipeline pipeline, Catalog catalog, Principal viewer, long endStep,
+            RowSink sink) {
         PipelineFacts facts = pipeline.facts();
-        PipelineVerdict verdict = Diagnosis.of(facts);
+        PipelineVerdict verdict = MirrorTables.of(pipeline.flow().table(), catalog)
+                .map(mirror -> MirrorVerdicts.of(mirror, facts))
+                .orElseGet(() -> Diagnosis.of(facts));
         List<Flow.Edge> edges = pipeline.flow().edges().stream().filter(edge -> maySee(viewer, edge)).toList();
         List<PartitionShare> partitions = facts.partitions();
         List<PipelineShare> shares = pipeline.shares();
@@ -165,7 +175,7 @@ final class PipelineTables {
                 && maySee(scan.viewer(), table.name());
     }
 
-    private static Predicate<String> required(RowTable.Scan scan, String column) {
+    static Predicate<String> required(RowTable.Scan scan, String column) {
         Optional<Set<String>> values = scan.request()
                 .predicate()
                 .flatMap(predicate -> predicate.requiredValues(column))
@@ -186,12 +196,12 @@ final class PipelineTables {
         return RowSink.lazy(() -> items.stream().map(value).toList());
     }
 
-    private static String word(Enum<?> constant) {
+    static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
     /** Rounded to hundredths: further digits mean nothing, and would double the answer. */
-    private static @Nullable Double known(double value) {
+    static @Nullable Double known(double value) {
         return Double.isNaN(value) ? null : Math.rint(value * 100) / 100;
     }
 

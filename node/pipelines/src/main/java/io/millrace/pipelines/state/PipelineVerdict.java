@@ -13,7 +13,8 @@ record PipelineVerdict(State state, Severity severity, String problem, String ad
     static final PipelineVerdict WELL = of(State.RUNNING, Severity.OK, "", "");
 
     enum State {
-        RUNNING, STARTING, PAUSED, NO_VIEW, DETACHED, BEHIND, BLOCKED, STALLED, FAILING, UNREACHABLE, UNUSABLE, UNKNOWN
+        RUNNING, STARTING, PAUSED, NO_VIEW, DETACHED, BEHIND, BLOCKED, STALLED, FAILING, UNREACHABLE, UNUSABLE, UNKNOWN,
+        CHANGING
     }
 
     enum Severity {

@@ -11,12 +11,15 @@ import io.millrace.database.system.RowTable;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.TableServices;
+import io.millrace.formats.debezium.DebeziumDecoder;
 import io.millrace.ingest.block.KeptMessage;
 import io.millrace.ingest.peek.TopicPeek;
 import io.millrace.ingest.peek.TopicSample;
 import io.millrace.ingest.peek.TopicSummary;
 import io.millrace.ingest.settings.TopicPattern;
+import io.millrace.pipelines.mirror.TopicGlob;
 import io.millrace.pipelines.proposal.DryRun;
+import io.millrace.pipelines.proposal.MirrorProposer;
 import io.millrace.pipelines.proposal.ParsedSample;
 import io.millrace.pipelines.proposal.PipelineProposer;
 import io.millrace.pipelines.proposal.PipelineRequest;
@@ -71,7 +74,13 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Table
             case TOPICS -> topics(() -> discreetly(table, context, peek::topics));
             case MESSAGES -> messages(() -> discreetly(table, context, sample));
             case SAMPLE -> discreetly(table, context, () -> rows(options, sample.get(), context));
-            case PROPOSAL -> proposal(() -> discreetly(table, context, () -> propose(options, sample.get(), context)));
+            case PROPOSAL -> proposal(() -> discreetly(table, context, () -> {
+                if (TopicGlob.isGlob(call.topic())) {
+                    return proposeDatabase(options, peek, context);
+                }
+                TopicSample taken = sample.get();
+                return proposeMirror(options, taken, peek, context).orElseGet(() -> propose(options, taken, context));
+            }));
         };
     }
 
@@ -143,10 +152,15 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Table
     /** The request reveals nothing about tables and databases that the principal may not see. */
     private PipelineRequest request(TopicOptions options, TransientKafkaTable table, QueryContext context) {
         String database = options.text("database").orElse(context.currentDatabase());
-        Principal principal = context.principal();
-        if (principal.may(new Need(Privilege.SHOW_DATABASES, GrantTarget.database(database)))) {
+        if (context.principal().may(new Need(Privilege.SHOW_DATABASES, GrantTarget.database(database)))) {
             tables.requireDatabase(database);
         }
+        return request(options, table, database, context);
+    }
+
+    private PipelineRequest request(TopicOptions options, TransientKafkaTable table, String database,
+            QueryContext context) {
+        Principal principal = context.principal();
         Catalog now = catalog.get();
         return new PipelineRequest(options.call().brokers(), withFlush(options.settings(), table),
                 leftOut(table, context), database,
@@ -184,6 +198,50 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Table
         return Optional.ofNullable(tables.collections().get(name))
                 .orElseThrow(() -> new UserException(ErrorCode.NAMED_COLLECTION_DOESNT_EXIST, "The lake " + name
                         + " is no named collection. For a directory of that name, write " + name + "/"));
+    }
+
+    private Proposal proposeDatabase(TopicOptions options, TopicPeek peek, QueryContext context) {
+        options.requireOnly("for several topics", "database", "group");
+        TopicGlob glob = new TopicGlob(options.call().topic());
+        String database = options.text("database")
+                .orElseGet(() -> MirrorProposer.databaseFor(glob,
+                        name -> context.principal().maySee(name) && tables.databaseExists(name)));
+        return new MirrorProposer(request(options, tableOf(options, context), database, context)).ofDatabase(glob,
+                peek.topics());
+    }
+
+    /** Empty unless the messages are Debezium's, and nothing else is asked for. A lake cannot follow a source, and nor can release 0.3. */
+    private Optional<Proposal> proposeMirror(TopicOptions options, TopicSample newest, TopicPeek peek,
+            QueryContext context) {
+        TransientKafkaTable table = tableOf(options, context);
+        SampleParser parser = table.parser(services.server().formats());
+        boolean isAsked = DebeziumDecoder.isFormat(parser.table().format());
+        if (isAsked && options.text("lake").isPresent()) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "A mirror cannot be a lake. Leave the format out, for a log of all changes");
+        }
+        if (!isAsked && !(parser.table().format().isEmpty() && options.text("lake").isEmpty() && level.isCurrent()
+                && isOfDebezium(newest, parser))) {
+            return Optional.empty();
+        }
+        TopicSample oldest = options.since().isPresent() || newest.messages().size() >= newest.topic().messageCount()
+                ? newest
+                : held(peek.sample(options.call().topic(), options.limit(), Optional.of(Instant.EPOCH)), context);
+        PipelineRequest request = request(options, table, context);
+        return Optional.of(new MirrorProposer(request).ofTopic(oldest, parser.changes(oldest.messages()),
+                queue -> new TransientKafkaTable(queue, request.database(), services)
+                        .parser(services.server().formats())));
+    }
+
+    private static boolean isOfDebezium(TopicSample sample, SampleParser parser) {
+        try {
+            return parser.changes(sample.messages()).isRecognized(sample.topic().isCompacted());
+        } catch (UserException e) {
+            if (e.code() == ErrorCode.NETWORK_ERROR || e.isOfStatement()) {
+                throw e;
+            }
+            return false; // the detection of other formats says what is wrong
+        }
     }
 
     /** With the server's settings and not the session's, since those are the ones that a pipeline has. */

@@ -120,6 +120,16 @@ record TopicOptions(TopicCall call) {
         return new TopicOptions(new TopicCall(call.kind(), call.brokers(), call.topic(), options));
     }
 
+    /** @param when such as "for several topics" */
+    void requireOnly(String when, String... names) {
+        ownOf(call.kind()).stream()
+                .filter(name -> !List.of(names).contains(name) && text(name).isPresent())
+                .findFirst()
+                .ifPresent(name -> {
+                    throw bad(call, "does not take " + name + " " + when);
+                });
+    }
+
     /** An empty text counts as none, so that a form can send all its fields. */
     Optional<String> text(String name) {
         return Optional.ofNullable(call.options().get(name)).map(Settings::text).filter(text -> !text.isEmpty());

@@ -14,6 +14,7 @@ import io.millrace.database.table.newfield.NewColumnFailpoints;
 import io.millrace.database.table.outbox.topic.OutboxFailpoints;
 import io.millrace.ingest.consume.ConsumerFailpoints;
 import io.millrace.lake.table.IcebergFailpoints;
+import io.millrace.pipelines.mirror.MirrorFailpoints;
 import io.millrace.storage.cut.CutFailpoints;
 import io.millrace.storage.load.LoadFailpoints;
 import io.millrace.storage.mergescheduler.MergeFailpoints;
@@ -47,7 +48,7 @@ public final class FailpointNames {
             MutationFailpoints.class, MoveFailpoints.class, LoadFailpoints.class,
             ConsumerFailpoints.class, DdlFailpoints.class, ProduceFailpoints.class, OutboxFailpoints.class,
             IcebergFailpoints.class,
-            NewColumnFailpoints.class,
+            NewColumnFailpoints.class, MirrorFailpoints.class,
             CutFailpoints.class, BackupFailpoints.class, RestoreFailpoints.class,
             RefreshFailpoints.class, JobFailpoints.class, OnClusterFailpoints.class,
             ZkRecoveryFailpoints.class, StartFailpoints.class);

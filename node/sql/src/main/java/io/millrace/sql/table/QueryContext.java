@@ -140,7 +140,13 @@ public final class QueryContext implements FunctionContext {
 
     /** This context for work that another statement pays for. */
     public QueryContext forTask(String database, Allowance allowance) {
+        return forTask(database, allowance, Map.of());
+    }
+
+    /** The same, with temporary tables. */
+    public QueryContext forTask(String database, Allowance allowance, Map<String, TableSource> tables) {
         return builder(made.principal).now(made.now)
+                .temporaryTables(tables)
                 .serverZone(made.serverZone)
                 .currentDatabase(database)
                 .hostName(made.hostName)

@@ -14,6 +14,11 @@ public final class JsonText {
     public int from;
     public int length;
 
+    /** Rejects bad escapes. */
+    public JsonText() {
+        this.strict = true;
+    }
+
     JsonText(FormatSettings settings) {
         this.strict = settings.isOn(FormatSetting.INPUT_FORMAT_JSON_THROW_ON_BAD_ESCAPE_SEQUENCE);
     }

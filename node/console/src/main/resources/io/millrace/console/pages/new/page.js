@@ -3,6 +3,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { PageHead } from '../../parts/layout.js';
 import { ColumnsStep } from './columns.js';
 import { FileStep } from './file.js';
+import { MirrorStep } from './mirror.js';
 import { RowsStep } from './rows.js';
 import { SourceStep } from './source.js';
 import { StatementsStep } from './statements.js';
@@ -10,6 +11,7 @@ import { NO_SOURCE } from './topic-queries.js';
 import { TopicStep } from './topics.js';
 
 const TOPIC_STEPS = ['Source', 'Topic', 'Columns', 'Statements', 'Rows'];
+const MIRROR_STEPS = ['Source', 'Topic', 'Database'];
 const FILE_STEPS = ['Source', 'File', 'Rows'];
 
 /**
@@ -32,7 +34,7 @@ export function Page() {
   const onCreated = (/** @type {import('./rows.js').Outcome} */ outcome) =>
     advance({ step: 'Rows', outcome, isBegun: true });
   const { step, file, topics, topic, choices, proposal, outcome, isBegun } = progress;
-  const steps = file ? FILE_STEPS : TOPIC_STEPS;
+  const steps = file ? FILE_STEPS : step === 'Database' ? MIRROR_STEPS : TOPIC_STEPS;
   const reached = steps.indexOf(step);
 
   // The button that had the focus is gone with its step.
@@ -51,7 +53,9 @@ export function Page() {
       PageHead,
       {
         title: file ? 'Load a file' : 'New pipeline',
-        about: file?.name ?? (reached > 1 ? `From the topic ${topic}` : 'From a topic or a file to a table'),
+        about:
+          file?.name ??
+          (steps === TOPIC_STEPS && reached > 1 ? `From the topic ${topic}` : 'From a topic or a file to a table'),
       },
       h(
         'ol',
@@ -86,7 +90,12 @@ export function Page() {
         }),
       step === 'Topic' &&
         topics &&
-        h(TopicStep, { topics, onChoose: (name) => advance({ step: 'Columns', topic: name, choices: undefined }) }),
+        h(TopicStep, {
+          topics,
+          onChoose: (name) => advance({ step: 'Columns', topic: name, choices: undefined }),
+          onMirror: () => advance({ step: 'Database' }),
+        }),
+      step === 'Database' && topics && h(MirrorStep, { source, topics }),
       step === 'Columns' &&
         topic &&
         h(ColumnsStep, {

@@ -1,6 +1,6 @@
 import { h } from 'preact';
 import { useState } from 'preact/hooks';
-import { Badge, Card } from '../../parts/layout.js';
+import { Badge, Button, Card } from '../../parts/layout.js';
 import { Empty } from '../../parts/states.js';
 import { Table } from '../../parts/table.js';
 import { count, counted, duration } from '../../text/format.js';
@@ -29,11 +29,11 @@ const COLUMNS = [
   },
 ];
 
-/** @param {{topics: Topic[], onChoose: (topic: string) => void}} props */
-export function TopicStep({ topics, onChoose }) {
+/** @param {{topics: Topic[], onChoose: (topic: string) => void, onMirror: () => void}} props */
+export function TopicStep({ topics, onChoose, onMirror }) {
   const [filter, setFilter] = useState('');
   const rows = topics.filter(({ topic }) => topic.toLowerCase().includes(filter.trim().toLowerCase()));
-  const actions = h('input', {
+  const search = h('input', {
     type: 'search',
     'aria-label': 'Filter',
     placeholder: 'Filter',
@@ -45,7 +45,7 @@ export function TopicStep({ topics, onChoose }) {
     Card,
     {
       title: topics.length > 1 ? `Choose one of ${counted(topics.length, 'topic')}` : 'Choose a topic',
-      actions,
+      actions: [search, h(Button, { icon: 'mirrors', onClick: onMirror }, 'Mirror a database')],
       isFlush: true,
     },
     rows.length > 0

@@ -13,6 +13,11 @@ public interface DdlHook {
         /** Before the statement is logged, and again whenever another one comes first. Throws to refuse it. */
         void check(Catalog before, CatalogStep step);
 
+        /** Whether no other statement may come between the last check and this one. */
+        default boolean needsInPlace() {
+            return false;
+        }
+
         /** After the statement has succeeded. */
         void finish();
     }

@@ -150,10 +150,10 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
             return; // its data may be gone, and nothing would change
         }
         List<DdlHook.Guard> guards = hooks.stream().map(hook -> hook.guard(statement, context)).toList();
-        DdlGuard guard = guard(context).and((before, step) -> {
+        DdlGuard guard = guard(context).and(new DdlGuard((before, step) -> {
             StatementNeeds.recheck(statement, step, new RequestScope(context, before, tables::collections));
             guards.forEach(each -> each.check(before, step));
-        }).and(further);
+        }, _ -> guards.stream().anyMatch(DdlHook.Guard::needsInPlace))).and(further);
         UnaryOperator<DdlStatement> run = each -> {
             DdlStatement done = ddl.execute(nested.flatten(inferred.complete(TableArguments.qualify(each, database))),
                     database, timeout,

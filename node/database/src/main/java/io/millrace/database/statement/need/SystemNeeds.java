@@ -49,6 +49,8 @@ final class SystemNeeds {
                     PAUSE_VIEW,
                     PAUSE_VIEWS, CANCEL_VIEW, REFRESH_VIEW, WAIT_VIEW ->
                 Privilege.SYSTEM_VIEWS;
+            case ANSWER_MIRROR -> Privilege.ALTER_DROP_COLUMN;
+            case PRUNE_MIRROR -> Privilege.ALTER_DELETE;
             case SEEK -> Privilege.SYSTEM_SEEK_CONSUMERS;
             case REPLAY_DEAD_LETTERS -> Privilege.SYSTEM_REPLAY_DEAD_LETTERS;
             case START_SHARD_REBALANCE, STOP_SHARD_REBALANCE -> Privilege.SYSTEM_REBALANCE;

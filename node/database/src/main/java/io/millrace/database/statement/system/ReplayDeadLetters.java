@@ -24,7 +24,7 @@ public record ReplayDeadLetters(LiveTables tables) implements StatementTask<Stat
                     "Syntax error: SYSTEM REPLAY DEAD LETTERS takes the name of a Kafka table and nothing else");
         }
         QualifiedName table = command.target().inDatabase(context.currentDatabase());
-        LetterReplay.Report report = tables.consumption().replayLetters(table, tables, context.allowance());
+        LetterReplay.Report report = tables.consumption().replayLetters(table, context.allowance());
         if (report.replayed() > 0 && tables.consumption().deduplicates(table)) {
             context.notice("A replay does not look at " + DeduplicationSettings.KEY
                     + ". If a message that could not be parsed was sent twice, the views have got it twice");

@@ -19,6 +19,7 @@ import io.millrace.database.table.distributed.ReplicaCatchUp;
 import io.millrace.database.table.distributed.ShardChoice;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.mergetree.InsertLimits;
+import io.millrace.database.table.mirror.LastVersions;
 import io.millrace.database.table.newfield.NewFields;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.DecoderUnavailableException;
@@ -90,6 +91,7 @@ public final class LetterReplay {
     private final QueryContext context;
     private final LedgerKey key;
     private final NewFields newFields;
+    private final Optional<LastVersions> lastVersions;
     /** Of the first batch that needs new columns. Nothing is replayed from there on. */
     private List<UnknownField> awaited = List.of();
     private @Nullable Versioned<LedgerState> ledger;
@@ -98,7 +100,9 @@ public final class LetterReplay {
     private String firstError = "";
 
     public LetterReplay(KafkaEngine kafka, Function<QualifiedName, InsertPlan> plans, TableResolver tables,
-            TableServices services, ShardWrites shards, NewFields newFields, Allowance allowance) {
+            TableServices services, ShardWrites shards, NewFields newFields, Optional<LastVersions> lastVersions,
+            Allowance allowance) {
+        this.lastVersions = lastVersions;
         this.newFields = newFields;
         this.shards = shards;
         this.kafka = kafka;
@@ -197,7 +201,9 @@ public final class LetterReplay {
                                 .andThen(policy -> policy == ErrorPolicy.STOP ? ErrorPolicy.DEAD_LETTER_QUEUE : policy),
                         true),
                 UnaryOperator.identity());
-        PoisonSearch search = new PoisonSearch(rows.build(),
+        Block built = rows.build();
+        PoisonSearch search = new PoisonSearch(
+                lastVersions.map(versions -> versions.complete(built, context.allowance())).orElse(built),
                 ids.keySet().stream().filter(message -> message.rowCount() > 0).toList(), () -> {
                     context.checkRunning();
                     return false;

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 public final class KafkaDefinition {
     /** Their braces are not macros: patterns, templates and expressions. */
     private static final Pattern VERBATIM = Pattern
-            .compile("format_(regexp|template|custom).*|" + DeduplicationSettings.KEY);
+            .compile("format_(regexp|template|custom).*|kafka_(mirror|debezium)_.*|" + DeduplicationSettings.KEY);
     /** The settings of ORC, CapnProto, JSON, Dynamic and inference, and some of CSV. */
     private static final Pattern ONCE_IGNORED = Pattern
             .compile("(.*format_(orc|capn_proto)|type_json_skip)_.*|.*(_infer_|_inference|msgpack_number).*"

@@ -7,6 +7,7 @@ import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.table.definition.KafkaSetup;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.kafka.KafkaDefinition;
+import io.millrace.database.table.mirror.LentMirrors;
 import io.millrace.ingest.settings.NewFieldSettings;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.QualifiedName;
@@ -28,6 +29,7 @@ public record LentAlters(TableServices services) {
         if (author.isUnrestricted()) {
             return;
         }
+        LentMirrors.check(author, before, after);
         Map<Reach, ColumnPath.Stop> reaches = reaches(after);
         if (!reaches.isEmpty()) {
             reaches.keySet().removeAll(reaches(before).keySet());

@@ -55,6 +55,12 @@ final class ConsoleIT {
 
     @Test
     @Tag("slow")
+    void aDatabaseIsMirroredAndItsQuestionAnswered() throws Exception {
+        new NewPipelinePageCases(rig).aMirroredDatabase();
+    }
+
+    @Test
+    @Tag("slow")
     void aTopicGoesToALakeWhoseTroubleShows() throws Exception {
         new NewPipelinePageCases(rig).intoALake();
     }

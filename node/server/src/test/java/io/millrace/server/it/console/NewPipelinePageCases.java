@@ -114,7 +114,33 @@ final class NewPipelinePageCases {
         create();
         browser.see("Watch the pipeline");
         node.await("SELECT name, count() FROM customers FINAL GROUP BY name", "new\t20");
+        assertThat(node.ask("SELECT table FROM system.mirrors WHERE database = 'default'")).isEqualTo("customers");
         seeChartOf("customers");
+    }
+
+    void aMirroredDatabase() throws Exception {
+        // The source renames a column.
+        fill("erp.public.parts",
+                n -> """
+                {"after":{"id":%d,"%s":"x"},"source":{},"op":"c","ts_ms":%d}"""
+                        .formatted(n, n < 30 ? "name" : "title", 1 + n)
+                        .getBytes(UTF_8),
+                n -> "{\"id\":" + n + "}");
+        browser.open("new");
+        browser.type("Brokers", rig.broker().bootstrap());
+        browser.click("List topics");
+        browser.click("Mirror a database");
+        browser.type("Topics", "erp.public.*" + Keys.ENTER);
+        browser.see("Such topics with messages now: 1.");
+        browser.inspect("new-mirror");
+        browser.click("Create the mirror");
+        browser.see("Was it renamed, or dropped?");
+        browser.inspect("mirrors");
+        browser.click("rename name to title");
+        browser.click("Run");
+        browser.see("Renamed name to title");
+        node.await("SELECT count(title) FROM erp.parts", "40");
+        node.run("DROP DATABASE erp");
     }
 
     void intoALake() throws Exception {

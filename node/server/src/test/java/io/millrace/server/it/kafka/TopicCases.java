@@ -176,7 +176,7 @@ record TopicCases(TestNode node, EmbeddedBroker broker, String database) {
                             + (words[1].equals("d") ? "\"after\":null,\"before\":" : "\"before\":null,\"after\":") + row
                             + "}}"));
         }).toList());
-        create("'" + broker.bootstrap() + "', 'pg.orders'");
+        create("'" + broker.bootstrap() + "', 'pg.orders', format = 'JSONEachRow'");
         await("SELECT id, total, day, op FROM $.pg_orders FINAL ORDER BY id",
                 "1\t-123.45\t1969-12-31\t2025-12-29 09:20:00.000001\n3\t\\N\t1969-12-31\t2025-12-29 09:20:00.000001");
         send("pg.orders", 0, bytes("{}"), bytes("{\"schema\":" + schema
@@ -198,7 +198,11 @@ record TopicCases(TestNode node, EmbeddedBroker broker, String database) {
                      {"name":"source","type":{"type":"record","name":"Source","fields":[{"name":"lsn","type":["null","long"]}]}}]}""";
             int value = registry.add("my.users-value", "AVRO", envelope.formatted(1, ""));
             broker.createTopic("my.users", 2);
-            create("'" + broker.bootstrap() + "', 'my.users', format_avro_schema_registry_url = '" + registry.url()
+            create("'" + broker.bootstrap()
+                    + "', 'my.users', format = 'AvroConfluent', format_avro_schema_registry_url = '" + registry.url()
+                    + "'");
+            create("'" + broker.bootstrap() + "', 'my.users', table = 'mirrored', format_avro_schema_registry_url = '"
+                    + registry.url()
                     + "'");
             // Avro writes a small number, a length and the branch of a union as its double.
             send("my.users", 0, avro(key, 2), avro(value, 0, 2, 2, 2, 20, 2, 2, 15, 2, 'r', 2, 2, 0));
@@ -213,13 +217,17 @@ record TopicCases(TestNode node, EmbeddedBroker broker, String database) {
             send("my.users", 1, avro(key, 8), avro(wider, 0, 2, 8, 0, 2, 2, 125, 2, 'f', 2, 'c', 2, 8, 2, 10));
             await("SELECT id, born, due, new_fields FROM $.my_users FINAL ORDER BY id",
                     "1\t1970-01-11\t1.5\t{}\n3\t\\N\t1.2\t{\"email\":\"e\"}");
+            await("SELECT answers[2] LIKE '%fill email with NULL%' FROM system.mirrors WHERE database = '$'", "1");
+            assertThat(ask("SYSTEM ANSWER MIRROR mirrored 'fill email with NULL'")).isEmpty();
+            await("SELECT id, born, due, email FROM $.mirrored ORDER BY id",
+                    "1\t1970-01-11\t1.5\t\\N\n3\t\\N\t1.2\te\n4\t\\N\t1.25\tf");
             await("SELECT error LIKE '%due has more than 1 digits%' FROM system.dead_letter_queue WHERE database = '$'",
                     "1");
             await("SELECT field, first_offset, example, inferred_type, state FROM system.kafka_new_fields"
                     + " WHERE database = '$'", "after.email\t2\t\"e\"\tNullable(String)\tkept");
             assertThat(ask("DESCRIBE kafkaSample('" + broker.bootstrap() + "', 'my.users')"))
                     .contains("format_avro_schema_registry_url");
-            assertThat(ask("DROP TABLE my_users_mv")).isEmpty();
+            assertThat(ask("DROP TABLE my_users_mv, mirrored_mv")).isEmpty();
         }
     }
 

@@ -1,0 +1,286 @@
+package io.millrace.formats.debezium;
+
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.JsonKind;
+import io.millrace.values.text.JsonText;
+import io.millrace.values.text.ParseFailure;
+import io.millrace.values.text.SchemaId;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Reads one message after the other, and tells its parts (step 1). Owned by one thread. */
+final class ChangeReader {
+    enum Operation {
+        CREATE('c'), UPDATE('u'), DELETE('d'), SNAPSHOT('r'), TRUNCATE('t'),
+        /** A message that changes nothing. */
+        NONE('m');
+
+        final byte letter;
+
+        Operation(char letter) {
+            this.letter = (byte) letter;
+        }
+
+        static @Nullable Operation of(byte letter) {
+            return switch (letter) {
+                case 'c' -> CREATE;
+                case 'u' -> UPDATE;
+                case 'd' -> DELETE;
+                case 'r' -> SNAPSHOT;
+                case 't' -> TRUNCATE;
+                case 'm' -> NONE;
+                default -> null;
+            };
+        }
+    }
+
+    /** Indexes into the names that are wanted of a value, and of its {@code source}. */
+    private static final int OP = 0;
+    private static final int BEFORE = 1;
+    private static final int AFTER = 2;
+    private static final int SOURCE = 3;
+    private static final int TIME = 4;
+    private static final int FLAT_DELETED = 5;
+    private static final int FLAT_OP = 6;
+    private static final int CONNECTOR = 0;
+    private static final int SOURCE_TIME = 1;
+    private static final int SNAPSHOT = 2;
+    private static final int LSN = 3;
+    private static final int FILE = 4;
+    private static final int POS = 5;
+    private static final int TABLE = 6;
+
+    static final String DOCUMENT_KEY = "_key";
+    private static final String KEY_SCHEMA_HEADER = "__key_schema_id";
+    private static final byte[] MONGODB = json("\"mongodb\"");
+    private static final ConnectSchema DOCUMENT = ConnectSchema.parse("""
+            {"fields": [{"field": "%s", "type": "string"}, {"field": "document", "type": "string"}]}"""
+            .formatted(DOCUMENT_KEY));
+
+    private final JsonMembers before = new JsonMembers();
+    private final JsonMembers after = new JsonMembers();
+    private final JsonMembers source = new JsonMembers(
+            List.of("connector", "ts_ms", "snapshot", "lsn", "file", "pos", "table"), Map.of());
+    private final JsonMembers top = new JsonMembers(
+            List.of("op", "before", "after", "source", "ts_ms", "__deleted", "__op"),
+            Map.of("before", before, "after", after, "source", source));
+    private final JsonMembers documentKey = new JsonMembers();
+    private final ConnectReader values;
+    private final ConnectReader keys;
+    private final boolean tombstonesDelete;
+
+    private Operation operation = Operation.NONE;
+    private ChangePosition position = ChangePosition.START;
+    private boolean isFlat;
+    private boolean hasSource;
+    private @Nullable JsonMembers row;
+    private @Nullable ConnectSchema rowSchema;
+    private @Nullable JsonMembers key;
+    private @Nullable ConnectSchema keySchema;
+
+    /** @param tombstonesDelete false for envelopes, whose tombstone only follows a delete, and has no position */
+    ChangeReader(FormatSettings settings, boolean tombstonesDelete) {
+        this.values = new ConnectReader(top, settings);
+        this.keys = new ConnectReader(new JsonMembers(), settings);
+        this.tombstonesDelete = tombstonesDelete;
+    }
+
+    private static byte[] json(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /**
+     * A tombstone has no bytes.
+     *
+     * @throws UserException the message is no change
+     */
+    void read(KafkaMessage message, byte[] b, int from, int end) {
+        hasSource = false;
+        boolean hasPayload = read(values, "value", message, SchemaId.HEADER, b, from, end);
+        key = read(keys, "key", message, KEY_SCHEMA_HEADER, message.keyBytes(), message.keyAt(),
+                message.keyAt() + message.keyLength()) && !keys.members().names().isEmpty() ? keys.members() : null;
+        keySchema = keys.schema();
+        isFlat = !hasPayload || !isEnvelope();
+        if (isFlat) {
+            readFlat(message, hasPayload);
+        } else {
+            readEnvelope(message);
+        }
+    }
+
+    private static boolean read(ConnectReader reader, String part, KafkaMessage message, String idHeader, byte[] b,
+            int from, int end) {
+        try {
+            // Reading the headers takes time, and Avro seldom begins as a JSON object does.
+            boolean isJson = from == end
+                    || (end - from > 2 && b[from] == '{' && b[from + 1] == '"' && b[end - 1] == '}');
+            byte[] id = isJson ? null : message.header(idHeader);
+            return id != null || ConnectReader.startsWithSchemaId(b, from, end)
+                    ? reader.readAvro(message.topic(), id, b, from, end)
+                    : reader.readJson(b, from, end);
+        } catch (ParseFailure e) {
+            throw e.with("(while reading the " + part + " of a change, which must be a JSON object, or Avro with the id"
+                    + " of its schema)").toUser();
+        }
+    }
+
+    /** A flat row may have columns of these names too, but not with objects in them. */
+    private boolean isEnvelope() {
+        return top.kind(top.find(OP)) == JsonKind.STRING && (isObject(SOURCE) || isObject(AFTER) || isObject(BEFORE));
+    }
+
+    private boolean isObject(int name) {
+        return top.kind(top.find(name)) == JsonKind.OBJECT;
+    }
+
+    private void readFlat(KafkaMessage message, boolean hasPayload) {
+        ConnectSchema schema = values.schema();
+        boolean isOfEnvelope = schema != null && schema.row() != null;
+        row = hasPayload ? top : null;
+        rowSchema = schema;
+        position = new ChangePosition(Math.clamp(message.timestampMs(), 1, ChangePosition.MAX_TIME_MS), 0, 0,
+                message.offset(), 0);
+        if (!hasPayload) {
+            operation = tombstonesDelete && key != null && !isOfEnvelope ? Operation.DELETE : Operation.NONE;
+        } else if (letterOf(top, top.find(FLAT_DELETED)) == 't' || letterOf(top, top.find(FLAT_OP)) == 'd') {
+            operation = Operation.DELETE;
+        } else {
+            operation = Objects.requireNonNullElse(Operation.of(letterOf(top, top.find(FLAT_OP))), Operation.CREATE);
+        }
+    }
+
+    /** The first letter of a text or a word. */
+    private static byte letterOf(JsonMembers members, int member) {
+        JsonKind kind = members.kind(member);
+        return kind == JsonKind.NULL ? 0 : members.bytes()[members.start(member) + (kind == JsonKind.STRING ? 1 : 0)];
+    }
+
+    private void readEnvelope(KafkaMessage message) {
+        int op = top.find(OP);
+        Operation known = top.end(op) - top.start(op) == 3 ? Operation.of(letterOf(top, op)) : null;
+        if (known == null) {
+            throw new UserException(ErrorCode.INCORRECT_DATA, "A change has the unknown op " + top.json(op));
+        }
+        operation = known;
+        hasSource = isObject(SOURCE);
+        long timeMs = top.digits(top.find(TIME));
+        position = new ChangePosition(
+                Math.clamp(timeMs > 0 ? timeMs : message.timestampMs(), 1, ChangePosition.MAX_TIME_MS),
+                ofSource(FILE) & ChangePosition.MAX_FILE,
+                hasSource && source.kind(source.find(LSN)) == JsonKind.NUMBER ? ofSource(LSN) : ofSource(POS),
+                message.offset(),
+                known == Operation.SNAPSHOT ? 0 : Math.min(ofSource(SOURCE_TIME), ChangePosition.MAX_TIME_MS));
+        ConnectSchema schema = values.schema();
+        rowSchema = schema == null ? null : schema.row();
+        boolean isDelete = known == Operation.DELETE;
+        row = !isObject(isDelete ? BEFORE : AFTER) ? null : isDelete ? before : after;
+        if (known != Operation.TRUNCATE && known != Operation.NONE && row == null) {
+            if (hasSource && source.is(source.find(CONNECTOR), MONGODB)) {
+                readDocument(isDelete);
+            } else if (!isDelete) {
+                throw new UserException(ErrorCode.INCORRECT_DATA,
+                        "A change with op " + top.json(op) + " has no row in after");
+            }
+        }
+    }
+
+    private long ofSource(int name) {
+        return hasSource ? source.digits(source.find(name)) : 0;
+    }
+
+    /** A change of MongoDB becomes a row of two texts. */
+    private void readDocument(boolean isDelete) {
+        if (key == null || (!isDelete && top.kind(top.find(AFTER)) != JsonKind.STRING)) {
+            throw new UserException(ErrorCode.INCORRECT_DATA, "A change of MongoDB lacks its key or its document."
+                    + " The connector needs capture.mode = change_streams_update_full");
+        }
+        String id = "{\"" + DOCUMENT_KEY + "\":" + key.json(0);
+        key = parsed(documentKey, id + "}");
+        row = parsed(after, id + ",\"document\":" + top.json(top.find(AFTER)) + "}");
+        rowSchema = DOCUMENT;
+        keySchema = DOCUMENT;
+    }
+
+    private static JsonMembers parsed(JsonMembers members, String text) {
+        byte[] bytes = json(text);
+        var _ = members.read(bytes, 0, bytes.length);
+        return members;
+    }
+
+    Operation operation() {
+        return operation;
+    }
+
+    ChangePosition position() {
+        return position;
+    }
+
+    boolean isFlat() {
+        return isFlat;
+    }
+
+    /** After the change, or before a delete. Null if a delete has only its key. */
+    @Nullable
+    JsonMembers row() {
+        return row;
+    }
+
+    @Nullable
+    ConnectSchema rowSchema() {
+        return rowSchema;
+    }
+
+    @Nullable
+    JsonMembers key() {
+        return key;
+    }
+
+    @Nullable
+    ConnectSchema keySchema() {
+        return keySchema;
+    }
+
+    /** Whether it is a row of a snapshot that is not incremental. */
+    boolean isOfFullSnapshot() {
+        return operation == Operation.SNAPSHOT && hasSource && letterOf(source, source.find(SNAPSHOT)) != 'i';
+    }
+
+    /**
+     * Null unless this is the first or last row of the table in such a snapshot. The mark {@code first} is none: a table with only that row
+     * gets no other.
+     */
+    SourceEvent.@Nullable SnapshotBound snapshotBound() {
+        int mark = isOfFullSnapshot() ? source.find(SNAPSHOT) : JsonMembers.ABSENT;
+        byte letter = letterOf(source, mark);
+        boolean isStart = letter == 'f' && source.json(mark).startsWith("\"first_");
+        return isStart || letter == 'l' ? new SourceEvent.SnapshotBound(!isStart) : null;
+    }
+
+    /** The table's name in the source, if an envelope tells it. */
+    Optional<String> tableName() {
+        if (!hasSource || source.kind(source.find(TABLE)) != JsonKind.STRING) {
+            return Optional.empty();
+        }
+        JsonText text = new JsonText();
+        var _ = text.read(source.bytes(), source.start(source.find(TABLE)), source.end(source.find(TABLE)));
+        return Optional.of(new String(text.source, text.from, text.length, StandardCharsets.UTF_8));
+    }
+
+    /** Whether the message has a sign that only Debezium's have. Flat JSON without a schema may have none. */
+    boolean isSurelyDebezium() {
+        if (!isFlat) {
+            return hasSource
+                    || top.names().stream().allMatch(name -> name.matches("op|before|after|ts_[mun]s|transaction"));
+        }
+        return (row != null
+                && (top.find(FLAT_DELETED) != JsonMembers.ABSENT || top.find(FLAT_OP) != JsonMembers.ABSENT))
+                || (rowSchema != null && keySchema != null && rowSchema.name().matches("(.*\\.)?Value")
+                        && keySchema.name().matches("(.*\\.)?Key"));
+    }
+}

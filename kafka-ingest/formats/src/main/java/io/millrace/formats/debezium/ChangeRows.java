@@ -1,0 +1,205 @@
+package io.millrace.formats.debezium;
+
+import io.millrace.formats.debezium.ChangeReader.Operation;
+import io.millrace.formats.input.BlockBuilder;
+import io.millrace.values.column.Append;
+import io.millrace.values.column.ArrayColumnBuilder;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.JsonKind;
+import io.millrace.values.text.ParseFailure;
+import io.millrace.values.type.Schema;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Appends the rows of the present change (step 4). Owned by one thread. */
+final class ChangeRows {
+    private static final String OLD_KEY = "__debezium.oldkey";
+    private static final String NEW_KEY = "__debezium.newkey";
+
+    /** A value that its column cannot take. */
+    static final class UnfitValueException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+        final String column;
+        final UserException error;
+
+        UnfitValueException(String column, UserException error) {
+            super(error.getMessage(), error, false, false);
+            this.column = column;
+            this.error = error;
+        }
+    }
+
+    private final ChangeReader change;
+    private final Placeholders placeholders;
+    private final ConnectReader oldKeys;
+    /** Of a mirror with a key: its deletes are markers, and placeholders are looked up. */
+    private final boolean hasLookup;
+    private final int versionAt;
+    private final int deletedAt;
+    private final int operationAt;
+    private final int omittedAt;
+    private final byte[] scratch = new byte[ChangePosition.VERSION_BYTES];
+    private final List<String> omitted = new ArrayList<>();
+
+    ChangeRows(ChangeReader change, Schema columns, boolean isKeyedMirror, Placeholders placeholders,
+            FormatSettings settings) {
+        this.change = change;
+        this.placeholders = placeholders;
+        this.oldKeys = new ConnectReader(new JsonMembers(), settings);
+        this.versionAt = columns.indexOf(ChangeColumns.VERSION);
+        this.deletedAt = columns.indexOf(ChangeColumns.DELETED);
+        this.operationAt = columns.indexOf(ChangeColumns.OPERATION);
+        this.omittedAt = columns.indexOf(ChangeColumns.OMITTED);
+        this.hasLookup = isKeyedMirror;
+        if (isKeyedMirror && (versionAt < 0 || deletedAt < 0 || omittedAt < 0)) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "The Kafka table of a mirror needs the columns "
+                    + List.of(ChangeColumns.VERSION, ChangeColumns.DELETED, ChangeColumns.OMITTED));
+        }
+    }
+
+    /** Returns the number of rows. */
+    int append(KafkaMessage message, Binding binding) {
+        omitted.clear();
+        if (change.operation() == Operation.DELETE) {
+            appendDelete(message, binding);
+            return 1;
+        }
+        boolean hasMoved = hasLookup && change.operation() == Operation.CREATE && hasPlaceholder(binding)
+                && appendOldKey(message, binding);
+        for (Binding.Source source : binding.sources) {
+            MessageFields.MessageField field = source.field;
+            JsonMembers holder = field == null ? null : field.holder(change);
+            if (field != null && holder != null && isPlaceholder(source, holder, field.member())) {
+                omit(source);
+            } else {
+                put(source, holder, field == null ? JsonMembers.ABSENT : field.member());
+            }
+        }
+        endRow(change.operation(), binding.target);
+        return hasMoved ? 2 : 1;
+    }
+
+    private static void put(Binding.Source source, @Nullable JsonMembers holder, int member) {
+        try {
+            if (holder == null) {
+                source.putAbsent();
+            } else {
+                source.put(holder, member);
+            }
+        } catch (UserException e) {
+            throw new UnfitValueException(source.column.name(), e);
+        }
+    }
+
+    /** A snapshot reads whole rows, so there such a text is the source's own. */
+    private boolean isPlaceholder(Binding.Source source, JsonMembers holder, int member) {
+        return placeholders.isAt(holder, member) && change.operation() != Operation.SNAPSHOT && !source.isKey;
+    }
+
+    private boolean hasPlaceholder(Binding binding) {
+        for (Binding.Source source : binding.sources) {
+            JsonMembers holder = source.field == null ? null : source.field.holder(change);
+            if (source.field != null && holder != null && isPlaceholder(source, holder, source.field.member())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void omit(Binding.Source source) {
+        if (!hasLookup) {
+            throw new UserException(ErrorCode.INCORRECT_DATA, "The change has a placeholder for column "
+                    + source.column.name() + ", and this table cannot look up the value."
+                    + " Give the source table REPLICA IDENTITY FULL");
+        }
+        omitted.add(source.column.name());
+        source.builder.appendDefault();
+    }
+
+    /** The marker of a row that gets another key keeps its values, since the new row may lack them. */
+    private void appendDelete(KafkaMessage message, Binding binding) {
+        if (deletedAt < 0 && operationAt < 0) {
+            throw new UserException(ErrorCode.INCORRECT_DATA, "A delete needs the column " + ChangeColumns.DELETED
+                    + " UInt8 or " + ChangeColumns.OPERATION + " String, which the table does not have");
+        }
+        boolean keepsValues = hasLookup && message.header(NEW_KEY) != null;
+        for (Binding.Source source : binding.sources) {
+            MessageFields.MessageField field = source.keyField != null ? source.keyField : source.field;
+            JsonMembers holder = field == null ? null : field.holder(change);
+            if (hasLookup && source.isKey) {
+                requireKey(source, field);
+            }
+            if (field != null && holder != null && (source.isKey || (!hasLookup
+                    && holder.kind(field.member()) != JsonKind.NULL && !placeholders.isAt(holder, field.member())))) {
+                put(source, holder, field.member());
+            } else if (keepsValues) {
+                omit(source);
+            } else {
+                source.builder.appendDefault();
+            }
+        }
+        endRow(Operation.DELETE, binding.target);
+    }
+
+    /** Where a key is sent, the other fields of a deleted row may be zeros. */
+    private void requireKey(Binding.Source source, MessageFields.@Nullable MessageField field) {
+        if (field == null || field.holder(change) == null || (change.key() != null && !field.isInKey())) {
+            throw new UserException(ErrorCode.INCORRECT_DATA,
+                    "The delete does not have column " + source.column.name() + " of the table's key");
+        }
+    }
+
+    /** A row that names the key that this one had, if a header tells it. */
+    private boolean appendOldKey(KafkaMessage message, Binding binding) {
+        byte[] header = message.header(OLD_KEY);
+        try {
+            if (header == null || !oldKeys.readJson(header, 0, header.length)) {
+                return false;
+            }
+        } catch (ParseFailure e) {
+            throw e.with("(while reading the header " + OLD_KEY + ")").toUser();
+        }
+        JsonMembers oldKey = oldKeys.members();
+        omitted.add(ChangeColumns.MOVES_TO_NEXT);
+        for (Binding.Source source : binding.sources) {
+            int member = source.keyField == null ? JsonMembers.ABSENT : oldKey.names().indexOf(source.keyField.name());
+            if (!source.isKey) {
+                source.builder.appendDefault();
+            } else if (member == JsonMembers.ABSENT) {
+                throw new UserException(ErrorCode.INCORRECT_DATA,
+                        "The header " + OLD_KEY + " does not have column " + source.column.name());
+            } else {
+                put(source, oldKey, member);
+            }
+        }
+        endRow(Operation.DELETE, binding.target);
+        return true;
+    }
+
+    private void endRow(Operation operation, BlockBuilder target) {
+        if (versionAt >= 0) {
+            change.position().writeVersion(scratch);
+            Append.bytes(target.column(versionAt), scratch, 0, scratch.length);
+        }
+        if (deletedAt >= 0) {
+            Append.bits(target.column(deletedAt), operation == Operation.DELETE ? 1 : 0);
+        }
+        if (operationAt >= 0) {
+            scratch[0] = operation.letter;
+            Append.bytes(target.column(operationAt), scratch, 0, 1);
+        }
+        if (omittedAt >= 0) {
+            ArrayColumnBuilder names = (ArrayColumnBuilder) target.column(omittedAt);
+            for (int i = 0; i < omitted.size(); i++) {
+                byte[] name = omitted.get(i).getBytes(StandardCharsets.UTF_8);
+                Append.bytes(names.elements(), name, 0, name.length);
+            }
+            names.endRow();
+        }
+        omitted.clear();
+    }
+}

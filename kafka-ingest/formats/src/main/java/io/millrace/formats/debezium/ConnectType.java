@@ -1,0 +1,136 @@
+package io.millrace.formats.debezium;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.BoolType;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.time.DateTimeType;
+import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeOfDayType;
+import java.time.ZoneId;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How Kafka Connect and Debezium send the values of a field.
+ *
+ * @param precision digits of a decimal; 0 if they are not stated
+ * @param scale     digits after the point of a decimal, or of a second
+ * @param element   of an array
+ */
+record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType element) {
+    static final int MAX_DIGITS = 76;
+    static final DataType WITHOUT_SCALE = new DecimalType(MAX_DIGITS, 30);
+    private static final ZoneId UTC = ZoneId.of("UTC");
+    private static final int LONG_DIGITS = 19;
+
+    enum Kind {
+        BOOLEAN, INT8, INT16, INT32, INT64, FLOAT32, FLOAT64, UUID, BYTES, ARRAY,
+        /** Also structs and maps, which stay JSON. */
+        TEXT,
+        /** Base64 of its digits. */
+        DECIMAL,
+        /** An object with a scale and such digits. */
+        VARIABLE_DECIMAL,
+        /** Days, or ticks of the scale. Each may also be ISO text. */
+        DATE, TIMESTAMP, TIME, DURATION
+    }
+
+    static ConnectType of(Kind kind) {
+        return ticks(kind, 0);
+    }
+
+    private static ConnectType ticks(Kind kind, int scale) {
+        return new ConnectType(kind, 0, scale, null);
+    }
+
+    /** @param schema one node, as Connect's JSON converter writes it */
+    static ConnectType declaredBy(JsonNode schema) {
+        JsonNode parameters = schema.path("parameters");
+        return switch (schema.path("name")
+                .asText()
+                .replaceFirst("^(io\\.debezium\\.(time|data)|org\\.apache\\.kafka\\.connect\\.data)\\.", "+")) {
+            case "+Decimal" -> new ConnectType(Kind.DECIMAL, parameters.path("connect.decimal.precision").asInt(),
+                    parameters.path("scale").asInt(), null);
+            case "+VariableScaleDecimal" -> of(Kind.VARIABLE_DECIMAL);
+            case "+Uuid" -> of(Kind.UUID);
+            case "+Date", "+IsoDate" -> of(Kind.DATE);
+            case "+Timestamp" -> ticks(Kind.TIMESTAMP, 3);
+            case "+MicroTimestamp", "+ZonedTimestamp", "+IsoTimestamp" -> ticks(Kind.TIMESTAMP, 6);
+            case "+NanoTimestamp" -> ticks(Kind.TIMESTAMP, 9);
+            case "+Time" -> ticks(Kind.TIME, 3);
+            case "+MicroTime", "+IsoTime" -> ticks(Kind.TIME, 6);
+            case "+NanoTime" -> ticks(Kind.TIME, 9);
+            case "+MicroDuration" -> ticks(Kind.DURATION, 6);
+            case "+NanoDuration" -> ticks(Kind.DURATION, 9);
+            default -> plain(schema);
+        };
+    }
+
+    private static ConnectType plain(JsonNode schema) {
+        return switch (schema.path("type").asText()) {
+            case "boolean" -> of(Kind.BOOLEAN);
+            case "int8" -> of(Kind.INT8);
+            case "int16" -> of(Kind.INT16);
+            case "int32" -> of(Kind.INT32);
+            case "int64" -> of(Kind.INT64);
+            case "float", "float32" -> of(Kind.FLOAT32);
+            case "double", "float64" -> of(Kind.FLOAT64);
+            case "bytes" -> of(Kind.BYTES);
+            case "array" -> new ConnectType(Kind.ARRAY, 0, 0, declaredBy(schema.path("items")));
+            default -> of(Kind.TEXT);
+        };
+    }
+
+    /** Without a schema, a column's type says how its values are sent. */
+    static ConnectType impliedBy(DataType column) {
+        return switch (TypeTraits.plain(column)) {
+            case DecimalType decimal -> new ConnectType(Kind.DECIMAL, decimal.precision(), decimal.scale(), null);
+            case DateType _ -> of(Kind.DATE);
+            case DateTime64Type time -> ticks(Kind.TIMESTAMP, unitOf(time.precision()));
+            case DateTimeType _ -> ticks(Kind.TIMESTAMP, 3);
+            case TimeOfDayType time -> ticks(Kind.TIME, unitOf(time.scale()));
+            case ArrayType array -> new ConnectType(Kind.ARRAY, 0, 0, impliedBy(array.element()));
+            case DataType other -> of(other.isWholeNumber() ? Kind.INT64 : Kind.TEXT);
+        };
+    }
+
+    private static int unitOf(int digits) {
+        return Math.max(1, Math.ceilDiv(digits, 3)) * 3;
+    }
+
+    /** The type of a column for such values. */
+    DataType columnType() {
+        return switch (kind) {
+            case BOOLEAN -> BoolType.BOOL;
+            case INT8 -> NumberType.INT8;
+            case INT16 -> NumberType.INT16;
+            case INT32 -> NumberType.INT32;
+            case INT64 -> NumberType.INT64;
+            case FLOAT32 -> NumberType.FLOAT32;
+            case FLOAT64 -> NumberType.FLOAT64;
+            case UUID -> DataTypes.parse("UUID");
+            case BYTES, TEXT -> StringType.STRING;
+            case ARRAY -> new ArrayType(TypeTraits.asNullable(Objects.requireNonNull(element).columnType()));
+            case DECIMAL -> decimal();
+            case VARIABLE_DECIMAL -> WITHOUT_SCALE;
+            case DATE -> DateType.DATE32;
+            case TIMESTAMP -> new DateTime64Type(scale, UTC);
+            case TIME -> TimeOfDayType.time64(scale);
+            case DURATION -> new DecimalType(LONG_DIGITS, scale);
+        };
+    }
+
+    /** PostgreSQL's scale may be negative, or above the precision. */
+    private DataType decimal() {
+        long digits = precision <= 0 ? Math.max(MAX_DIGITS, scale)
+                : Math.max((long) precision - Math.min(scale, 0), scale);
+        return digits > MAX_DIGITS ? StringType.STRING : new DecimalType((int) digits, Math.max(scale, 0));
+    }
+}

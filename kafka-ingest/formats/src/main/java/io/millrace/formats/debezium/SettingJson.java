@@ -1,0 +1,44 @@
+package io.millrace.formats.debezium;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.MutableConfigOverride;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+
+/** Records as the JSON text of a table's setting. Pure. */
+public final class SettingJson {
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .withConfigOverride(long.class, SettingJson::leaveOutDefault)
+            .withConfigOverride(boolean.class, SettingJson::leaveOutDefault)
+            .defaultPropertyInclusion(
+                    JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
+            .build();
+
+    private SettingJson() {}
+
+    private static void leaveOutDefault(MutableConfigOverride type) {
+        type.setIncludeAsProperty(
+                JsonInclude.Value.construct(JsonInclude.Include.NON_DEFAULT, JsonInclude.Include.ALWAYS));
+    }
+
+    public static String text(Record value) {
+        return JSON.valueToTree(value).toString();
+    }
+
+    /** @throws UserException BAD_ARGUMENTS (36) */
+    public static <T extends Record> T parse(String setting, String text, Class<T> type) {
+        try {
+            T value = JSON.readValue(text, type);
+            if (value != null) {
+                return value;
+            }
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, setting + " is null");
+        } catch (JsonProcessingException e) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    setting + " is written by Millrace, and cannot be read: " + e.getOriginalMessage(), e);
+        }
+    }
+}

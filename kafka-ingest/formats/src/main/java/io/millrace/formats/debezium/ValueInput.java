@@ -1,0 +1,278 @@
+package io.millrace.formats.debezium;
+
+import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.Shape;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.input.TypedInput;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.Integers;
+import io.millrace.values.text.JsonKind;
+import io.millrace.values.text.JsonScan;
+import io.millrace.values.text.JsonText;
+import io.millrace.values.text.ParseFailure;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.LowCardinalityType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.time.TimeOfDayType;
+import io.millrace.values.type.time.TimeType;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.RoundingMode;
+import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the JSON values of one field, and appends them to one column (step 4). Owned by one thread. */
+final class ValueInput {
+    private static final int LONG_DIGITS = 18;
+    /** PostgreSQL's own limit. A larger scale would only make a huge text of a small message. */
+    private static final int MAX_SCALE = 131_072;
+    private static final List<String> VARIABLE_DECIMAL = List.of("scale", "value");
+
+    private final ConnectType from;
+    private final String name;
+    private final TypedInput to;
+    private final DataType type;
+    private final boolean isString;
+    private final JsonText text = new JsonText();
+    private final JsonMembers decimal = new JsonMembers(VARIABLE_DECIMAL, Map.of());
+    private @Nullable ValueInput element;
+
+    ValueInput(ConnectType from, Field column, FormatSettings settings, ColumnBuilder target) {
+        this(from, column.name(), new TypedInput(column.name(), column.type(), settings, target));
+    }
+
+    private ValueInput(ConnectType from, String name, TypedInput to) {
+        this.from = from;
+        this.name = name;
+        this.to = to;
+        this.type = TypeTraits.plain(to.type());
+        this.isString = TypeTraits.withoutNullable(to.type()) == StringType.STRING
+                && !(to.type() instanceof LowCardinalityType);
+    }
+
+    /** @throws UserException the column cannot hold the value, or it is not what its type says */
+    void put(byte[] b, int p, int end) {
+        try {
+            switch (JsonKind.of(b[p])) {
+                case NULL -> putNull();
+                case BOOLEAN -> to.putBoolean(b[p] == 't');
+                case NUMBER -> putNumber(b, p, end);
+                case STRING -> putString(b, p, end);
+                case ARRAY -> putArray(b, p, end);
+                case OBJECT -> putObject(b, p, end);
+            }
+        } catch (ParseFailure | DateTimeException | ArithmeticException | IllegalArgumentException e) {
+            throw new UserException(ErrorCode.CANNOT_PARSE_TEXT, "Cannot read " + ParseFailure.shown(b, p, end, 100)
+                    + " for column " + name + " of type " + to.type().text() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** An array cannot be NULL, and is empty instead. */
+    void putNull() {
+        if (type instanceof ArrayType) {
+            var _ = to.beginList();
+            to.endList();
+        } else {
+            to.putNull();
+        }
+    }
+
+    private void putText(byte[] b, int p, int length) {
+        if (isString) {
+            to.putStored(b, p, length);
+        } else {
+            to.putValidText(b, p, length);
+        }
+    }
+
+    private void putText(String value) {
+        byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
+        putText(bytes, 0, bytes.length);
+    }
+
+    private void putNumber(byte[] b, int p, int end) {
+        switch (from.kind()) {
+            case DATE, TIMESTAMP, TIME, DURATION -> putTicks(longAt(b, p, end));
+            case DECIMAL, VARIABLE_DECIMAL -> putExactly(new BigDecimal(ascii(b, p, end)));
+            case FLOAT32 -> {
+                if (type == NumberType.FLOAT64) {
+                    to.putFloat(Float.parseFloat(ascii(b, p, end))); // as the source widens it
+                } else {
+                    putText(b, p, end - p);
+                }
+            }
+            case BOOLEAN, INT8, INT16, INT32, INT64, FLOAT64, UUID, BYTES, ARRAY, TEXT -> {
+                if (type.isWholeNumber() && end - p <= LONG_DIGITS) {
+                    to.putLong(longAt(b, p, end));
+                } else {
+                    putText(b, p, end - p);
+                }
+            }
+        }
+    }
+
+    private static long longAt(byte[] b, int p, int end) {
+        boolean isNegative = b[p] == '-';
+        long value = 0;
+        for (int q = isNegative ? p + 1 : p; q < end; q++) {
+            if (!JsonScan.isDigit(b[q]) || end - p > LONG_DIGITS) {
+                return Long.parseLong(ascii(b, p, end));
+            }
+            value = value * 10 + b[q] - '0';
+        }
+        return isNegative ? -value : value;
+    }
+
+    private static String ascii(byte[] b, int p, int end) {
+        return new String(b, p, end - p, StandardCharsets.ISO_8859_1);
+    }
+
+    /** A column of whole numbers gets the number that was sent. */
+    private void putTicks(long ticks) {
+        if (type.isWholeNumber()) {
+            to.putLong(ticks);
+        } else if (from.kind() == ConnectType.Kind.DATE) {
+            to.putDay(Math.toIntExact(ticks));
+        } else if (from.kind() == ConnectType.Kind.TIMESTAMP) {
+            to.putInstant(ticks, from.scale());
+        } else if (type instanceof TimeOfDayType time && time.scale() == from.scale() && time.isWide()
+                && Math.absExact(ticks) <= time.maxTicks()) {
+            to.putStored(ticks);
+        } else {
+            to.putDecimal(ticks, from.scale());
+        }
+    }
+
+    private void putString(byte[] b, int p, int end) {
+        var _ = text.read(b, p, end);
+        byte[] bytes = text.source;
+        int start = text.from;
+        int stop = start + text.length;
+        switch (from.kind()) {
+            case BYTES -> putBytes(base64());
+            case DECIMAL -> {
+                if (isDecimalText(bytes, start, stop)) {
+                    putExactly(new BigDecimal(ascii(bytes, start, stop)));
+                } else {
+                    putDigits(base64(), from.scale());
+                }
+            }
+            case TIMESTAMP -> {
+                if (type instanceof TimeType) {
+                    int scale = Math.max(from.scale(), 6);
+                    to.putInstant(IsoTimes.ticks(bytes, start, stop, scale), scale);
+                } else {
+                    putText(bytes, start, text.length);
+                }
+            }
+            case DATE, TIME -> putText(bytes, start, text.length - (stop > start && bytes[stop - 1] == 'Z' ? 1 : 0));
+            case BOOLEAN, INT8, INT16, INT32, INT64, FLOAT32, FLOAT64, UUID, ARRAY, TEXT, VARIABLE_DECIMAL, DURATION ->
+                putText(bytes, start, text.length);
+        }
+    }
+
+    /** With decimal.handling.mode = string and no schema. Base64 has no point and no minus, and comes in fours. */
+    private static boolean isDecimalText(byte[] b, int p, int end) {
+        boolean isText = (end - p) % 4 != 0;
+        for (int q = p; q < end; q++) {
+            isText |= b[q] == '.' || b[q] == '-';
+        }
+        return isText;
+    }
+
+    private byte[] base64() {
+        return Base64.getDecoder().decode(Arrays.copyOfRange(text.source, text.from, text.from + text.length));
+    }
+
+    private void putBytes(byte[] bytes) {
+        if (bytes.length == TypeTraits.widthBytes(type) && type.shape() instanceof Shape.OfLongPair) {
+            to.putFixedBytes(bytes, 0, bytes.length);
+        } else {
+            putText(bytes, 0, bytes.length);
+        }
+    }
+
+    /** @param digits big-endian, in two's complement */
+    private void putDigits(byte[] digits, int scale) {
+        if (digits.length > 0 && digits.length <= Long.BYTES && type instanceof DecimalType column
+                && column.scale() == scale) {
+            long value = digits[0];
+            for (int i = 1; i < digits.length; i++) {
+                value = value << 8 | (digits[i] & 0xff);
+            }
+            if (column.precision() > LONG_DIGITS) {
+                to.putDecimal(digits, 0, digits.length, scale);
+                return;
+            }
+            if (value < Integers.powerOfTen(column.precision()) && value > -Integers.powerOfTen(column.precision())) {
+                to.putStored(value);
+                return;
+            }
+        }
+        putExactly(new BigDecimal(new BigInteger(digits), scale));
+    }
+
+    /** Only a column of floats may round. */
+    private void putExactly(BigDecimal value) {
+        if (value.scale() > MAX_SCALE || value.scale() < -MAX_SCALE) {
+            throw new ArithmeticException("the scale " + value.scale() + " is out of range");
+        }
+        BigDecimal stored = value;
+        if (type instanceof DecimalType || type.isWholeNumber()) {
+            if (value.stripTrailingZeros().scale() > type.scale() || (type instanceof DecimalType column
+                    && value.signum() != 0
+                    && value.precision() - value.scale() > column.precision() - column.scale())) {
+                throw new ArithmeticException(value + " has too many digits");
+            }
+            stored = value.setScale(type.scale(), RoundingMode.UNNECESSARY);
+        }
+        putText(stored.toPlainString());
+    }
+
+    private void putArray(byte[] b, int p, int end) {
+        if (!(type instanceof ArrayType array)) {
+            putText(b, p, end - p);
+            return;
+        }
+        TypedInput elements = to.beginList();
+        if (element == null) {
+            element = new ValueInput(
+                    Objects.requireNonNullElseGet(from.element(), () -> ConnectType.impliedBy(array.element())),
+                    name, elements);
+        }
+        for (int q = JsonScan.skipSpace(b, p + 1, end); b[q] != ']';) {
+            int after = JsonScan.skipField(b, q, end, JsonMembers.MAX_DEPTH);
+            element.put(b, q, after);
+            q = JsonScan.skipSpace(b, after, end);
+            q = b[q] == ',' ? JsonScan.skipSpace(b, q + 1, end) : q;
+        }
+        to.endList();
+    }
+
+    private void putObject(byte[] b, int p, int end) {
+        if (from.kind() != ConnectType.Kind.VARIABLE_DECIMAL && from.kind() != ConnectType.Kind.DECIMAL) {
+            putText(b, p, end - p);
+            return;
+        }
+        var _ = decimal.read(b, p, end);
+        int scale = decimal.find(0);
+        int digits = decimal.find(1);
+        if (decimal.kind(scale) != JsonKind.NUMBER || decimal.kind(digits) != JsonKind.STRING) {
+            throw new IllegalArgumentException("a decimal has a scale and a value");
+        }
+        var _ = text.read(b, decimal.start(digits), end);
+        putDigits(base64(), Math.toIntExact(longAt(b, decimal.start(scale), decimal.end(scale))));
+    }
+}

@@ -1,0 +1,58 @@
+package io.millrace.client.pipe;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.api.terminal.TextTable;
+import io.millrace.client.sql.ClientFailure;
+import io.millrace.client.sql.NodeSession;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Waits until a mirrored database has its tables, and reports on them.
+ *
+ * @param status     the view that lists them, as SQL
+ * @param topicCount how many topics had messages
+ */
+record MirrorArrival(String status, int topicCount, NodeSession node, PrintStream progress) {
+    private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
+
+    /** Large tables go on loading after it. */
+    void await(Duration maxWait) throws ClientFailure, InterruptedException {
+        progress.println("Waiting for " + topicCount + " tables. Ctrl-C leaves the mirror running.");
+        long startNs = System.nanoTime();
+        Duration nextReport = REPORT_INTERVAL;
+        while (true) {
+            List<JsonNode> tables = node.rows(
+                    "SELECT table, topic, state, question, answers, error, state IN ('question', 'failing') AS waits,"
+                            + " state = 'running' AND snapshot != 'running' AND lag_messages = 0 AS is_current FROM "
+                            + status + " ORDER BY table");
+            List<JsonNode> waiting = tables.stream().filter(table -> table.path("waits").asInt() == 1).toList();
+            long current = tables.stream().filter(table -> table.path("is_current").asInt() == 1).count();
+            Duration waited = Duration.ofNanos(System.nanoTime() - startNs);
+            boolean isOver = current + waiting.size() >= topicCount || waited.compareTo(maxWait) >= 0;
+            if (isOver || waited.compareTo(nextReport) >= 0) {
+                progress.println(
+                        current + " of " + topicCount + " tables are up to date after " + waited.toSeconds() + " s.");
+                nextReport = waited.plus(REPORT_INTERVAL);
+            }
+            if (isOver) {
+                waiting.forEach(this::explain);
+                if (tables.stream().allMatch(table -> table.path("state").asText().equals("failing"))) {
+                    throw new ClientFailure(
+                            "The database is created, but has no table yet. See SELECT * FROM " + status);
+                }
+                return;
+            }
+            Thread.sleep(PAUSE);
+        }
+    }
+
+    private void explain(JsonNode table) {
+        String question = table.path("question").asText();
+        progress.println(TextTable.oneLine(table.path("topic").asText() + " waits: "
+                + (question.isEmpty() ? table.path("error").asText() : question)));
+        table.path("answers").forEach(answer -> progress.println("    " + TextTable.oneLine(answer.asText())));
+    }
+}

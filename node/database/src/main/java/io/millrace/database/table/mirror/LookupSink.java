@@ -1,0 +1,77 @@
+package io.millrace.database.table.mirror;
+
+import io.millrace.ingest.block.BlockSink;
+import io.millrace.ingest.block.ErrorPolicy;
+import io.millrace.ingest.block.FlushDelay;
+import io.millrace.ingest.block.KeptMessage;
+import io.millrace.ingest.block.PoisonException;
+import io.millrace.ingest.block.PreparedInsert;
+import io.millrace.ingest.block.Rejection;
+import io.millrace.ingest.block.SourceBlock;
+import io.millrace.ingest.settings.DebeziumSettings;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Completes the blocks of a mirror before its views get them. Any thread. */
+public record LookupSink(BlockSink views, LastVersions versions) implements BlockSink {
+    
+
+    @Override
+    public Set<String> requiredColumns() {
+        return views.requiredColumns();
+    }
+
+    @Override
+    public Duration leastBlockAge() {
+        return views.leastBlockAge();
+    }
+
+    @Override
+    public FlushDelay flushDelay() {
+        return views.flushDelay();
+    }
+
+    @Override
+    public PreparedInsert prepare(SourceBlock source) {
+        OmittedValues.Completed completed = versions.complete(source.block(), source.made());
+        if (!completed.waiting().isEmpty()) { // step 3
+            throw source.trace().isOn() ? stops(completed.waiting(), source.trace().messages())
+                    : new PoisonException(waits());
+        }
+        return views.prepare(source.with(completed.rows(), completed.addedBytes()));
+    }
+
+    @Override
+    public void check(KeptMessage message, Block rows) {
+        OmittedValues.Completed completed = versions.complete(rows, _ -> {});
+        if (!completed.waiting().isEmpty()) {
+            throw stops(completed.waiting(), List.of(message));
+        }
+        views.check(message, completed.rows());
+    }
+
+    private static UserException waits() {
+        return new UserException(ErrorCode.INCORRECT_DATA,
+                "A row has got another key, and waits for the delete of its old one, which is in another topic partition");
+    }
+
+    private static PoisonException stops(BitSet waiting, List<KeptMessage> messages) {
+        Map<List<Object>, Rejection> firsts = new LinkedHashMap<>();
+        int row = 0;
+        for (KeptMessage message : messages) {
+            if (message.rowCount() > 0 && waiting.get(row)) {
+                firsts.putIfAbsent(List.of(message.topic(), message.partition()),
+                        Rejection.of(message, List.of(DebeziumSettings.VIEW), waits(), ErrorPolicy.STOP));
+            }
+            row += message.rowCount();
+        }
+        return PoisonException.stoppingAt(firsts.values());
+    }
+}

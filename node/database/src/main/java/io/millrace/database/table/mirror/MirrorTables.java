@@ -1,0 +1,83 @@
+package io.millrace.database.table.mirror;
+
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.definition.ViewSources;
+import io.millrace.formats.debezium.SettingJson;
+import io.millrace.formats.debezium.SourceHistory;
+import io.millrace.ingest.settings.DebeziumSettings;
+import io.millrace.sql.settings.Settings;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The objects of one mirrored table, in one catalog. Pure.
+ *
+ * @param target what the view writes to, and what users query
+ * @param local  what stores the rows: the target, or the table behind it
+ */
+public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target, TableEntry local) {
+    /** The Kafka table that lists the topics of a mirrored database. It reads nothing. */
+    public static final String TOPICS = "_topics";
+    /** The view of such a database whose definer creates its tables. */
+    public static final String STATUS = "_status";
+
+    public static boolean isQueue(TableEntry table) {
+        return table.kind() == TableKind.KAFKA && setting(table, DebeziumSettings.VIEW).isPresent();
+    }
+
+    /** Empty unless it is a mirror's Kafka table, and the other objects are there. They may be detached. */
+    public static Optional<MirrorTables> of(TableEntry queue, Catalog catalog) {
+        return setting(queue, DebeziumSettings.VIEW).filter(_ -> queue.kind() == TableKind.KAFKA)
+                .flatMap(name -> catalog.entry(QualifiedName.of(queue.database(), name)))
+                .filter(view -> ViewSources.of(view).equals(Optional.of(queue.name())))
+                .flatMap(view -> view.target()
+                        .flatMap(catalog::entry)
+                        .flatMap(target -> target.passesTo()
+                                .map(catalog::entry)
+                                .orElse(Optional.of(target))
+                                .map(local -> new MirrorTables(queue, view, target, local))));
+    }
+
+    /** @throws UserException UNKNOWN_TABLE (60) */
+    public static MirrorTables require(TableEntry queue, Catalog catalog) {
+        return of(queue, catalog).orElseThrow(() -> new UserException(ErrorCode.UNKNOWN_TABLE, "The view that "
+                + DebeziumSettings.VIEW + " of " + queue.name() + " names is missing, or so is its target"));
+    }
+
+    public static Stream<MirrorTables> all(Catalog catalog) {
+        return catalog.tables().flatMap(table -> of(table, catalog).stream());
+    }
+
+    /** If the table lists the topics of a mirrored database, the view {@link #STATUS} of that database. */
+    public static Optional<TableEntry> statusViewOf(TableEntry topics, Catalog catalog) {
+        return topics.kind() != TableKind.KAFKA || !topics.name().name().equals(TOPICS) ? Optional.empty()
+                : catalog.entry(QualifiedName.of(topics.database(), STATUS))
+                        .filter(view -> view.kind() == TableKind.VIEW && view.hasOwnRights());
+    }
+
+    /** Of the table's own SETTINGS. */
+    public static Optional<String> setting(TableEntry table, String name) {
+        return table.storage()
+                .settings()
+                .stream()
+                .filter(setting -> setting.name().equals(name) && setting.value() != null)
+                .reduce((_, last) -> last)
+                .map(setting -> Settings.text(Objects.requireNonNull(setting.value())))
+                .filter(text -> !text.isEmpty());
+    }
+
+    public SourceHistory history() {
+        return SettingJson.parse(DebeziumSettings.HISTORY, setting(queue, DebeziumSettings.HISTORY).orElse(""),
+                SourceHistory.class);
+    }
+
+    public boolean isSharded() {
+        return !target.uuid().equals(local.uuid());
+    }
+}

@@ -1,0 +1,131 @@
+package io.millrace.database.table.mirror;
+
+import io.millrace.formats.debezium.ChangeColumns;
+import io.millrace.values.column.Append;
+import io.millrace.values.column.ArrayColumn;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.StringColumn;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.Schema;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+
+/** The columns that the rows of one block leave out, and that block with their values. Used once, by one thread. */
+final class OmittedValues {
+    /** @param waiting the rows whose topic partitions must wait at them */
+    record Completed(Block rows, long addedBytes, BitSet waiting) {}
+
+    private final Block block;
+    private final List<String> key;
+    private final BitSet omitting = new BitSet();
+    private final Map<String, BitSet> rowsByColumn = new LinkedHashMap<>();
+    private final BitSet moving;
+
+    OmittedValues(Block block, List<String> key) {
+        this.block = block;
+        this.key = key;
+        ArrayColumn lists = (ArrayColumn) Columns.full(block.column(ChangeColumns.OMITTED));
+        StringColumn names = (StringColumn) Columns.full(lists.elements());
+        for (int row = 0; row < block.rowCount(); row++) {
+            for (int i = lists.startAt(row); i < lists.endAt(row); i++) {
+                omitting.set(row);
+                rowsByColumn.computeIfAbsent(names.stringAt(i), _ -> new BitSet()).set(row);
+            }
+        }
+        moving = Objects.requireNonNullElseGet(rowsByColumn.remove(ChangeColumns.MOVES_TO_NEXT), BitSet::new);
+    }
+
+    boolean isEmpty() {
+        return omitting.isEmpty();
+    }
+
+    /** The keys to look up. */
+    Block keys() {
+        return picked(block, key).gather(omitting.stream().toArray(), omitting.cardinality());
+    }
+
+    /** What {@link #complete} needs of their stored versions. */
+    Schema wanted() {
+        return picked(block, Stream.concat(chainColumns().stream(), rowsByColumn.keySet().stream()).toList()).schema();
+    }
+
+    private List<String> chainColumns() {
+        return Stream.concat(key.stream(), Stream.of(ChangeColumns.VERSION, ChangeColumns.DELETED)).toList();
+    }
+
+    private static Block picked(Block rows, List<String> names) {
+        return new Block(new Schema(names.stream().map(rows.schema()::field).toList()),
+                names.stream().map(name -> Columns.full(rows.column(name))).toList(), rows.rowCount());
+    }
+
+    /** @param made is told how many bytes it is about to add, and throws if that is too much */
+    Completed complete(List<Block> stored, LongConsumer made) {
+        Block all = Columns.concat(Stream.concat(stored.stream(), Stream.of(picked(block, wanted().names()))).toList());
+        int first = all.rowCount() - block.rowCount();
+        VersionChains chains = new VersionChains(picked(all, chainColumns()), first, shifted(omitting, first),
+                shifted(moving, first));
+        int[] completed = chains.completed();
+        List<Column> columns = new ArrayList<>(block.columns());
+        long addedBytes = 0;
+        for (Map.Entry<String, BitSet> omitted : rowsByColumn.entrySet()) {
+            Column values = all.column(omitted.getKey());
+            int[] origins = ColumnShapes.sequence(all.rowCount());
+            for (int row : completed) {
+                if (omitted.getValue().get(row - first)) {
+                    origins[row] = origins[chains.source(row)];
+                    addedBytes += values.slice(origins[row], origins[row] + 1).sizeBytes();
+                }
+            }
+            made.accept(addedBytes);
+            columns.set(block.schema().indexOf(omitted.getKey()),
+                    values.gather(Arrays.copyOfRange(origins, first, origins.length), block.rowCount()));
+        }
+        BitSet waiting = replaceFacts(columns, chains, first);
+        return new Completed(new Block(block.schema(), columns, block.rowCount()), addedBytes, waiting);
+    }
+
+    private static BitSet shifted(BitSet rows, int by) {
+        BitSet shifted = new BitSet();
+        rows.stream().forEach(row -> shifted.set(row + by));
+        return shifted;
+    }
+
+    /** Returns the waiting rows. */
+    private BitSet replaceFacts(List<Column> columns, VersionChains chains, int first) {
+        ColumnBuilder versions = builderOf(ChangeColumns.VERSION);
+        ColumnBuilder deleted = builderOf(ChangeColumns.DELETED);
+        ColumnBuilder omitted = builderOf(ChangeColumns.OMITTED);
+        Column lists = block.column(ChangeColumns.OMITTED);
+        BitSet waiting = new BitSet();
+        for (int row = 0; row < block.rowCount(); row++) {
+            byte[] version = chains.version(first + row);
+            Append.bytes(versions, version, 0, version.length);
+            Append.bits(deleted, chains.isDeleted(first + row) ? 1 : 0);
+            VersionChains.Fate fate = chains.fate(first + row);
+            waiting.set(row, fate == VersionChains.Fate.WAITING);
+            if (fate == VersionChains.Fate.LOST || fate == VersionChains.Fate.WAITING) {
+                omitted.appendFrom(lists, row);
+            } else {
+                omitted.appendDefault();
+            }
+        }
+        columns.set(block.schema().indexOf(ChangeColumns.VERSION), versions.build());
+        columns.set(block.schema().indexOf(ChangeColumns.DELETED), deleted.build());
+        columns.set(block.schema().indexOf(ChangeColumns.OMITTED), omitted.build());
+        return waiting;
+    }
+
+    private ColumnBuilder builderOf(String name) {
+        return block.schema().field(name).type().newBuilder(block.rowCount());
+    }
+}

@@ -1,0 +1,213 @@
+package io.millrace.database.table.mirror;
+
+import io.millrace.formats.debezium.ChangePosition;
+import io.millrace.values.column.Cells;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.FixedBytesColumn;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.RowComparator;
+import io.millrace.values.type.RowSort;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.stream.IntStream;
+
+/** Finds for each change of a block the version whose values it has left out (step 2). Used once, by one thread. */
+final class VersionChains {
+    private static final int NONE = -1;
+
+    /** What a row of the block becomes. */
+    enum Fate {
+        /** It omits nothing. */
+        WHOLE,
+        /** It takes its omitted columns from its {@link #source}. */
+        COMPLETED,
+        /** It is a delete marker, and gets no values. */
+        MARKER,
+        /** The table has it already, or something later. */
+        NO_CHANGE,
+        /** No version has its values. */
+        LOST,
+        /** The delete of its old key has not arrived. */
+        WAITING
+    }
+
+    private final int storedCount;
+    private final FixedBytesColumn versions;
+    private final Column deleted;
+    private final BitSet omitting;
+    private final BitSet moving;
+    /** For each row, its neighbours among those of its key. */
+    private final int[] before;
+    private final int[] after;
+    /** The rows of which a later version is stored. */
+    private final BitSet shadowed = new BitSet();
+    private final Fate[] fates;
+    private final int[] sources;
+    private final int[] completedInOrder;
+    private int completedCount;
+
+    /**
+     * @param rows     the stored versions and then the block: the key's columns, the version, and whether it is deleted
+     * @param omitting the rows that leave out columns
+     * @param moving   the markers whose values go to the next row
+     */
+    VersionChains(Block rows, int storedCount, BitSet omitting, BitSet moving) {
+        int keyCount = rows.columns().size() - 2;
+        this.storedCount = storedCount;
+        this.versions = (FixedBytesColumn) rows.column(keyCount);
+        this.deleted = rows.column(keyCount + 1);
+        this.omitting = omitting;
+        this.moving = moving;
+        this.before = new int[rows.rowCount()];
+        this.sources = new int[rows.rowCount()];
+        this.after = new int[rows.rowCount()];
+        Arrays.fill(after, NONE);
+        this.completedInOrder = new int[omitting.cardinality()];
+        this.fates = new Fate[rows.rowCount()];
+        Arrays.fill(fates, Fate.WHOLE);
+        link(IntStream.range(0, keyCount)
+                .mapToObj(i -> RowComparator.of(rows.schema().field(i).type(), rows.column(i), rows.column(i)))
+                .toArray(RowComparator[]::new));
+        int[] open = omitting.stream().filter(row -> row == 0 || !moving.get(row - 1)).toArray();
+        for (int i : RowSort.sort(open.length, (left, right) -> compareVersions(open[left], open[right]))) {
+            decide(open[i]);
+        }
+    }
+
+    private void link(RowComparator[] keys) {
+        RowComparator byKey = (left, right) -> {
+            int order = 0;
+            for (int i = 0; order == 0 && i < keys.length; i++) {
+                order = keys[i].compare(left, right);
+            }
+            return order;
+        };
+        int[] sorted = RowSort.sort(before.length, (left, right) -> {
+            int order = byKey.compare(left, right);
+            return order != 0 ? order : compareVersions(left, right);
+        });
+        for (int i = sorted.length - 1; i >= 0; i--) {
+            int row = sorted[i];
+            before[row] = i > 0 && byKey.compare(sorted[i - 1], row) == 0 ? sorted[i - 1] : NONE;
+            if (before[row] != NONE) {
+                after[before[row]] = row;
+                shadowed.set(before[row], row < storedCount || shadowed.get(row));
+            }
+        }
+    }
+
+    /** The offset of a moving marker is of another topic partition, so it comes after the delete whatever that is. */
+    private int compareVersions(int left, int right) {
+        for (int word = ChangePosition.TIME_WORD; word > ChangePosition.OFFSET_WORD; word--) {
+            int order = Long.compare(versions.wordAt(left, word), versions.wordAt(right, word));
+            if (order != 0) {
+                return order;
+            }
+        }
+        int order = Long.compare(offsetOf(left), offsetOf(right));
+        return order != 0 ? order : Integer.compare(left, right);
+    }
+
+    private long offsetOf(int row) {
+        return moving.get(row) ? Long.MAX_VALUE : versions.wordAt(row, ChangePosition.OFFSET_WORD);
+    }
+
+    private ChangePosition positionOf(int row) {
+        return ChangePosition.of(versions, row);
+    }
+
+    /** The last version before a row, or {@link #NONE}. */
+    private int last(int row) {
+        int last = before[row];
+        while (last != NONE && (fates[last] == Fate.NO_CHANGE || moving.get(last))) {
+            last = before[last];
+        }
+        before[row] = last; // a long run of such rows is passed only once
+        return last;
+    }
+
+    /** Whether it is read again, or a restarted connector sends it again. The values of its last version may be later ones then. */
+    private boolean isApplied(int row) {
+        int last = last(row);
+        if (last == NONE || fates[last] == Fate.LOST || fates[last] == Fate.WAITING) {
+            return shadowed.get(row);
+        }
+        // Several changes of a transaction may share a place, so an update there is applied again.
+        boolean isLike = isDeleted(row) ? isDeleted(last) : row > 0 && moving.get(row - 1) && !isDeleted(last);
+        return shadowed.get(row) || positionOf(row).isEarlierInLog(positionOf(last))
+                || (isLike && positionOf(row).isSameInLog(positionOf(last)));
+    }
+
+    private void decide(int row) {
+        int last = last(row);
+        if (moving.get(row)) {
+            decideMove(row);
+        } else if (isApplied(row)) {
+            fates[row] = Fate.NO_CHANGE;
+        } else if (last != NONE && !isDeleted(last) && hasValues(last)) {
+            complete(row, last);
+        } else {
+            fates[row] = isDeleted(row) ? Fate.MARKER : Fate.LOST;
+        }
+    }
+
+    /** @param oldKey only names the key whose marker has the values for the next row */
+    private void decideMove(int oldKey) {
+        int row = oldKey + 1;
+        ChangePosition at = positionOf(row);
+        boolean hasPassed = shadowed.get(oldKey) && at.place() == 0;
+        int source = NONE;
+        int last = last(oldKey);
+        for (int each = last != NONE ? last : after[oldKey]; each != NONE && source == NONE; each = after[each]) {
+            boolean isDecided = !moving.get(each) && fates[each] != Fate.NO_CHANGE
+                    && (fates[each] != Fate.WHOLE || !omitting.get(each));
+            boolean isDelete = isDecided && isDeleted(each) && at.hasPlaceOf(positionOf(each))
+                    && (at.place() > 0 || each == last);
+            source = isDelete && hasValues(each) ? each : NONE;
+            hasPassed |= isDelete || (isDecided && at.isEarlierInLog(positionOf(each)));
+        }
+        if (isApplied(row)) {
+            fates[row] = Fate.NO_CHANGE;
+        } else if (source != NONE) {
+            complete(row, source);
+        } else {
+            fates[row] = hasPassed ? Fate.LOST : Fate.WAITING;
+        }
+        fates[oldKey] = fates[row] == Fate.WAITING ? Fate.WAITING : Fate.NO_CHANGE;
+    }
+
+    private void complete(int row, int source) {
+        fates[row] = Fate.COMPLETED;
+        sources[row] = source;
+        completedInOrder[completedCount++] = row;
+    }
+
+    private boolean hasValues(int row) {
+        return omitting.get(row) ? fates[row] == Fate.COMPLETED
+                : !isDeleted(row) || (versions.wordAt(row, ChangePosition.SOURCE_TIME_WORD) & 1) == 1;
+    }
+
+    boolean isDeleted(int row) {
+        return fates[row] == Fate.NO_CHANGE || Cells.integer(deleted, row, false) != 0;
+    }
+
+    Fate fate(int row) {
+        return fates[row];
+    }
+
+    /** Each after its source. */
+    int[] completed() {
+        return Arrays.copyOf(completedInOrder, completedCount);
+    }
+
+    int source(int row) {
+        return sources[row];
+    }
+
+    /** Little-endian. That of a completed marker says that it has values. */
+    byte[] version(int row) {
+        byte[] version = fates[row] == Fate.NO_CHANGE ? new byte[versions.width()] : versions.copyBytesAt(row);
+        version[0] = (byte) (version[0] | (fates[row] == Fate.COMPLETED && isDeleted(row) ? 1 : 0));
+        return version;
+    }
+}

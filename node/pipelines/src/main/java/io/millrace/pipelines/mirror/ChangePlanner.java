@@ -1,0 +1,198 @@
+package io.millrace.pipelines.mirror;
+
+import io.millrace.database.table.mirror.MirrorTables;
+import io.millrace.formats.debezium.ChangeColumns;
+import io.millrace.formats.debezium.ChangePosition;
+import io.millrace.formats.debezium.SourceEvent;
+import io.millrace.formats.debezium.SourceHistory;
+import io.millrace.formats.debezium.SourceLayout;
+import io.millrace.formats.debezium.SourceLayout.SourceColumn;
+import io.millrace.pipelines.mirror.Answer.Kind;
+import io.millrace.pipelines.mirror.TablePlan.PlannedColumn;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Decides how the columns of a mirror follow its source (step 2). Pure.
+ *
+ * @param columns of the Kafka table, without those of the format. The user may have left some out, or chosen their types
+ * @param at      of the message that waits
+ */
+record ChangePlanner(MirrorSettings now, Map<String, DataType> columns, ChangePosition at) {
+    static ChangePlanner of(MirrorTables mirror, ChangePosition at) {
+        Map<String, DataType> columns = new LinkedHashMap<>();
+        mirror.queue()
+                .columns()
+                .stream()
+                .filter(column -> !ChangeColumns.includes(column.name()))
+                .forEach(column -> columns.put(column.name(), column.declaredType()));
+        return new ChangePlanner(MirrorSettings.of(mirror), columns, at);
+    }
+
+    /** With a plan, or with a question. */
+    MirrorSettings after(SourceEvent.UnfitValue event) {
+        String name = event.column();
+        DataType type = Objects.requireNonNull(columns.get(name));
+        Optional<Answer> answer = now.state()
+                .answers()
+                .stream()
+                .filter(each -> each.kind() == Kind.RETYPE && each.column().equals(name))
+                .findFirst();
+        if (answer.isEmpty()) {
+            boolean isKey = now.history().key().contains(name);
+            Stream<DataType> wider = Stream.of(type, ColumnTypes.textFor(type))
+                    .map(each -> isKey ? each : TypeTraits.asNullable(each));
+            return now.with(now.state()
+                    .asking(new Question("A value of the source does not fit column " + name + " of type " + type.text()
+                            + ". The error of the Kafka table shows it. Which type does the column get? You can also name another.",
+                            Stream.concat(wider.filter(each -> !each.equals(type)), Stream.of(type))
+                                    .limit(2)
+                                    .map(each -> new Answer(Kind.RETYPE, name, each.text()))
+                                    .toList())));
+        }
+        List<PlannedColumn> planned = columns.entrySet()
+                .stream()
+                .map(column -> new PlannedColumn(column.getKey(), column.getValue().text(), column.getKey(), false,
+                        null))
+                .toList();
+        TablePlan plan = new TablePlan(now.nextPlan(), "", planned, List.of()).with(answer.get());
+        return now.with(now.state().withPlan(plan).logging(at.timeMs(), summaryOf(plan, now.history().key())));
+    }
+
+    /** With a plan, with a question, or only with the new layout. */
+    MirrorSettings after(SourceEvent.NewLayout event) {
+        for (String name : event.layout().names()) {
+            if (ChangeColumns.includes(name)) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS, "The source has a column " + name
+                        + ", whose name a mirror needs. Leave it out with the connector's column.exclude.list");
+            }
+        }
+        ColumnQuestions questions = new ColumnQuestions(now.history(), event, now.state().answers());
+        Optional<Question> open = questions.first();
+        if (open.isPresent()) {
+            return now.with(now.state().asking(open.get()));
+        }
+        Map<String, String> origins = questions.origins();
+        List<String> key = questions.key();
+        List<PlannedColumn> planned = new ArrayList<>();
+        event.layout()
+                .columns()
+                .forEach(column -> planned(column, origins.getOrDefault(column.name(), ""), key.contains(column.name()),
+                        questions)
+                        .ifPresent(planned::add));
+        SourceLayout old = now.history().layout();
+        // Those that the user has declared ahead of the source.
+        columns.forEach((name, type) -> {
+            if (old.column(name).isEmpty() && event.layout().column(name).isEmpty()) {
+                planned.add(new PlannedColumn(name, type.text(), name, false, null));
+            }
+        });
+        boolean deletes = now.state().answers().stream().anyMatch(answer -> answer.kind() == Kind.DELETE_ROWS);
+        TablePlan plan = new TablePlan(now.nextPlan(), deletes ? at.rowsBefore() : "", planned, columns.keySet()
+                .stream()
+                .filter(name -> planned.stream().noneMatch(column -> column.origin().equals(name)))
+                .toList());
+        SourceHistory history = now.history().after(changeOf(plan, origins), event.layout(), key);
+        String summary = summaryOf(plan, key);
+        return new MirrorSettings(history, summary.isEmpty() ? now.state().withoutQuestion()
+                : now.state().withPlan(plan).logging(at.timeMs(), summary));
+    }
+
+    /** Empty for a column that the user has left out. */
+    private Optional<PlannedColumn> planned(SourceColumn column, String origin, boolean isKey,
+            ColumnQuestions questions) {
+        String name = column.name();
+        boolean isDeclaredAhead = origin.isEmpty() && columns.containsKey(name)
+                && now.history().layout().column(name).isEmpty();
+        DataType stored = columns.get(origin);
+        if (stored == null && !origin.isEmpty() && !isKey) {
+            return Optional.empty();
+        }
+        if (stored == null) {
+            return Optional
+                    .of(added(column, isDeclaredAhead ? Objects.requireNonNull(columns.get(name)) : column.parsedType(),
+                            isKey, questions));
+        }
+        DataType type = questions.answer(name, Kind.RETYPE)
+                .map(answer -> DataTypes.parse(answer.value()))
+                .orElseGet(() -> widened(stored, now.history().layout().column(origin).orElseThrow(), column,
+                        questions.event()));
+        DataType kept = !isKey ? type : type.equals(stored) && !type.isNullable() ? type : ColumnTypes.ofKey(type);
+        return Optional.of(new PlannedColumn(name, kept.text(), origin, !kept.equals(stored), null));
+    }
+
+    private DataType widened(DataType stored, SourceColumn old, SourceColumn column, SourceEvent.NewLayout event) {
+        DataType arriving = column.parsedType();
+        if (!event.layout().isDeclared()) {
+            return stored;
+        }
+        boolean isSame = TypeTraits.plain(old.parsedType()).equals(TypeTraits.plain(arriving));
+        DataType type = isSame ? stored : ColumnTypes.common(stored, arriving);
+        return stored.isNullable() || (arriving.isNullable() && !old.parsedType().isNullable())
+                ? TypeTraits.asNullable(type)
+                : type;
+    }
+
+    private static PlannedColumn added(SourceColumn column, DataType declared, boolean isKey,
+            ColumnQuestions questions) {
+        Optional<Answer> answer = questions.answer(column.name(), Kind.FILL, Kind.FILL_WITH_NULL, Kind.DELETE_ROWS);
+        Optional<String> value = answer.isPresent() ? answer.filter(each -> each.kind() == Kind.FILL).map(Answer::value)
+                : Optional.ofNullable(questions.event().defaults().get(column.name())).map(SourceEvent.Default::text);
+        DataType type = ColumnTypes.known(declared);
+        return new PlannedColumn(column.name(),
+                (isKey ? ColumnTypes.ofKey(type) : value.isEmpty() ? TypeTraits.asNullable(type) : type).text(), "",
+                false,
+                value.orElse(null));
+    }
+
+    private SourceHistory.SchemaChange changeOf(TablePlan plan, Map<String, String> origins) {
+        Map<String, String> renamed = new HashMap<>();
+        now.history().layout().names().forEach(name -> renamed.put(name, ""));
+        origins.forEach((name, old) -> renamed.put(old, name));
+        renamed.entrySet().removeIf(entry -> entry.getKey().equals(entry.getValue()));
+        Map<String, String> defaults = new HashMap<>();
+        plan.columns()
+                .forEach(column -> Optional.ofNullable(column.defaultText())
+                        .ifPresent(text -> defaults.put(column.name(), text)));
+        return new SourceHistory.SchemaChange(at, now.history().layout().hash(), renamed, defaults);
+    }
+
+    /** Empty if the plan changes nothing. */
+    private String summaryOf(TablePlan plan, List<String> key) {
+        List<String> parts = new ArrayList<>();
+        plan.dropped().forEach(name -> parts.add("dropped " + name));
+        for (PlannedColumn column : plan.columns()) {
+            if (column.origin().isEmpty()) {
+                parts.add("added " + column.name() + " " + column.type()
+                        + (column.defaultText() == null ? ""
+                                : " with " + SqlText.string(column.defaultText()) + " in older rows"));
+            } else if (!column.origin().equals(column.name())) {
+                parts.add("renamed " + column.origin() + " to " + column.name());
+            }
+            if (column.isRetyped()) {
+                parts.add("converted " + column.name() + " to " + column.type());
+            }
+        }
+        if (!key.equals(now.history().key())) {
+            parts.add("the key is " + String.join(", ", key));
+        }
+        if (parts.isEmpty()
+                && !plan.columns().stream().map(PlannedColumn::name).toList().equals(List.copyOf(columns.keySet()))) {
+            parts.add("the columns have another order");
+        }
+        String text = String.join("; ", parts);
+        return text.isEmpty() ? "" : Character.toUpperCase(text.charAt(0)) + text.substring(1);
+    }
+}

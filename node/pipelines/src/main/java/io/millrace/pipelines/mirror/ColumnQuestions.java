@@ -1,0 +1,188 @@
+package io.millrace.pipelines.mirror;
+
+import io.millrace.formats.debezium.SourceEvent;
+import io.millrace.formats.debezium.SourceHistory;
+import io.millrace.formats.debezium.SourceLayout.SourceColumn;
+import io.millrace.pipelines.mirror.Answer.Kind;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.ValueText;
+import io.millrace.values.type.array.ArrayType;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Works out which old column each new one continues, and what the messages leave open about that (step 2). Pure. */
+record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<Answer> answers) {
+    Optional<Answer> answer(String column, Kind... kinds) {
+        return answers.stream()
+                .filter(answer -> answer.column().equals(column) && List.of(kinds).contains(answer.kind()))
+                .reduce((_, last) -> last);
+    }
+
+    /** New name to old name, for the columns that keep their values. */
+    Map<String, String> origins() {
+        Map<String, String> origins = new HashMap<>();
+        for (String old : history.layout().names()) {
+            if (answer(old, Kind.RENAME, Kind.DROP).isEmpty() && event.layout().column(old).isPresent()) {
+                origins.put(old, old);
+            }
+        }
+        answers.stream()
+                .filter(answer -> answer.kind() == Kind.RENAME)
+                .forEach(answer -> origins.put(answer.value(), answer.column()));
+        return origins;
+    }
+
+    /** A log of changes stays one. A table whose source has lost its key keeps it. */
+    List<String> key() {
+        if (history.key().isEmpty() || !event.layout().key().isEmpty()) {
+            return history.key().isEmpty() ? List.of() : event.layout().key();
+        }
+        Map<String, String> origins = origins();
+        return history.key()
+                .stream()
+                .map(old -> origins.keySet()
+                        .stream()
+                        .filter(name -> old.equals(origins.get(name)))
+                        .findFirst()
+                        .orElse(old))
+                .toList();
+    }
+
+    /** Empty if all is known. */
+    Optional<Question> first() {
+        return Stream
+                .<Supplier<Stream<Question>>> of(this::aboutNames, this::aboutKey, this::aboutTypes, this::aboutOldRows)
+                .flatMap(Supplier::get)
+                .findFirst();
+    }
+
+    private Stream<Question> aboutNames() {
+        Set<String> moved = moved();
+        Set<String> taken = origins().keySet();
+        List<String> free = event.layout().names().stream().filter(name -> !taken.contains(name)).toList();
+        return history.layout()
+                .names()
+                .stream()
+                .filter(old -> answer(old, Kind.RENAME, Kind.DROP).isEmpty())
+                .filter(old -> event.layout().column(old).isEmpty() ? !free.isEmpty() : moved.contains(old))
+                .map(old -> new Question(
+                        moved.contains(old)
+                                ? "Column " + old + " of the source has another place. Is it the same column, or was it"
+                                        + (free.isEmpty() ? "" : " renamed or")
+                                        + " dropped, and a new one has its name?"
+                                : "Column " + old + " of the source is gone, and " + String.join(", ", free)
+                                        + (free.size() > 1 ? " are" : " is") + " new. Was it renamed, or dropped?",
+                        Stream.concat(
+                                Stream.concat(Stream.of(old).filter(moved::contains), free.stream())
+                                        .map(name -> new Answer(Kind.RENAME, old, name)),
+                                Stream.of(new Answer(Kind.DROP, old, ""))).toList()));
+    }
+
+    /**
+     * PostgreSQL only appends columns. So one that comes after a column that it preceded is a new one of the same name. So may be one that
+     * a new column has pushed from the last place.
+     */
+    private Set<String> moved() {
+        List<String> old = history.layout().names();
+        Set<String> moved = new HashSet<>();
+        int last = -1;
+        boolean followsNewName = false;
+        for (String name : event.layout().names()) {
+            int before = old.indexOf(name);
+            if (before >= 0 && (before < last || (followsNewName && before == last + 1 && before == old.size() - 1))) {
+                moved.add(name);
+            }
+            followsNewName = before < 0;
+            last = Math.max(last, before);
+        }
+        return moved;
+    }
+
+    private Stream<Question> aboutKey() {
+        if (history.key().isEmpty() || !event.layout().key().isEmpty() || history.layout().key().isEmpty()) {
+            return Stream.empty();
+        }
+        String first = history.key().getFirst();
+        return answer(first, Kind.RENAME).isPresent() ? Stream.empty()
+                : Stream.of(new Question("The changes have no key any more. Does " + String.join(", ", history.key())
+                        + " still tell the rows apart? If not, give the source a key, and mirror it anew.",
+                        List.of(new Answer(Kind.RENAME, first, first))));
+    }
+
+    private Stream<Question> aboutTypes() {
+        Map<String, String> origins = origins();
+        return event.layout().columns().stream().flatMap(column -> {
+            SourceColumn old = history.layout().column(origins.getOrDefault(column.name(), "")).orElse(null);
+            if (old == null || !history.layout().isDeclared() || !event.layout().isDeclared()
+                    || ColumnTypes.keepsValues(old.parsedType(), column.parsedType())
+                    || answer(column.name(), Kind.RETYPE).isPresent()) {
+                return Stream.empty();
+            }
+            DataType both = ColumnTypes.common(old.parsedType(), column.parsedType());
+            boolean isNullable = old.parsedType().isNullable() || column.parsedType().isNullable();
+            return Stream.of(new Question("Column " + column.name() + " of the source was " + old.type() + ", and is "
+                    + column.type()
+                    + ". The source has converted its rows without sending them, and only a new snapshot"
+                    + " is sure to give the same values. What becomes of the stored ones?",
+                    Stream.concat(
+                            Stream.of(column.parsedType(), both)
+                                    .map(type -> (isNullable ? TypeTraits.asNullable(type) : type).text())
+                                    .distinct()
+                                    .map(type -> new Answer(Kind.RETYPE, column.name(), type)),
+                            Stream.of(new Answer(Kind.DROP, old.name(), ""))).toList()));
+        });
+    }
+
+    private Stream<Question> aboutOldRows() {
+        Set<String> continued = origins().keySet();
+        List<String> key = key();
+        return event.layout()
+                .columns()
+                .stream()
+                .filter(column -> !continued.contains(column.name()))
+                .filter(column -> answer(column.name(), Kind.FILL, Kind.FILL_WITH_NULL, Kind.DELETE_ROWS).isEmpty())
+                .flatMap(column -> aboutOldRows(column, key).stream());
+    }
+
+    private Optional<Question> aboutOldRows(SourceColumn column, List<String> key) {
+        String name = column.name();
+        SourceEvent.Default named = event.defaults().get(name);
+        DataType type = column.parsedType();
+        boolean isKey = key.contains(name);
+        if (named != null ? named.isConstant() : !isKey && (type.isNullable() || type instanceof ArrayType)) {
+            return Optional.empty();
+        }
+        List<Answer> offered = new ArrayList<>();
+        // All older rows would become one.
+        if (!isKey || key.size() > 1) {
+            offered.add(new Answer(Kind.FILL, name, named != null ? named.text() : zeroOf(type)));
+        }
+        offered.add(new Answer(isKey ? Kind.DELETE_ROWS : Kind.FILL_WITH_NULL, name, ""));
+        return Optional.of(new Question(
+                "Column " + name + " of the source is new, and the messages do not tell what older rows have in it"
+                        + (named == null ? ""
+                                : ": Debezium names the same default for one that the source computes, such as now()")
+                        + ". A new snapshot brings their values. What do they get until then?",
+                offered));
+    }
+
+    private static String zeroOf(DataType type) {
+        DataType plain = TypeTraits.plain(ColumnTypes.known(type));
+        ByteSink text = new ByteSink(32);
+        new ValueText(plain, FormatSettings.defaults(ZoneOffset.UTC)).write(Columns.defaults(plain, 1).single(), 0,
+                text);
+        return text.copyString();
+    }
+}

@@ -1,0 +1,124 @@
+package io.millrace.pipelines.mirror;
+
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.statement.StatementCall;
+import io.millrace.database.statement.StatementTask;
+import io.millrace.database.table.mirror.MirrorTables;
+import io.millrace.sql.access.Need;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.Privilege;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.syntax.SystemAction;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** SYSTEM ANSWER MIRROR and SYSTEM PRUNE MIRROR. Any thread. */
+public record MirrorCommands(Mirrors mirrors) implements StatementTask<Statement.SystemCommand> {
+    public static final Set<SystemAction> ACTIONS = Set.of(SystemAction.ANSWER_MIRROR, SystemAction.PRUNE_MIRROR);
+    /** A rebuild may take longer, and goes on after the statement. */
+    private static final Duration WAIT = Duration.ofSeconds(30);
+
+    @Override
+    public QueryResult run(Statement.SystemCommand command, StatementCall call) {
+        boolean isAnswer = command.action() == SystemAction.ANSWER_MIRROR;
+        String given = command.argument();
+        QualifiedName written = command.target();
+        if (written == null || isAnswer == (given == null) || !command.modifiers().isEmpty()) {
+            throw new UserException(ErrorCode.SYNTAX_ERROR,
+                    "Write " + command.title() + " table" + (isAnswer ? " 'answer'" : "")
+                            + ", as system.mirrors shows it");
+        }
+        MirrorNode node = mirrors.node();
+        MirrorTables mirror = mirrorOf(call.fullName(written), node.catalog().get());
+        MirrorSettings now = MirrorSettings.of(mirror);
+        MirrorSettings next = given != null ? answered(now, given, mirror, call.context().principal())
+                : pruned(now, mirror, node.context().clock().millis());
+        try {
+            new Follower(node, mirror).store(next);
+        } catch (RetriableException _) {
+            // The setting is stored, and a node has gone on from there already.
+        }
+        await(mirror, node, call.context());
+        return call.done();
+    }
+
+    private static MirrorTables mirrorOf(QualifiedName name, Catalog catalog) {
+        TableEntry table = catalog.require(name);
+        return MirrorTables.all(catalog)
+                .filter(mirror -> mirror.target().uuid().equals(table.uuid()))
+                .findFirst()
+                .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS,
+                        "Table " + name + " is no mirror. See system.mirrors"));
+    }
+
+    private static MirrorSettings answered(MirrorSettings now, String given, MirrorTables mirror, Principal author) {
+        TablePlan plan = now.state().plan();
+        Question question = (plan == null ? Optional.ofNullable(now.state().question()) : plan.otherTypes())
+                .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS,
+                        "Mirror " + mirror.target().name() + " has no question"));
+        Answer answer = question.find(given)
+                .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS,
+                        SqlText.string(given) + " is none of the answers "
+                                + question.answers()
+                                        .stream()
+                                        .map(each -> SqlText.string(each.text()))
+                                        .collect(Collectors.joining(", "))));
+        if (answer.kind() == Answer.Kind.DELETE_ROWS) {
+            author.require(new Need(Privilege.ALTER_DELETE,
+                    GrantTarget.table(mirror.target().database(), mirror.target().name().name())));
+        }
+        if (plan != null && new PlanStatements(mirror, plan, now.history().key()).hasColumns()
+                && !now.history().key().contains(answer.column())) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Column " + answer.column() + " has been converted already");
+        }
+        return now.with(plan == null ? now.state().answered(answer) : now.state().withPlan(plan.with(answer)));
+    }
+
+    private static MirrorSettings pruned(MirrorSettings now, MirrorTables mirror, long nowMs) {
+        if (now.state().missingRows() == 0 || now.state().plan() != null) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Mirror " + mirror.target().name()
+                    + (now.state().plan() != null ? " is changing its table. Try again later"
+                            : " has no rows that a complete snapshot lacks"));
+        }
+        return now.pruned(nowMs);
+    }
+
+    /** Until the tables are changed, or there is another question. */
+    private void await(MirrorTables mirror, MirrorNode node, QueryContext context) {
+        String id = mirror.queue().uuid().toString();
+        Supplier<Optional<Mirrors.Problem>> problem = () -> mirrors.problems()
+                .stream()
+                .filter(each -> each.table().equals(id))
+                .findFirst();
+        Supplier<MirrorState> state = () -> node.catalog()
+                .get()
+                .byUuid(mirror.queue().uuid())
+                .map(MirrorState::of)
+                .orElse(MirrorState.NEW);
+        if (!Retry.every(Duration.ofMillis(20)).await(Deadline.after(node.context().ticker(), WAIT), () -> {
+            MirrorState now = state.get();
+            return now.question() != null || (now.plan() == null && now.answers().isEmpty());
+        }, context::checkRunning)) {
+            context.notice(
+                    "The table is still being changed" + problem.get().map(_ -> ", and has met an error").orElse("")
+                            + ". See system.mirrors");
+        } else if (state.get().question() != null) {
+            context.notice("The mirror has another question. See system.mirrors");
+        }
+    }
+}

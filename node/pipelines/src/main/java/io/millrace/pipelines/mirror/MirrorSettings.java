@@ -1,0 +1,51 @@
+package io.millrace.pipelines.mirror;
+
+import io.millrace.database.table.mirror.MirrorTables;
+import io.millrace.formats.debezium.ChangePosition;
+import io.millrace.formats.debezium.SettingJson;
+import io.millrace.formats.debezium.SourceHistory;
+import io.millrace.ingest.settings.DebeziumSettings;
+import io.millrace.sql.syntax.SqlText;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The two settings that a mirror writes. Pure. */
+record MirrorSettings(SourceHistory history, MirrorState state) {
+    MirrorSettings {
+        history = history.held(state.plan() != null);
+    }
+
+    static MirrorSettings of(MirrorTables mirror) {
+        return new MirrorSettings(mirror.history(), MirrorState.of(mirror.queue()));
+    }
+
+    MirrorSettings with(MirrorState next) {
+        return new MirrorSettings(history, next);
+    }
+
+    /** By name, as SQL. */
+    Map<String, String> values() {
+        return new TreeMap<>(Map.of(DebeziumSettings.HISTORY, SqlText.string(SettingJson.text(history)),
+                DebeziumSettings.STATE, SqlText.string(SettingJson.text(state))));
+    }
+
+    long nextPlan() {
+        return state.planCount() + 1;
+    }
+
+    MirrorSettings truncated(ChangePosition at) {
+        return new MirrorSettings(history.truncated(at), state.with(state.snapshot(), 0)
+                .withPlan(TablePlan.deleting(nextPlan(), at.rowsBefore()))
+                .logging(at.timeMs(), "Truncated"));
+    }
+
+    MirrorSettings withSnapshotAt(ChangePosition at, MirrorState.Snapshot progress) {
+        return new MirrorSettings(history.withSnapshotAt(at), state.withoutQuestion().with(progress, 0));
+    }
+
+    MirrorSettings pruned(long nowMs) {
+        return new MirrorSettings(history.pruned(), state.with(state.snapshot(), 0)
+                .withPlan(TablePlan.deleting(nextPlan(), history.snapshotAt().rowsBeforeSnapshot()))
+                .logging(nowMs, "Removed the " + state.missingRows() + " rows that the snapshot lacks"));
+    }
+}

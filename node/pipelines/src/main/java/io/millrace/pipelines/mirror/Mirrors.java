@@ -1,0 +1,206 @@
+package io.millrace.pipelines.mirror;
+
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.OnFailure;
+import io.millrace.coordination.thread.Task;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.database.session.QueryService;
+import io.millrace.database.statement.define.DdlHook;
+import io.millrace.database.table.Consumption;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.mirror.MirrorTables;
+import io.millrace.ingest.consume.PartitionPhase;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The mirrors as this node works on them. The thread {@code mirrors} finds the work, and each table gets a thread of its own. */
+public final class Mirrors {
+    private static final Logger LOG = LoggerFactory.getLogger(Mirrors.class);
+    private static final Duration INTERVAL = Duration.ofMillis(200);
+    private static final Duration DISCOVERY_INTERVAL = Duration.ofSeconds(3);
+    private static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
+    /** While a question is open, only a seek can change anything. */
+    private static final Duration WITH_QUESTION = Duration.ofSeconds(20);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+    private static final int MOST_TASKS = 16;
+
+    /**
+     * Why this node could not do its work.
+     *
+     * @param table a Kafka table
+     * @param topic the one of a database that has no table; otherwise empty
+     */
+    public record Problem(String table, String topic, String text) {}
+
+    /** The Kafka tables of one catalog that have work without a waiting message. */
+    private record Due(Catalog catalog, Map<UUID, Duration> pauses) {}
+
+    private final Supplier<Catalog> catalog;
+    private final LiveTables tables;
+    private final TableServices services;
+    private final Map<UUID, List<Problem>> problems = new ConcurrentHashMap<>();
+    /** These belong to the thread {@code mirrors}. */
+    private final Map<UUID, Task> running = new HashMap<>();
+    private final Map<UUID, Deadline> resting = new HashMap<>();
+    private Due due = new Due(Catalog.EMPTY, Map.of());
+    private volatile @Nullable MirrorNode node;
+
+    public Mirrors(Supplier<Catalog> catalog, LiveTables tables, TableServices services) {
+        this.catalog = catalog;
+        this.tables = tables;
+        this.services = services;
+    }
+
+    public static DdlHook ddlHook() {
+        return DefinerStatements.FENCE;
+    }
+
+    public Loop start(QueryService statements) {
+        MirrorNode started = new MirrorNode(catalog, tables, services, statements);
+        node = started;
+        return started.context()
+                .loops()
+                .create(LoopSpec.of("mirrors", "following the sources of mirrors", OnFailure.RETRY, INTERVAL),
+                        new Loop.Step() {
+                            @Override
+                            public void run(Loop loop) {
+                                startTasks(started);
+                            }
+
+                            @Override
+                            public void end() {
+                                stopTasks();
+                            }
+                        })
+                .start();
+    }
+
+    /** @throws UserException UNFINISHED (341) while the node starts */
+    MirrorNode node() {
+        MirrorNode started = node;
+        if (started == null) {
+            throw new UserException(ErrorCode.UNFINISHED,
+                    "Mirrors can be created and changed when this node has started");
+        }
+        return started;
+    }
+
+    public List<Problem> problems() {
+        return problems.values().stream().flatMap(List::stream).toList();
+    }
+
+    private void startTasks(MirrorNode started) {
+        Map<UUID, Duration> wanted = new HashMap<>(dueNow());
+        for (Consumption.Consumed each : tables.consumption().consumed()) {
+            if (MirrorTables.isQueue(each.table()) && each.consumers()
+                    .stream()
+                    .flatMap(consumer -> consumer.assignments().stream())
+                    .anyMatch(partition -> partition.phase() == PartitionPhase.DECODER_UNAVAILABLE)) {
+                wanted.putIfAbsent(each.table().uuid(), INTERVAL);
+            }
+        }
+        running.values().removeIf(task -> !task.isAlive());
+        resting.values().removeIf(Deadline::isPassed);
+        problems.keySet()
+                .removeIf(table -> !wanted.containsKey(table) && !resting.containsKey(table)
+                        && !running.containsKey(table));
+        if (services.storage().rescue().isOn()) {
+            return;
+        }
+        wanted.forEach((table, pause) -> {
+            if (running.size() < MOST_TASKS && !running.containsKey(table) && !resting.containsKey(table)) {
+                resting.put(table, Deadline.after(started.context().ticker(),
+                        problems.containsKey(table) && pause.compareTo(AFTER_FAILURE) < 0 ? AFTER_FAILURE : pause));
+                running.put(table,
+                        started.context().threads().startLight("mirror-" + table, () -> work(started, table)));
+            }
+        });
+    }
+
+    /** With the pause between two tries of each. */
+    private Map<UUID, Duration> dueNow() {
+        Catalog now = catalog.get();
+        if (now.ddlIndex() != due.catalog().ddlIndex()) {
+            Map<UUID, Duration> pauses = new HashMap<>();
+            now.tables()
+                    .filter(table -> !table.isDetached())
+                    .forEach(table -> pauseOf(table, now).ifPresent(pause -> pauses.put(table.uuid(), pause)));
+            // What a table has waited for may have come.
+            resting.keySet().removeIf(table -> !Objects.equals(pauses.get(table), due.pauses().get(table)));
+            due = new Due(now, pauses);
+        }
+        return due.pauses();
+    }
+
+    private static Optional<Duration> pauseOf(TableEntry table, Catalog catalog) {
+        if (MirrorTables.statusViewOf(table, catalog).isPresent()) {
+            return Optional.of(DISCOVERY_INTERVAL);
+        }
+        try {
+            MirrorState state = MirrorState.of(table);
+            return state.question() != null ? Optional.of(WITH_QUESTION)
+                    : Optional.of(INTERVAL).filter(_ -> state.isUnfinished());
+        } catch (UserException _) {
+            return Optional.of(AFTER_FAILURE); // its task reports that
+        }
+    }
+
+    private void work(MirrorNode started, UUID table) {
+        List<Problem> found = new ArrayList<>();
+        try {
+            started.withLease(table, () -> {
+                Catalog now = catalog.get();
+                now.byUuid(table)
+                        .ifPresent(entry -> MirrorTables.statusViewOf(entry, now)
+                                .ifPresentOrElse(
+                                        status -> new TopicDiscovery(started, entry, status).run()
+                                                .forEach((topic, text) -> found
+                                                        .add(new Problem(table.toString(), topic, text))),
+                                        () -> new Follower(started, MirrorTables.require(entry, now)).follow()));
+            });
+        } catch (RuntimeException e) {
+            if (!(e instanceof UserException || e instanceof RetriableException)) {
+                LOG.debug("A mirror's task has failed", e);
+            }
+            found.add(new Problem(table.toString(), "",
+                    e instanceof UserException user ? user.describe() : e.toString()));
+        }
+        List<Problem> before = Objects.requireNonNullElse(
+                found.isEmpty() ? problems.remove(table) : problems.put(table, List.copyOf(found)), List.of());
+        found.stream()
+                .filter(problem -> !before.contains(problem) && !Thread.currentThread().isInterrupted())
+                .forEach(problem -> LOG.warn("The mirror of {} waits, and will try again: {}", problem.topic().isEmpty()
+                        ? catalog.get().byUuid(table).map(entry -> entry.name().toString()).orElse("a dropped table")
+                        : "topic " + problem.topic(), problem.text()));
+    }
+
+    private void stopTasks() {
+        running.values().forEach(Task::interrupt);
+        Deadline deadline = Deadline.after(services.storage().ticker(), STOP_TIMEOUT);
+        try {
+            for (Task task : running.values()) {
+                var _ = task.join(Duration.ofNanos(Math.max(1, deadline.remainingNs())));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package io.millrace.pipelines.mirror;
+
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.database.table.kafka.KafkaAccess;
+import io.millrace.database.table.mirror.MirrorTables;
+import io.millrace.formats.debezium.ChangeSample;
+import io.millrace.formats.input.DecoderUnavailableException;
+import io.millrace.ingest.peek.TopicPeek;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives each topic of a mirrored database its tables. Used once, by one thread.
+ *
+ * @param topics the Kafka table that lists them, and whose settings each new Kafka table gets
+ * @param status the view whose definer creates the tables
+ */
+record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicDiscovery.class);
+    private static final int SAMPLE_MESSAGES = 300;
+    private static final int MAX_NAME_CHARS = 100;
+    static final String TOPIC = "kafka_topic_list";
+    static final String GROUP = "kafka_group_name";
+    private static final String QUEUE = "_queue";
+
+    /** Returns why topics have no table, by topic. */
+    Map<String, String> run() {
+        KafkaEngine listing = node.engineOf(topics);
+        Set<String> found = new TreeSet<>();
+        listing.access().ends(KafkaAccess.ANSWER_TIMEOUT).forEach(range -> found.add(range.topic()));
+        Map<String, TableEntry> queues = queues();
+        Map<String, String> problems = new TreeMap<>();
+        for (String topic : found) {
+            try {
+                TableEntry queue = queues.get(topic);
+                if (queue == null) {
+                    create(topic, listing);
+                } else {
+                    complete(queue);
+                }
+            } catch (UserException | DecoderUnavailableException | RetriableException e) {
+                if (Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                problems.put(topic, String.valueOf(e.getMessage()));
+            }
+        }
+        return problems;
+    }
+
+    /** By topic. */
+    private Map<String, TableEntry> queues() {
+        return queuesIn(node.catalog().get())
+                .collect(Collectors.toMap(queue -> MirrorTables.setting(queue, TOPIC).orElse(""), queue -> queue,
+                        (first, _) -> first));
+    }
+
+    private Stream<TableEntry> queuesIn(Catalog catalog) {
+        return catalog.tables()
+                .filter(table -> table.database().equals(topics.database()) && MirrorTables.isQueue(table));
+    }
+
+    /** The Kafka table comes first, since all else follows from it. */
+    private void create(String topic, KafkaEngine listing) {
+        ChangeSample sample = ChangeSamples.of(new TopicPeek(listing.access().config(), () -> {})
+                .sample(topic, SAMPLE_MESSAGES, Optional.of(Instant.EPOCH))
+                .messages(), listing.settings(), node.services().server().formats());
+        String own = TopicGlob.ownPart(topic, listing.settings().topics());
+        // A topic's name cannot have all the characters of a table's.
+        String name = sample.tableName().filter(table -> table.length() == own.length()).orElse(own.replace('.', '_'));
+        MirrorDesign design = MirrorDesign.of(
+                namesOf(freeName(name.substring(0, Math.min(name.length(), MAX_NAME_CHARS)))),
+                sample, Optional.empty());
+        Map<String, String> settings = new LinkedHashMap<>(design.settings(sample));
+        topics.storage()
+                .settings()
+                .forEach(setting -> settings.put(setting.name(),
+                        SqlText.literal(Objects.requireNonNull(setting.value()))));
+        settings.put(TOPIC, SqlText.string(topic));
+        // The group of a dropped table would not start at the beginning.
+        settings.put(GROUP, SqlText.string(listing.settings().group() + "-" + topic + "-"
+                + HexFormat.of().toHexDigits(node.context().threads().random().nextInt())));
+        DdlStatement.Engine engine = topics.engine().orElseThrow();
+        node.asDefinerOf(status)
+                .runIf(catalog -> queuesIn(catalog)
+                        .noneMatch(queue -> MirrorTables.setting(queue, TOPIC).equals(Optional.of(topic))),
+                        design.queue(engineText(engine.argumentList()), settings));
+        createRest(design);
+        LOG.info("Topic {} is mirrored in {}", topic, design.names().target());
+    }
+
+    static String engineText(List<Expression> arguments) {
+        return arguments.stream().map(SqlText::format).collect(Collectors.joining(", ", "Kafka(", ")"));
+    }
+
+    private String freeName(String wanted) {
+        Catalog catalog = node.catalog().get();
+        for (int number = 1;; number++) {
+            String name = number == 1 ? wanted : wanted + "_" + number;
+            MirrorDesign.Names names = namesOf(name);
+            // The name of an unfinished table is taken by its Kafka table.
+            if (Stream.of(names.local(), names.target(), names.queue(), names.view())
+                    .allMatch(each -> catalog.entry(each).isEmpty())) {
+                return name;
+            }
+        }
+    }
+
+    private MirrorDesign.Names namesOf(String table) {
+        Function<String, QualifiedName> named = name -> QualifiedName.of(topics.database(), name);
+        boolean isOneShard = node.services().storage().topologies().current().isOneShard();
+        return new MirrorDesign.Names(named.apply(isOneShard ? table : "_" + table + "_local"), named.apply(table),
+                named.apply("_" + table + QUEUE), named.apply("_" + table + "_mv"));
+    }
+
+    /** After a crash between the statements. A Kafka table that has read messages must not fill a new table with the rest. */
+    private void complete(TableEntry queue) {
+        Catalog catalog = node.catalog().get();
+        if (queue.isDetached() || MirrorTables.of(queue, catalog).isPresent()) {
+            return;
+        }
+        KafkaEngine engine = node.engineOf(queue);
+        String name = queue.name().name();
+        if (!engine.access().ledgers().isEmpty() || !name.matches("_.+" + QUEUE)) {
+            throw new UserException(ErrorCode.UNKNOWN_TABLE, "The view or the table of " + queue.name()
+                    + " is missing. To mirror the topic anew, drop what is left of them, and then that Kafka table");
+        }
+        createRest(MirrorDesign.of(namesOf(name.substring(1, name.length() - QUEUE.length())), queue,
+                engine.settings().reading().debezium().history().orElseThrow()));
+    }
+
+    private void createRest(MirrorDesign design) {
+        DefinerStatements statements = node.asDefinerOf(status);
+        BiConsumer<QualifiedName, String> create = (name, sql) -> {
+            if (node.catalog().get().entry(name).isEmpty()) {
+                statements.run(sql);
+            }
+        };
+        create.accept(design.names().local(), design.table());
+        design.distributed().ifPresent(sql -> create.accept(design.names().target(), sql));
+        create.accept(design.names().view(), design.view());
+    }
+}

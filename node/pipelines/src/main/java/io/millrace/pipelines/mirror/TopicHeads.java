@@ -1,0 +1,100 @@
+package io.millrace.pipelines.mirror;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.ledger.Ledgers;
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.coordination.znode.Versioned;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.formats.debezium.ChangePosition;
+import io.millrace.formats.debezium.DebeziumDecoder;
+import io.millrace.formats.debezium.SourceEvent;
+import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.DecoderUnavailableException;
+import io.millrace.ingest.block.RecordDecoder;
+import io.millrace.ingest.consume.HistoryReader;
+import io.millrace.ingest.consume.KafkaTableReader;
+import io.millrace.ingest.fetch.Message;
+import io.millrace.ingest.source.TopicIds;
+import io.millrace.values.error.UserException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the oldest change of a mirror that is not committed (step 1). Used once, by one thread. */
+final class TopicHeads {
+    /** Tombstones and other messages without a row that are looked past, in each topic partition. */
+    private static final int MOST_WITHOUT_ROW = 10_000;
+
+    /** @param event empty if a consumer can read it */
+    record Head(ChangePosition position, Optional<SourceEvent> event) {}
+
+    private final KafkaEngine queue;
+    private final TableServices services;
+    private final RecordDecoder decoder;
+    private final BlockBuilder rows;
+    private final List<Head> heads = new ArrayList<>();
+    private int passedCount;
+
+    TopicHeads(KafkaEngine queue, TableServices services) {
+        this.queue = queue;
+        this.services = services;
+        this.decoder = KafkaTableReader.decoder(queue.access().columns(), queue.settings(),
+                services.server().formats());
+        this.rows = new BlockBuilder(queue.access().columns(), 2);
+    }
+
+    /**
+     * Empty if all are committed.
+     *
+     * @throws RetriableException the brokers or the registry do not answer
+     */
+    Optional<Head> oldest() {
+        try (HistoryReader topics = queue.access().newHistoryReader()) {
+            String cluster = topics.cluster();
+            List<SourceRange> unread = topics.holdings()
+                    .stream()
+                    .flatMap(held -> unread(held, cluster).stream())
+                    .toList();
+            passedCount = -MOST_WITHOUT_ROW * (unread.size() - 1);
+            topics.peek(unread, this::look);
+        }
+        return heads.stream().min(Comparator.comparing(Head::position));
+    }
+
+    private Optional<SourceRange> unread(SourceRange held, String cluster) {
+        Ledgers ledgers = services.kafka().ledgers();
+        long next = ledgers
+                .read(ledgers.names().find(cluster, queue.settings().group(), held.topic(), held.topicPartition()))
+                .map(Versioned::value)
+                .filter(ledger -> !TopicIds.areOfTwo(ledger.topicId(), held.topicId()))
+                .map(ledger -> Math.max(ledger.nextOffset(), held.firstOffset()))
+                .orElse(held.firstOffset());
+        return next >= held.endOffsetExclusive() ? Optional.empty()
+                : Optional.of(new SourceRange(held.topicId(), held.topic(), held.topicPartition(), next,
+                        held.endOffsetExclusive()));
+    }
+
+    /** Whether the head comes later. */
+    private boolean look(String topic, Message message) {
+        DebeziumDecoder changes = (DebeziumDecoder) decoder.rows();
+        rows.clear();
+        try {
+            if (decoder.decode(topic, message, rows) > 0) {
+                heads.add(new Head(changes.position(), Optional.empty()));
+                return false;
+            }
+        } catch (DecoderUnavailableException e) {
+            heads.add(new Head(changes.position(), Optional.of(changes.awaited().orElseThrow(() -> e))));
+            return false;
+        } catch (UserException _) {
+            // A broken message has no position. The consumer reports it.
+        }
+        if (++passedCount > MOST_WITHOUT_ROW) {
+            heads.add(new Head(ChangePosition.START, Optional.empty()));
+            return false;
+        }
+        return true;
+    }
+}

@@ -1,0 +1,109 @@
+package io.millrace.pipelines.state;
+
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.database.system.Disclosure;
+import io.millrace.database.system.RowSink;
+import io.millrace.database.system.RowTable;
+import io.millrace.database.table.mirror.MirrorTables;
+import io.millrace.pipelines.mirror.MirrorState;
+import io.millrace.pipelines.mirror.Mirrors;
+import io.millrace.pipelines.mirror.Question;
+import io.millrace.pipelines.mirror.TablePlan;
+import io.millrace.sql.syntax.QualifiedName;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** The columns and rows of {@code system.mirrors}. */
+record MirrorsTable(ClusterPipelines pipelines) {
+    /** An error may quote a message. A table without rows shows a topic, to those who may read the Kafka table that lists it. */
+    private static final Disclosure SHOWN = Disclosure.OPEN.rowsOfTables()
+            .quoting("error")
+            .withholding("lag_messages missing_rows", Disclosure::isUnfiltered);
+
+    RowTable table() {
+        return new RowTable("mirrors", SHOWN, """
+                database String
+                table String
+                topic String
+                kafka_table String
+                key Array(String)
+                state String
+                snapshot String
+                lag_messages Nullable(UInt64)
+                lag_seconds Nullable(Float64)
+                dead_letters_waiting Nullable(UInt64)
+                missing_rows UInt64
+                question String
+                answers Array(String)
+                problem String
+                error String
+                changes.time Array(DateTime)
+                changes.text Array(String)
+                """, this::rows);
+    }
+
+    private void rows(RowSink sink, RowTable.Scan scan) {
+        Catalog catalog = pipelines.catalog();
+        Predicate<String> isDatabase = PipelineTables.required(scan, "database");
+        Map<UUID, MirrorTables> mirrors = MirrorTables.all(catalog)
+                .filter(mirror -> isDatabase.test(mirror.target().database()))
+                .collect(Collectors.toMap(mirror -> mirror.queue().uuid(), mirror -> mirror));
+        if (mirrors.isEmpty()
+                && catalog.tables().noneMatch(table -> MirrorTables.statusViewOf(table, catalog).isPresent())) {
+            return;
+        }
+        List<Mirrors.Problem> problems = pipelines.mirrorProblems();
+        for (ClusterPipelines.Pipeline pipeline : pipelines.present(table -> mirrors.containsKey(table.uuid()),
+                scan.viewer())) {
+            UUID queue = pipeline.flow().table().uuid();
+            row(sink, Objects.requireNonNull(mirrors.get(queue)), pipeline.facts(), problems.stream()
+                    .filter(problem -> problem.table().equals(queue.toString()))
+                    .findFirst());
+        }
+        problems.stream()
+                .filter(problem -> !mirrors.containsKey(UUID.fromString(problem.table())))
+                .distinct()
+                .forEach(problem -> catalog.byUuid(UUID.fromString(problem.table()))
+                        .ifPresent(table -> sink.row(table.database(), table.name().name(), problem.topic(),
+                                table.name().name(),
+                                List.of(), "failing", "none", null, null, null, 0, "", List.of(),
+                                problem.topic().isEmpty() ? "The topics cannot be listed." : "The topic has no table.",
+                                problem.text(), List.of(), List.of())));
+    }
+
+    private static void row(RowSink sink, MirrorTables mirror, PipelineFacts facts, Optional<Mirrors.Problem> problem) {
+        MirrorState state = MirrorState.of(mirror.queue());
+        PipelineVerdict verdict = MirrorVerdicts.of(mirror, facts);
+        QualifiedName table = mirror.target().name();
+        Optional<Question> question = Optional.ofNullable(state.question());
+        boolean offersPrune = question.isEmpty() && state.missingRows() > 0;
+        List<String> answers = offersPrune ? List.of(MirrorVerdicts.prune(table))
+                : question.or(
+                        () -> problem.flatMap(_ -> Optional.ofNullable(state.plan())).flatMap(TablePlan::otherTypes))
+                        .map(each -> each.statements(table))
+                        .orElse(List.of());
+        Lag lag = facts.lag();
+        sink.row(mirror.target().database(), table.name(), String.join(",", facts.topics()),
+                mirror.queue().name().name(),
+                mirror.history().key(),
+                question.isPresent() ? "question"
+                        : problem.isPresent() ? "failing" : PipelineTables.word(verdict.state()),
+                state.snapshot() == MirrorState.Snapshot.ENDING ? "running" : PipelineTables.word(state.snapshot()),
+                PipelineTables.known(lag.messages()), PipelineTables.known(lag.seconds()),
+                facts.lettersWaiting().orElse(null),
+                state.missingRows(),
+                offersPrune ? "A complete snapshot lacks rows of the table. Are they to be removed?"
+                        : question.map(Question::text).orElse(""),
+                answers,
+                problem.map(_ -> "The table cannot follow its source, and tries again.").orElse(verdict.problem()),
+                problem.map(Mirrors.Problem::text).orElse(verdict.error()),
+                state.log().stream().map(each -> Instant.ofEpochMilli(each.timeMs())).toList(),
+                state.log().stream().map(MirrorState.Happening::text).toList());
+    }
+}

@@ -1,0 +1,129 @@
+package io.millrace.pipelines.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.formats.debezium.ChangePosition;
+import io.millrace.formats.debezium.SettingJson;
+import io.millrace.formats.debezium.SourceEvent;
+import io.millrace.formats.debezium.SourceHistory;
+import io.millrace.formats.debezium.SourceLayout;
+import io.millrace.formats.debezium.SourceLayout.SourceColumn;
+import io.millrace.values.type.DataType;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ChangePlannerTest {
+    private static final ChangePosition AT = new ChangePosition(9, 0, 9, 0, 9);
+
+    /** As {@code "id Int32; a String"}. The key is the first column. */
+    private static SourceLayout layout(String columns) {
+        List<SourceColumn> parsed = Stream.of(columns.split("; ", -1))
+                .map(column -> column.split(" ", 2))
+                .map(words -> new SourceColumn(words[0], words[1]))
+                .toList();
+        return new SourceLayout(parsed, List.of(parsed.getFirst().name()), true, false);
+    }
+
+    private static Map<String, DataType> columnsOf(SourceLayout layout) {
+        Map<String, DataType> columns = new LinkedHashMap<>();
+        layout.columns()
+                .forEach(column -> columns.put(column.name(),
+                        layout.key().contains(column.name()) ? ColumnTypes.ofKey(column.parsedType())
+                                : column.parsedType()));
+        return columns;
+    }
+
+    /** What it logs, or the answers that it offers when the given ones have run out. */
+    private static String follow(SourceLayout before, Map<String, DataType> columns, SourceEvent.NewLayout event,
+            List<String> answers) {
+        MirrorSettings now = new ChangePlanner(new MirrorSettings(SourceHistory.of(before), MirrorState.NEW), columns,
+                AT).after(event);
+        for (String answer : answers) {
+            now = new ChangePlanner(now.with(now.state().answered(now.state().question().find(answer).orElseThrow())),
+                    columns, AT).after(event);
+        }
+        Question question = now.state().question();
+        if (question != null) {
+            return question.answers().stream().map(Answer::text).collect(Collectors.joining(" / ", "? ", ""));
+        }
+        assertThat(now.history().layout()).isEqualTo(event.layout());
+        assertThat(now.history().isHeld()).isEqualTo(now.state().plan() != null);
+        return now.state().plan() == null ? "nothing" : now.state().log().getLast().text();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            id Int32                    | id Int64                              |                  | nothing
+            id Int32; a Int64           | id Int32; a Int32                     |                  | nothing
+            id Int32                    | id String                             |                  | Converted id to String
+            id Int32; a Int32           | id Int32; a Nullable(Int64)           |                  | Converted a to Nullable(Int64)
+            id Int32; a Decimal(10, 2)  | id Int32; a Decimal(10, 4)            |                  | Converted a to Decimal(12, 4)
+            id Int32; a Date32          | id Int32; a DateTime64(6, 'UTC')      |                  | Converted a to DateTime64(6, 'UTC')
+            id Int32; a Int32           | id Int32                              |                  | Dropped a
+            id Int32                    | id Int32; a Nullable(Date32)          |                  | Added a Nullable(Date32)
+            id Int32; a Decimal(10, 4)  | id Int32; a Decimal(10, 2)            |                  | ? convert a to Decimal(10, 2) / convert a to Decimal(12, 4) / drop a
+            id Int32; a Int64           | id Int32; a Float64                   |                  | ? convert a to Float64 / convert a to String / drop a
+            id Int32; a String          | id Int32; a Nullable(Int32)           | drop a           | Dropped a; added a Nullable(Int32)
+            id Int32; a String          | id Int32; a Int32                     | convert a to Int8| Converted a to Int8
+            id Int32                    | id Int32; a Int32                     |                  | ? fill a with 0 / fill a with NULL
+            id Int32                    | id Int32; a Int32                     | fill a with NULL | Added a Nullable(Int32)
+            id Int32; a Int32           | id Int32; b Int32; c Nullable(String) |                  | ? rename a to b / rename a to c / drop a
+            id Int32; a Int32           | id Int32; b Int64; c Nullable(String) | rename a to b    | Renamed a to b; converted b to Int64; added c Nullable(String)
+            id Int32; a Int32; b Int32  | id Int32; b Int32; a Int32            |                  | ? keep a / drop a
+            id Int32; a Int32; b Int32  | id Int32; b Int32; a Int32            | keep a           | The columns have another order
+            id Int32; a Int32           | id Int32; b Int32; a Nullable(Int32)  | rename a to b    | Renamed a to b; added a Nullable(Int32)
+            id Int32                    | code String                           | drop id          | ? delete the rows without code
+            """)
+    void followsWhatTheMessagesTellAndAsksTheRest(String before, String after, @Nullable String answer,
+            String expected) {
+        assertThat(follow(layout(before), columnsOf(layout(before)), new SourceEvent.NewLayout(layout(after), Map.of()),
+                Stream.ofNullable(answer).toList())).isEqualTo(expected);
+    }
+
+    @Test
+    void onlyAConstantDefaultReachesOlderRowsUnasked() {
+        SourceLayout before = layout("id Int32");
+        SourceLayout after = layout("id Int32; a Nullable(Int32)");
+
+        assertThat(follow(before, columnsOf(before),
+                new SourceEvent.NewLayout(after, Map.of("a", new SourceEvent.Default("7", true))), List.of()))
+                .isEqualTo("Added a Nullable(Int32) with '7' in older rows");
+        assertThat(follow(before, columnsOf(before),
+                new SourceEvent.NewLayout(after, Map.of("a", new SourceEvent.Default("0", false))), List.of()))
+                .isEqualTo("? fill a with 0 / fill a with NULL");
+    }
+
+    @Test
+    void theColumnsThatTheUserHasChosenStay() {
+        SourceLayout before = layout("id Int32; secret String; ref String");
+        Map<String, DataType> chosen = new LinkedHashMap<>(columnsOf(layout("id Int32; ref UUID")));
+
+        assertThat(follow(before, chosen,
+                new SourceEvent.NewLayout(layout("id Int32; hidden String; ref String"), Map.of()),
+                List.of("rename secret to hidden"))).isEqualTo("nothing");
+    }
+
+    @Test
+    void theStoredStateKeepsItsText() {
+        Answer answer = new Answer(Answer.Kind.RENAME, "a", "b");
+        MirrorState state = new MirrorState(MirrorState.Snapshot.COMPLETE, 1, new Question("q", List.of(answer)),
+                List.of(answer), 2,
+                new TablePlan(2, "d", List.of(new TablePlan.PlannedColumn("n", "Int8", "o", true, "7")), List.of("x")),
+                List.of(new MirrorState.Happening(3, "t")));
+        String text = """
+                {"snapshot":"COMPLETE","missingRows":1,"question":{"text":"q","answers":[{"kind":"RENAME","column":"a","value":"b"}]},\
+                "answers":[{"kind":"RENAME","column":"a","value":"b"}],"planCount":2,"plan":{"number":2,"deletion":"d",\
+                "columns":[{"name":"n","type":"Int8","origin":"o","isRetyped":true,"defaultText":"7"}],"dropped":["x"]},\
+                "log":[{"timeMs":3,"text":"t"}]}""";
+
+        assertThat(SettingJson.text(state)).isEqualTo(text);
+        assertThat(SettingJson.parse("s", text, MirrorState.class)).isEqualTo(state);
+    }
+}
