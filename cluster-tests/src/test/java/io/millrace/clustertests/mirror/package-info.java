@@ -1,0 +1,5 @@
+/** Mirrors of real databases, through Kafka Connect and Debezium. {@code cluster-tests/install-debezium} installs those. */
+@NullMarked
+package io.millrace.clustertests.mirror;
+
+import org.jspecify.annotations.NullMarked;
