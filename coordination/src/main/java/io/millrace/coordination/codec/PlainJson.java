@@ -50,7 +50,7 @@ final class PlainJson {
             throw new UncheckedIOException(e);
         }
         String json = text.toString();
-        return isPlainAscii(json) ? json : RESPELLED.matcher(json).replaceAll(found -> switch (found.group()) {
+        return isSpelledAlike(json) ? json : RESPELLED.matcher(json).replaceAll(found -> switch (found.group()) {
             case "\\\\" -> "$0";
             case "\\b" -> "\\\\u0008";
             case "\\f" -> "\\\\u000c";
@@ -59,13 +59,13 @@ final class PlainJson {
     }
 
     /** Much faster than the pattern, which then finds nothing. */
-    private static boolean isPlainAscii(String json) {
+    private static boolean isSpelledAlike(String json) {
         for (int i = 0; i < json.length(); i++) {
-            if (json.charAt(i) == '\\' || json.charAt(i) >= 0x7f) {
+            if (json.charAt(i) >= 0x7f) {
                 return false;
             }
         }
-        return true;
+        return !json.contains("\\b") && !json.contains("\\f");
     }
 
     private static void write(JsonGenerator out, @Nullable Object value) throws IOException {
