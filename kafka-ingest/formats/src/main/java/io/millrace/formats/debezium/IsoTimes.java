@@ -11,7 +11,15 @@ import java.time.OffsetDateTime;
 /** Reads the ISO texts that Debezium sends for instants. Pure. */
 final class IsoTimes {
     private static final byte[] USUAL = "0000-00-00T00:00:00".getBytes(StandardCharsets.US_ASCII);
+    /** Added to a byte's difference from the usual one, it passes 127 if that is more than 9 for a digit, or more than 0. */
+    private static final byte[] ROOM = USUAL.clone();
     private static final long DAY_SECONDS = 86_400;
+
+    static {
+        for (int i = 0; i < ROOM.length; i++) {
+            ROOM[i] = (byte) (USUAL[i] == '0' ? 127 - 9 : 127);
+        }
+    }
 
     private IsoTimes() {}
 
@@ -49,12 +57,20 @@ final class IsoTimes {
         if (end - from <= USUAL.length || b[end - 1] != 'Z') {
             return false;
         }
-        boolean isUsual = true;
-        for (int i = 0; i < end - from - 1; i++) {
-            byte expected = i < USUAL.length ? USUAL[i] : (byte) (i == USUAL.length ? '.' : '0');
-            isUsual &= expected == '0' ? JsonScan.isDigit(b[from + i]) : b[from + i] == expected;
+        boolean isUsual = bytesAre(b, from, 0) && bytesAre(b, from, Long.BYTES)
+                && bytesAre(b, from, USUAL.length - Long.BYTES)
+                && (end - from == USUAL.length + 1 || b[from + USUAL.length] == '.');
+        for (int p = from + USUAL.length + 1; p < end - 1; p++) {
+            isUsual &= JsonScan.isDigit(b[p]);
         }
         return isUsual;
+    }
+
+    /** Whether eight bytes have digits where {@link #USUAL} has, and its other signs. */
+    private static boolean bytesAre(byte[] b, int from, int at) {
+        long usual = (long) JsonScan.LONGS.get(USUAL, at);
+        long differences = (long) JsonScan.LONGS.get(b, from + at) ^ usual;
+        return (((differences + (long) JsonScan.LONGS.get(ROOM, at)) | differences) & 0x8080808080808080L) == 0;
     }
 
     private static int number(byte[] b, int from, int digits) {

@@ -19,9 +19,36 @@ final class JsonMembers {
     static final int ABSENT = -1;
     static final int MAX_DEPTH = 1000;
 
-    /** @param head the bytes from the name's opening quote to the value */
-    @SuppressWarnings("ArrayRecordComponent") // never changed, never compared
-    private record Member(String name, byte[] head, @Nullable JsonMembers inner) {}
+    /** A name, with the bytes from the end of the value before it, or from the object's start, to its colon. */
+    private static final class Member {
+        final String name;
+        final byte[] head;
+        final @Nullable JsonMembers inner;
+        /** The first and the last eight bytes of the head. The mask has those that a shorter one has. */
+        private final long first;
+        private final long last;
+        private final long mask;
+        private final int lastAt;
+
+        Member(String name, byte[] head, @Nullable JsonMembers inner) {
+            this.name = name;
+            this.head = head;
+            this.inner = inner;
+            byte[] padded = Arrays.copyOf(head, Math.max(head.length, Long.BYTES));
+            this.lastAt = padded.length - Long.BYTES;
+            this.mask = -1L >>> (Byte.SIZE * (padded.length - head.length));
+            this.first = (long) JsonScan.LONGS.get(padded, 0);
+            this.last = (long) JsonScan.LONGS.get(padded, lastAt);
+        }
+
+        boolean isAt(byte[] b, int p, int end) {
+            if (lastAt > Long.BYTES || end - p < lastAt + Long.BYTES) {
+                return startsWith(b, p, end, head);
+            }
+            return ((((long) JsonScan.LONGS.get(b, p) ^ first) | ((long) JsonScan.LONGS.get(b, p + lastAt) ^ last))
+                    & mask) == 0;
+        }
+    }
 
     private final Map<String, JsonMembers> nested;
     private final List<String> wanted;
@@ -30,6 +57,8 @@ final class JsonMembers {
     private Member[] members = new Member[0];
     private int[] starts = new int[0];
     private int[] ends = new int[0];
+    private int knownCount;
+    private boolean hasLearned;
     private List<String> names = List.of();
     private byte[] bytes = new byte[0];
 
@@ -51,39 +80,47 @@ final class JsonMembers {
     /** Returns the position after the object. */
     int read(byte[] b, int from, int end) {
         bytes = b;
-        int p = JsonScan.skipSpace(b, JsonScan.expect('{', b, from, end), end);
+        int p = from;
         int count = 0;
-        boolean hasOtherNames = false;
-        while (p >= end || b[p] != '}') {
-            if (count > 0) {
-                p = JsonScan.skipSpace(b, JsonScan.expect(',', b, p, end), end);
-            }
-            if (count >= names.size() || hasOtherNames || !startsWith(b, p, end, members[count].head())) {
-                hasOtherNames = true;
-                learn(count, p, end);
-            }
+        while ((count < knownCount && members[count].isAt(b, p, end)) || learn(count, p, end)) {
             Member member = members[count];
-            p = JsonScan.skipSpace(b, p + member.head().length, end);
+            p = JsonScan.skipSpace(b, p + member.head.length, end);
             starts[count] = p;
-            JsonMembers inner = member.inner();
+            JsonMembers inner = member.inner;
             p = inner != null && p < end && b[p] == '{' ? inner.read(b, p, end)
                     : JsonScan.skipField(b, p, end, MAX_DEPTH);
             ends[count++] = p;
-            p = JsonScan.skipSpace(b, p, end);
         }
-        if (hasOtherNames || count != names.size()) {
-            names = Stream.of(members).limit(count).map(Member::name).toList();
+        if (hasLearned || count != names.size()) {
+            listNames(count);
+        }
+        return JsonScan.skipSpace(b, count == 0 ? p + 1 : p, end) + 1;
+    }
+
+    private void listNames(int count) {
+        List<String> present = Stream.of(members).limit(count).map(member -> member.name).toList();
+        if (!present.equals(names)) {
+            names = present;
             Arrays.setAll(wantedAt, i -> names.indexOf(wanted.get(i)));
         }
-        return p + 1;
+        hasLearned = false;
     }
 
     static boolean startsWith(byte[] b, int p, int end, byte[] prefix) {
         return end - p >= prefix.length && Arrays.equals(b, p, p + prefix.length, prefix, 0, prefix.length);
     }
 
-    private void learn(int index, int p, int end) {
-        names = List.of(); // the object may be broken further on
+    /** Returns false if the object ends there. */
+    private boolean learn(int index, int from, int end) {
+        int p = JsonScan.skipSpace(bytes, index == 0 ? JsonScan.expect('{', bytes, from, end) : from, end);
+        if (p < end && bytes[p] == '}') {
+            return false;
+        }
+        learnName(index, from, index == 0 ? p : JsonScan.expectSpacedComma(bytes, p, end), end);
+        return true;
+    }
+
+    private void learnName(int index, int from, int p, int end) {
         if (p >= end || bytes[p] != '"') {
             throw JsonScan.noOpeningQuote(p);
         }
@@ -94,7 +131,9 @@ final class JsonMembers {
         }
         int headEnd = JsonScan.expect(':', bytes, JsonScan.skipSpace(bytes, text.read(bytes, p, end), end), end);
         String name = new String(text.source, text.from, text.length, StandardCharsets.UTF_8);
-        members[index] = new Member(name, Arrays.copyOfRange(bytes, p, headEnd), nested.get(name));
+        members[index] = new Member(name, Arrays.copyOfRange(bytes, from, headEnd), nested.get(name));
+        knownCount = Math.max(knownCount, index + 1);
+        hasLearned = true;
     }
 
     /** The same list for as long as the names stay the same. */
