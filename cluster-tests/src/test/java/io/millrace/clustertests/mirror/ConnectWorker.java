@@ -140,8 +140,17 @@ final class ConnectWorker {
         }
     }
 
-    /** While it is killed: its connectors will take new snapshots. */
-    void forgetOffsets() throws IOException {
-        Files.delete(cluster.directory().resolve("connect.offsets"));
+    /** With {@link #resume}, the manual's steps for a new snapshot. */
+    void stopAndForgetOffsets() throws InterruptedException {
+        for (String name : connectors.keySet()) {
+            request("PUT", name + "/stop", "");
+            request("DELETE", name + "/offsets", "");
+        }
+    }
+
+    void resume() throws InterruptedException {
+        for (String name : connectors.keySet()) {
+            request("PUT", name + "/resume", "");
+        }
     }
 }

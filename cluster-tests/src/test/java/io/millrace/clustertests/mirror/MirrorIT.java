@@ -84,12 +84,11 @@ final class MirrorIT {
         source.run("UPDATE orders SET qty = 502 WHERE id = 20");
         awaitEqual(mirrors.values(), "after a kill of the worker", workload);
 
-        connect.kill();
+        connect.stopAndForgetOffsets();
         source.run(workload.phase("resnapshot"));
         Await.until("the slots are dropped", Programs.TIMEOUT,
                 () -> source.ask("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots").isEmpty());
-        connect.forgetOffsets();
-        connect.restart();
+        connect.resume();
         mirrors.remove(Encoding.FLAT); // it cannot tell where a snapshot ends
         awaitEqual(mirrors.values(), "after a new snapshot", workload);
         assertThat(sql().value("SELECT changes.text[-1] FROM pg_avro._status WHERE table = 'orders'"))

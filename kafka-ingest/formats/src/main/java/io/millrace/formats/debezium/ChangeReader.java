@@ -251,6 +251,11 @@ final class ChangeReader {
         return operation == Operation.SNAPSHOT && hasSource && letterOf(source, source.find(SNAPSHOT)) != 'i';
     }
 
+    /** Whether it is the table's first row in such a snapshot. */
+    boolean isFirstOfSnapshot() {
+        return isOfFullSnapshot() && source.json(source.find(SNAPSHOT)).startsWith("\"first");
+    }
+
     /**
      * Null unless this is the first or last row of the table in such a snapshot. The mark {@code first} is none: a table with only that row
      * gets no other.

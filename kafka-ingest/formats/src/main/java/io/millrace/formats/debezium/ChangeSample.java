@@ -17,6 +17,7 @@ public final class ChangeSample {
     private @Nullable SourceLayout first;
     private ChangePosition firstPosition = ChangePosition.START;
     private boolean beginsWithSnapshot;
+    private boolean hasFirstRow;
     private int snapshotRowCount;
     private Optional<String> tableName = Optional.empty();
     private int sureCount;
@@ -46,6 +47,7 @@ public final class ChangeSample {
             first = layout;
             firstPosition = change.position();
             beginsWithSnapshot = change.isOfFullSnapshot();
+            hasFirstRow = change.isFirstOfSnapshot();
             tableName = change.tableName();
         }
     }
@@ -80,13 +82,22 @@ public final class ChangeSample {
         return List.copyOf(layouts);
     }
 
-    /** The position of the oldest change, if a snapshot begins there that will mark its end. */
-    public Optional<ChangePosition> snapshotStart() {
-        return Optional.of(firstPosition.asBound(false)).filter(_ -> beginsWithSnapshot && snapshotRowCount > 1);
+    /** The position before the oldest change. */
+    public ChangePosition start() {
+        return firstPosition.asBound(false);
+    }
+
+    /** Whether the oldest change is of a snapshot that will mark its end. */
+    public boolean beginsInSnapshot() {
+        return beginsWithSnapshot && snapshotRowCount > 1;
+    }
+
+    /** Whether the oldest change is marked as the first row of a snapshot. */
+    public boolean beginsWithFirstRow() {
+        return hasFirstRow;
     }
 
     public Optional<String> tableName() {
         return tableName;
     }
-
 }

@@ -131,8 +131,11 @@ final class TopicQuestions implements AutoCloseable {
 
     private List<TopicSummary> summaries(List<MetadataResponseTopic> topics, Map<TopicPartition, LogBounds> bounds) {
         Map<String, Long> counts = new HashMap<>();
-        bounds.forEach((partition, log) -> counts.merge(partition.topic(), log.endOffsetExclusive() - log.startOffset(),
-                Long::sum));
+        Map<String, Long> removed = new HashMap<>();
+        bounds.forEach((partition, log) -> {
+            counts.merge(partition.topic(), log.endOffsetExclusive() - log.startOffset(), Long::sum);
+            removed.merge(partition.topic(), log.startOffset(), Long::sum);
+        });
         List<String> names = topics.stream().map(MetadataResponseTopic::name).toList();
         Map<String, Map<String, String>> configs = names.isEmpty() ? Map.of()
                 : KafkaConnection.cleanupSettings(names, this::ask);
@@ -140,6 +143,7 @@ final class TopicQuestions implements AutoCloseable {
             Map<String, String> own = configs.getOrDefault(topic.name(), Map.of());
             String policy = own.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "");
             return new TopicSummary(topic.name(), topic.partitions().size(), counts.getOrDefault(topic.name(), 0L),
+                    removed.getOrDefault(topic.name(), 0L),
                     policy.contains(TopicConfig.CLEANUP_POLICY_COMPACT),
                     Optional.ofNullable(own.get(TopicConfig.RETENTION_MS_CONFIG))
                             .filter(ms -> policy.contains(TopicConfig.CLEANUP_POLICY_DELETE) && ms.matches("\\d{1,18}"))

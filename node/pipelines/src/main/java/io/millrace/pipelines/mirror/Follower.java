@@ -59,12 +59,17 @@ final class Follower {
             case SourceEvent.NewLayout layout -> ChangePlanner.of(mirror, at).after(layout);
             case SourceEvent.UnfitValue value -> ChangePlanner.of(mirror, at).after(value);
             case SourceEvent.Truncate _ -> now.truncated(at);
-            // The snapshot's last row is not stored yet, so a count above 0 must be taken again.
             case SourceEvent.SnapshotBound(boolean isEnd) -> now.withSnapshotAt(at.asBound(isEnd),
-                    !isEnd ? MirrorState.Snapshot.RUNNING
-                            : countMissing(at.asBound(true), now) == 0 ? MirrorState.Snapshot.COMPLETE
-                                    : MirrorState.Snapshot.ENDING);
+                    isEnd ? afterSnapshot(at.asBound(true), now) : MirrorState.Snapshot.RUNNING);
         };
+    }
+
+    /** The snapshot's last row is not stored yet, so a count above 0 must be taken again. */
+    private MirrorState.Snapshot afterSnapshot(ChangePosition end, MirrorSettings now) {
+        if (now.hasMissedStartOf(end)) {
+            return MirrorState.Snapshot.MISSED;
+        }
+        return countMissing(end, now) == 0 ? MirrorState.Snapshot.COMPLETE : MirrorState.Snapshot.ENDING;
     }
 
     private long countMissing(ChangePosition end, MirrorSettings now) {

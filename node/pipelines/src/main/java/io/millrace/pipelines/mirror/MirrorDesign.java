@@ -6,6 +6,7 @@ import io.millrace.formats.debezium.ChangeSample;
 import io.millrace.formats.debezium.DebeziumDecoder;
 import io.millrace.formats.debezium.SourceHistory;
 import io.millrace.formats.debezium.SourceLayout;
+import io.millrace.ingest.peek.TopicSummary;
 import io.millrace.ingest.settings.DebeziumSettings;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
@@ -99,18 +100,19 @@ public record MirrorDesign(Names names, List<Field> columns, List<String> key, b
                 .toList(), history.key(), history.layout().hasDocuments());
     }
 
+    /** Whether a mirror that begins with this sample may never get some rows. */
+    public static boolean missesRows(ChangeSample sample, TopicSummary topic) {
+        return topic.removedCount() > 0 && !sample.beginsWithFirstRow();
+    }
+
     /** The settings that the Kafka table needs, as SQL. */
-    public Map<String, String> settings(ChangeSample sample) {
+    public Map<String, String> settings(ChangeSample sample, TopicSummary topic) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("kafka_format", SqlText.string(DebeziumDecoder.FORMAT));
         settings.put("kafka_auto_offset_reset", "'earliest'");
         settings.put("kafka_handle_error_mode", "'dead_letter_queue'");
         settings.put(DebeziumSettings.VIEW, SqlText.string(names.view().name()));
-        MirrorSettings first = new MirrorSettings(SourceHistory.of(layoutOf(sample)), MirrorState.NEW);
-        settings.putAll(sample.snapshotStart()
-                .map(at -> first.withSnapshotAt(at, MirrorState.Snapshot.RUNNING))
-                .orElse(first)
-                .values());
+        settings.putAll(MirrorSettings.first(sample, topic).values());
         return settings;
     }
 

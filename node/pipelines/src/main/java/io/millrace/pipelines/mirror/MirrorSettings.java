@@ -2,8 +2,10 @@ package io.millrace.pipelines.mirror;
 
 import io.millrace.database.table.mirror.MirrorTables;
 import io.millrace.formats.debezium.ChangePosition;
+import io.millrace.formats.debezium.ChangeSample;
 import io.millrace.formats.debezium.SettingJson;
 import io.millrace.formats.debezium.SourceHistory;
+import io.millrace.ingest.peek.TopicSummary;
 import io.millrace.ingest.settings.DebeziumSettings;
 import io.millrace.sql.syntax.SqlText;
 import java.util.Map;
@@ -17,6 +19,20 @@ record MirrorSettings(SourceHistory history, MirrorState state) {
 
     static MirrorSettings of(MirrorTables mirror) {
         return new MirrorSettings(mirror.history(), MirrorState.of(mirror.queue()));
+    }
+
+    /** Of a new mirror. */
+    static MirrorSettings first(ChangeSample sample, TopicSummary topic) {
+        MirrorSettings plain = new MirrorSettings(SourceHistory.of(MirrorDesign.layoutOf(sample)), MirrorState.NEW);
+        if (MirrorDesign.missesRows(sample, topic)) {
+            return plain.withSnapshotAt(sample.start(), MirrorState.Snapshot.MISSED);
+        }
+        return sample.beginsInSnapshot() ? plain.withSnapshotAt(sample.start(), MirrorState.Snapshot.RUNNING) : plain;
+    }
+
+    /** Whether the mirror has missed the first rows of the snapshot that ends there. */
+    boolean hasMissedStartOf(ChangePosition end) {
+        return state.snapshot() == MirrorState.Snapshot.MISSED && end.hasPlaceOf(history.snapshotAt());
     }
 
     MirrorSettings with(MirrorState next) {

@@ -24,7 +24,10 @@ public record MirrorState(Snapshot snapshot, long missingRows, @Nullable Questio
     private static final int MAX_TEXT_CHARS = 500;
 
     public enum Snapshot {
-        NONE, RUNNING,
+        NONE,
+        /** Kafka had removed the topic's oldest messages when the mirror began, and no snapshot has come since. */
+        MISSED,
+        RUNNING,
         /** Its last row has come, and the rows that it lacks are not counted yet. */
         ENDING,
         COMPLETE

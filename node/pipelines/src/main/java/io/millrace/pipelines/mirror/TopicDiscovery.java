@@ -9,6 +9,7 @@ import io.millrace.database.table.mirror.MirrorTables;
 import io.millrace.formats.debezium.ChangeSample;
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.ingest.peek.TopicPeek;
+import io.millrace.ingest.peek.TopicSample;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
@@ -85,16 +86,17 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
 
     /** The Kafka table comes first, since all else follows from it. */
     private void create(String topic, KafkaEngine listing) {
-        ChangeSample sample = ChangeSamples.of(new TopicPeek(listing.access().config(), () -> {})
-                .sample(topic, SAMPLE_MESSAGES, Optional.of(Instant.EPOCH))
-                .messages(), listing.settings(), node.services().server().formats());
+        TopicSample oldest = new TopicPeek(listing.access().config(), () -> {}).sample(topic, SAMPLE_MESSAGES,
+                Optional.of(Instant.EPOCH));
+        ChangeSample sample = ChangeSamples.of(oldest.messages(), listing.settings(),
+                node.services().server().formats());
         String own = TopicGlob.ownPart(topic, listing.settings().topics());
         // A topic's name cannot have all the characters of a table's.
         String name = sample.tableName().filter(table -> table.length() == own.length()).orElse(own.replace('.', '_'));
         MirrorDesign design = MirrorDesign.of(
                 namesOf(freeName(name.substring(0, Math.min(name.length(), MAX_NAME_CHARS)))),
                 sample, Optional.empty());
-        Map<String, String> settings = new LinkedHashMap<>(design.settings(sample));
+        Map<String, String> settings = new LinkedHashMap<>(design.settings(sample, oldest.topic()));
         topics.storage()
                 .settings()
                 .forEach(setting -> settings.put(setting.name(),
@@ -146,7 +148,7 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
         String name = queue.name().name();
         if (!engine.access().ledgers().isEmpty() || !name.matches("_.+" + QUEUE)) {
             throw new UserException(ErrorCode.UNKNOWN_TABLE, "The view or the table of " + queue.name()
-                    + " is missing. To mirror the topic anew, drop what is left of them, and then that Kafka table");
+                    + " is missing. If you have renamed it, rename it back. To mirror the topic anew, drop what is left of them, and then that Kafka table");
         }
         createRest(MirrorDesign.of(namesOf(name.substring(1, name.length() - QUEUE.length())), queue,
                 engine.settings().reading().debezium().history().orElseThrow()));

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /** Proposes a mirror for a topic of Debezium's, or for all topics of a database. */
 public record MirrorProposer(PipelineRequest request) {
@@ -52,7 +53,7 @@ public record MirrorProposer(PipelineRequest request) {
                 request.structure());
         SourceLayout layout = MirrorDesign.layoutOf(changes);
         String queue = design.queue("Kafka(" + SqlText.format(request.brokers()) + ")",
-                settings(design, changes, topic));
+                settings(design, changes, oldest.topic()));
         List<Proposal.Line> lines = new ArrayList<>(statements(design, queue));
         lines.add(new Proposal.Line(Proposal.Kind.FORMAT, DebeziumDecoder.FORMAT, DebeziumDecoder.FORMAT,
                 "The messages are Debezium's change events" + (layout.isFlat() ? ", without their envelopes" : "")
@@ -71,10 +72,23 @@ public record MirrorProposer(PipelineRequest request) {
         lines.add(Proposal.Line.note("queue", SqlText.name(names.queue()),
                 "The Kafka table is " + SqlText.name(names.queue()) + "."));
         lines.add(Proposal.Line.note("query", firstQuery(design), "A first query to try."));
+        if (MirrorDesign.missesRows(changes, oldest.topic())) {
+            lines.add(noteOnRemoved(List.of(topic)));
+        }
         addWarnings(layout, (name, reason) -> lines.add(Proposal.Line.note(name, "", reason)));
         lines.addAll(dryRun(oldest.messages(), design,
                 parsers.apply((DdlStatement.CreateTable) SqlParser.parse(queue).statement())));
         return new Proposal(lines);
+    }
+
+    private static Proposal.Line noteOnRemoved(List<String> topics) {
+        return Proposal.Line.note("removed", "", "Kafka has removed the oldest messages of " + listed(topics)
+                + ". Rows that were only in those are missing until the connector takes a new snapshot.");
+    }
+
+    private static String listed(List<String> topics) {
+        return String.join(", ", topics.subList(0, Math.min(topics.size(), SHOWN_TOPICS)))
+                + (topics.size() > SHOWN_TOPICS ? " and more" : "");
     }
 
     /** Its answer makes a chart: rows by their first time, or else by their first text. */
@@ -94,12 +108,12 @@ public record MirrorProposer(PipelineRequest request) {
                 .orElse("SELECT *" + from + " LIMIT 20");
     }
 
-    private Map<String, String> settings(MirrorDesign design, ChangeSample changes, String topic) {
+    private Map<String, String> settings(MirrorDesign design, ChangeSample changes, TopicSummary topic) {
         Map<String, String> settings = new LinkedHashMap<>();
-        settings.put("kafka_topic_list", SqlText.string(topic));
+        settings.put("kafka_topic_list", SqlText.string(topic.name()));
         settings.put("kafka_group_name", SqlText.string(request.group()
                 .orElse("millrace-" + FreeNames.ofTopic(design.names().local().name()) + "-" + request.unique())));
-        settings.putAll(design.settings(changes));
+        settings.putAll(design.settings(changes, topic));
         settings.keySet().removeAll(request.fixed());
         settings.putAll(given());
         return settings;
@@ -189,11 +203,13 @@ public record MirrorProposer(PipelineRequest request) {
     /** @param topics those that the brokers have now */
     public Proposal ofDatabase(TopicGlob glob, List<TopicSummary> topics) {
         Predicate<String> isMirrored = TopicPattern.of(List.of(glob.pattern())).asMatchPredicate();
-        List<String> found = topics.stream()
-                .filter(topic -> topic.messageCount() > 0)
+        Function<ToLongFunction<TopicSummary>, List<String>> having = count -> topics.stream()
+                .filter(topic -> count.applyAsLong(topic) > 0)
                 .map(TopicSummary::name)
                 .filter(isMirrored)
                 .toList();
+        List<String> found = having.apply(TopicSummary::messageCount);
+        List<String> shortened = having.apply(TopicSummary::removedCount);
         String database = SqlText.identifier(request.database());
         Map<String, String> settings = given();
         request.group().ifPresent(group -> settings.put("kafka_group_name", SqlText.string(group)));
@@ -205,9 +221,10 @@ public record MirrorProposer(PipelineRequest request) {
                         + ", " + SqlText.string(glob.text()) + ")" + PipelineText.settings(settings),
                 "Each topic gets a table as soon as it has a message, also one that comes later. The tables follow the source's columns and keys."));
         lines.add(Proposal.Line.note("accepted", found.size(), found.isEmpty() ? "No such topic has messages yet."
-                : found.size() + " topics have messages now: "
-                        + String.join(", ", found.subList(0, Math.min(found.size(), SHOWN_TOPICS)))
-                        + (found.size() > SHOWN_TOPICS ? " and more." : ".")));
+                : found.size() + " topics have messages now: " + listed(found) + "."));
+        if (!shortened.isEmpty()) {
+            lines.add(noteOnRemoved(shortened));
+        }
         lines.add(Proposal.Line.note("target", database + "." + MirrorTables.STATUS, "It lists the tables."));
         lines.add(Proposal.Line.note("query",
                 "SELECT table, state, snapshot, lag_messages, question FROM " + database + "." + MirrorTables.STATUS,

@@ -33,6 +33,11 @@ final class MirrorVerdicts {
                     "The mirror has rows that a complete snapshot lacks.",
                     "If the source has deleted them, run " + prune(mirror.target().name()) + ".");
         }
+        if (state.snapshot() == MirrorState.Snapshot.MISSED && usual.severity().compareTo(Severity.WARNING) < 0) {
+            return PipelineVerdict.of(usual.state(), Severity.WARNING,
+                    "The mirror may lack rows, since Kafka had removed the topic's oldest messages when it began.",
+                    "Have the connector take a new snapshot that is not incremental.");
+        }
         return usual;
     }
 

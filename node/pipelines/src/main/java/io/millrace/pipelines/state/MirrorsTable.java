@@ -1,6 +1,7 @@
 package io.millrace.pipelines.state;
 
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.system.Disclosure;
 import io.millrace.database.system.RowSink;
 import io.millrace.database.system.RowTable;
@@ -73,8 +74,17 @@ record MirrorsTable(ClusterPipelines pipelines) {
                         .ifPresent(table -> sink.row(table.database(), table.name().name(), problem.topic(),
                                 table.name().name(),
                                 List.of(), "failing", "none", null, null, null, 0, "", List.of(),
-                                problem.topic().isEmpty() ? "The topics cannot be listed." : "The topic has no table.",
+                                summaryOf(problem, table),
                                 problem.text(), List.of(), List.of())));
+    }
+
+    /** For a Kafka table that is no whole mirror. */
+    private static String summaryOf(Mirrors.Problem problem, TableEntry table) {
+        if (!problem.topic().isEmpty()) {
+            return "The topic has no table.";
+        }
+        return MirrorTables.isQueue(table) ? "The mirror's view or table was renamed or dropped."
+                : "The topics cannot be listed.";
     }
 
     private static void row(RowSink sink, MirrorTables mirror, PipelineFacts facts, Optional<Mirrors.Problem> problem) {

@@ -551,7 +551,7 @@ final class PipelineProposerTest {
 
     private Proposal propose(Field... structure) {
         TopicSample sample = new TopicSample(
-                new TopicSummary("shop.orders", 1, messages.size(), isCompacted, Optional.empty()),
+                new TopicSummary("shop.orders", 1, messages.size(), 0, isCompacted, Optional.empty()),
                 messages, Optional.empty());
         PipelineRequest request = new PipelineRequest(new Literal.StringLiteral("kafka:9092"), List.of(), Set.of(),
                 "db", table,

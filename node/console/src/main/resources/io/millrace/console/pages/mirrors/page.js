@@ -43,7 +43,11 @@ const COLUMNS = [
     cell: (row) => h(Badge, { tone: TONES[row.state] ?? 'bad' }, row.state),
     sortBy: (row) => row.state,
   },
-  { title: 'Snapshot', cell: (row) => row.snapshot, sortBy: (row) => row.snapshot },
+  {
+    title: 'Snapshot',
+    cell: (row) => (row.snapshot === 'missed' ? h(Badge, { tone: 'warn' }, row.snapshot) : row.snapshot),
+    sortBy: (row) => row.snapshot,
+  },
   {
     title: 'Lag',
     isNumber: true,
@@ -128,7 +132,7 @@ function Waiting({ mirror: { name, topic, question, problem, error, answers, mis
 }
 
 /** @param {{mirror: Mirror, onClose: () => void}} props */
-function History({ mirror: { name, database, topic, kafka_table, key, times, texts }, onClose }) {
+function History({ mirror: { name, database, topic, kafka_table, key, problem, times, texts }, onClose }) {
   return h(
     Dialog,
     { title: name, onClose },
@@ -139,6 +143,7 @@ function History({ mirror: { name, database, topic, kafka_table, key, times, tex
       h('a', { href: link('pipelines', { database, table: kafka_table }) }, topic),
       '.',
     ),
+    problem && h('p', null, problem),
     texts.length === 0
       ? h('p', { class: 'muted' }, 'Its source has not changed its columns.')
       : h(

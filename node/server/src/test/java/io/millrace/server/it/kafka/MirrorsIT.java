@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -210,12 +211,12 @@ final class MirrorsIT {
         broker.createTopic("again", PARTITIONS);
         IntStream.range(0, 6).forEach(id -> send("again", 'c', id, ""));
         pipe("again", "");
-        snapshot("incremental", "incremental");
-        snapshot("first_in_data_collection", "true");
+        snapshot("again", "incremental", "incremental");
+        snapshot("again", "first_in_data_collection", "true");
         node().await(status("snapshot, lag_messages, missing_rows", "again_all"), "running\t0\t0");
         assertThat(node().ask("SYSTEM PRUNE MIRROR again_all")).contains("no rows that a complete snapshot lacks");
 
-        snapshot("first_in_data_collection", "true", "true", "last");
+        snapshot("again", "first_in_data_collection", "true", "true", "last");
         node().await(status("snapshot, missing_rows, answers", "again_all"),
                 "complete\t2\t['SYSTEM PRUNE MIRROR default.again_all']");
         assertThat(node().ask("SELECT count() FROM again_all")).isEqualTo("6");
@@ -223,10 +224,29 @@ final class MirrorsIT {
         node().await("SELECT count(), max(id) FROM again_all", "4\t3");
     }
 
-    private static void snapshot(String... marks) {
+    @Test
+    void aMirrorThatBeginsAfterRetentionWarnsUntilAWholeSnapshot() throws Exception {
+        broker.createTopic("late", 1);
+        snapshot("late", "first", "true", "true", "last");
+        producer.flush();
+        broker.removeBefore(new TopicPartition("late", 0), 2);
+        for (String topics : List.of("late", "lat*")) {
+            assertThat(node().ask("SELECT reason FROM proposePipeline('" + broker.bootstrap() + "', '" + topics
+                    + "') WHERE name = 'removed'")).startsWith("Kafka has removed the oldest messages of late.");
+        }
+        pipe("late", "");
+        node().await("SELECT count() FROM late_all", "2");
+        node().await(status("snapshot, startsWith(problem, 'The mirror may lack rows')", "late_all"), "missed\t1");
+
+        snapshot("late", "first", "true", "true", "last");
+        node().await("SELECT count() FROM late_all", "4");
+        node().await(status("snapshot, problem = ''", "late_all"), "complete\t1");
+    }
+
+    private static void snapshot(String topic, String... marks) {
         place++;
         for (int id = 0; id < marks.length; id++) {
-            send("again", "{'id':" + id + "}", 'r', "{'id':" + id + "}",
+            send(topic, "{'id':" + id + "}", 'r', "{'id':" + id + "}",
                     "'same_lsn':1,'snapshot':'" + marks[id] + "',");
         }
     }
