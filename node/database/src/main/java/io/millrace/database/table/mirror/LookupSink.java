@@ -21,7 +21,6 @@ import java.util.Set;
 
 /** Completes the blocks of a mirror before its views get them. Any thread. */
 public record LookupSink(BlockSink views, LastVersions versions) implements BlockSink {
-    
 
     @Override
     public Set<String> requiredColumns() {
