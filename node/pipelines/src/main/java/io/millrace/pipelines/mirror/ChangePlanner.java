@@ -52,7 +52,7 @@ record ChangePlanner(MirrorSettings now, Map<String, DataType> columns, ChangePo
                 .findFirst();
         if (answer.isEmpty()) {
             boolean isKey = now.history().key().contains(name);
-            Stream<DataType> wider = Stream.of(type, ColumnTypes.textFor(type))
+            Stream<DataType> wider = Stream.of(type, MirrorTypes.textFor(type))
                     .map(each -> isKey ? each : TypeTraits.asNullable(each));
             return now.with(now.state()
                     .asking(new Question("A value of the source does not fit column " + name + " of type " + type.text()
@@ -129,7 +129,7 @@ record ChangePlanner(MirrorSettings now, Map<String, DataType> columns, ChangePo
                 .map(answer -> DataTypes.parse(answer.value()))
                 .orElseGet(() -> widened(stored, now.history().layout().column(origin).orElseThrow(), column,
                         questions.event()));
-        DataType kept = !isKey ? type : type.equals(stored) && !type.isNullable() ? type : ColumnTypes.ofKey(type);
+        DataType kept = !isKey ? type : type.equals(stored) && !type.isNullable() ? type : MirrorTypes.ofKey(type);
         return Optional.of(new PlannedColumn(name, kept.text(), origin, !kept.equals(stored), null));
     }
 
@@ -139,7 +139,7 @@ record ChangePlanner(MirrorSettings now, Map<String, DataType> columns, ChangePo
             return stored;
         }
         boolean isSame = TypeTraits.plain(old.parsedType()).equals(TypeTraits.plain(arriving));
-        DataType type = isSame ? stored : ColumnTypes.common(stored, arriving);
+        DataType type = isSame ? stored : MirrorTypes.common(stored, arriving);
         return stored.isNullable() || (arriving.isNullable() && !old.parsedType().isNullable())
                 ? TypeTraits.asNullable(type)
                 : type;
@@ -150,9 +150,9 @@ record ChangePlanner(MirrorSettings now, Map<String, DataType> columns, ChangePo
         Optional<Answer> answer = questions.answer(column.name(), Kind.FILL, Kind.FILL_WITH_NULL, Kind.DELETE_ROWS);
         Optional<String> value = answer.isPresent() ? answer.filter(each -> each.kind() == Kind.FILL).map(Answer::value)
                 : Optional.ofNullable(questions.event().defaults().get(column.name())).map(SourceEvent.Default::text);
-        DataType type = ColumnTypes.known(declared);
+        DataType type = MirrorTypes.known(declared);
         return new PlannedColumn(column.name(),
-                (isKey ? ColumnTypes.ofKey(type) : value.isEmpty() ? TypeTraits.asNullable(type) : type).text(), "",
+                (isKey ? MirrorTypes.ofKey(type) : value.isEmpty() ? TypeTraits.asNullable(type) : type).text(), "",
                 false,
                 value.orElse(null));
     }

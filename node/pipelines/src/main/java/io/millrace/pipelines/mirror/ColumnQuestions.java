@@ -126,11 +126,11 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
         return event.layout().columns().stream().flatMap(column -> {
             SourceColumn old = history.layout().column(origins.getOrDefault(column.name(), "")).orElse(null);
             if (old == null || !history.layout().isDeclared() || !event.layout().isDeclared()
-                    || ColumnTypes.keepsValues(old.parsedType(), column.parsedType())
+                    || MirrorTypes.keepsValues(old.parsedType(), column.parsedType())
                     || answer(column.name(), Kind.RETYPE).isPresent()) {
                 return Stream.empty();
             }
-            DataType both = ColumnTypes.common(old.parsedType(), column.parsedType());
+            DataType both = MirrorTypes.common(old.parsedType(), column.parsedType());
             boolean isNullable = old.parsedType().isNullable() || column.parsedType().isNullable();
             return Stream.of(new Question("Column " + column.name() + " of the source was " + old.type() + ", and is "
                     + column.type()
@@ -179,7 +179,7 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
     }
 
     private static String zeroOf(DataType type) {
-        DataType plain = TypeTraits.plain(ColumnTypes.known(type));
+        DataType plain = TypeTraits.plain(MirrorTypes.known(type));
         ByteSink text = new ByteSink(32);
         new ValueText(plain, FormatSettings.defaults(ZoneOffset.UTC)).write(Columns.defaults(plain, 1).single(), 0,
                 text);

@@ -33,18 +33,35 @@ final class Follower {
         while (hasMore) {
             MirrorSettings now = MirrorSettings.of(mirror);
             TablePlan plan = now.state().plan();
-            MirrorSettings next = plan == null ? decide(now) : carryOut(plan, now);
-            hasMore = !next.equals(now);
-            if (hasMore) {
-                store(next);
-                hasMore = next.state().isUnfinished();
-            }
+            MirrorSettings next = plan == null ? decideAndStore(now) : finish(plan, now);
+            hasMore = !next.equals(now) && next.state().isUnfinished();
         }
+    }
+
+    /** Steps 1 to 3. */
+    private MirrorSettings decideAndStore(MirrorSettings now) {
+        MirrorSettings next = decide(now);
+        if (!next.equals(now)) {
+            reach(MirrorFailpoints.BEFORE_STORING);
+            store(next);
+            reach(MirrorFailpoints.AFTER_STORING);
+        }
+        return next;
+    }
+
+    /** Steps 4 and 5. */
+    private MirrorSettings finish(TablePlan plan, MirrorSettings now) {
+        carryOut(plan, now);
+        MirrorSettings next = now.with(now.state().withPlan(null));
+        store(next);
+        reach(MirrorFailpoints.AFTER_PLAN);
+        return next;
     }
 
     /** Steps 1 and 2. */
     private MirrorSettings decide(MirrorSettings now) {
         Optional<TopicHeads.Head> head = new TopicHeads(node.engineOf(mirror.queue()), node.services()).oldest();
+        reach(MirrorFailpoints.BEFORE_DECIDING);
         ChangePosition snapshotAt = now.history().snapshotAt();
         if (now.state().snapshot() == MirrorState.Snapshot.ENDING
                 && head.filter(next -> !snapshotAt.isBefore(next.position())).isEmpty()) {
@@ -85,7 +102,7 @@ final class Follower {
 
     /** Steps 3 and 5. */
     void store(MirrorSettings next) {
-        run("ALTER TABLE " + SqlText.name(mirror.queue().name()) + " MODIFY SETTING "
+        runIfAsSeen("ALTER TABLE " + SqlText.name(mirror.queue().name()) + " MODIFY SETTING "
                 + MirrorDesign.assignments(next.values(), ", "),
                 next);
         Question question = next.state().question();
@@ -95,7 +112,7 @@ final class Follower {
     }
 
     /** Step 4. */
-    private MirrorSettings carryOut(TablePlan plan, MirrorSettings now) {
+    private void carryOut(TablePlan plan, MirrorSettings now) {
         Supplier<PlanStatements> statements = () -> new PlanStatements(mirror, plan, now.history().key());
         if (!plan.deletion().isEmpty()) {
             run(statements.get().deletion(), now);
@@ -110,7 +127,6 @@ final class Follower {
             run("ATTACH TABLE " + view, now);
         }
         LOG.info("Mirror {} has followed its source: {}", mirror.target().name(), now.state().log().getLast().text());
-        return now.with(now.state().withPlan(null));
     }
 
     private void changeTable(Supplier<PlanStatements> statements, MirrorSettings now) {
@@ -128,8 +144,13 @@ final class Follower {
         }
     }
 
+    private void run(String sql, MirrorSettings now) {
+        runIfAsSeen(sql, now);
+        reach(MirrorFailpoints.AFTER_STATEMENT);
+    }
+
     /** @param expected the settings that the Kafka table has afterwards */
-    private void run(String sql, MirrorSettings expected) {
+    private void runIfAsSeen(String sql, MirrorSettings expected) {
         MirrorTables seen = mirror;
         // A job changes the catalog several times by itself, and running it twice does no harm.
         Predicate<Catalog> isAsSeen = catalog -> sql.startsWith("REBUILD") || Stream.of(seen.queue(), seen.local())
@@ -142,6 +163,9 @@ final class Follower {
         if (!mirror.queue().uuid().equals(seen.queue().uuid()) || !MirrorSettings.of(mirror).equals(expected)) {
             throw new RetriableException("another statement has changed the mirror");
         }
-        node.context().failpoints().reach(MirrorFailpoints.AFTER_STATEMENT);
+    }
+
+    private void reach(String failpoint) {
+        node.context().failpoints().reach(failpoint);
     }
 }

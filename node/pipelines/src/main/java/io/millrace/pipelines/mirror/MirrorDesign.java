@@ -47,7 +47,7 @@ public record MirrorDesign(Names names, List<Field> columns, List<String> key, b
             boolean isKey = layout.key().contains(column.name());
             if (isKey || structure.isEmpty()) {
                 types.put(column.name(),
-                        isKey ? ColumnTypes.ofKey(column.parsedType()) : ColumnTypes.known(column.parsedType()));
+                        isKey ? MirrorTypes.ofKey(column.parsedType()) : MirrorTypes.known(column.parsedType()));
             }
         }
         // A structure may be an edited list of the table's columns.
@@ -83,11 +83,11 @@ public record MirrorDesign(Names names, List<Field> columns, List<String> key, b
                 .distinct()
                 .flatMap(layout -> layout.columns().stream())
                 .distinct()
-                .forEach(column -> guesses.merge(column.name(), column.parsedType(), ColumnTypes::merged));
+                .forEach(column -> guesses.merge(column.name(), column.parsedType(), MirrorTypes::merged));
         return new SourceLayout(first.names()
                 .stream()
                 .map(name -> new SourceLayout.SourceColumn(name,
-                        ColumnTypes.known(Objects.requireNonNull(guesses.get(name))).text()))
+                        MirrorTypes.known(Objects.requireNonNull(guesses.get(name))).text()))
                 .toList(), first.key(), false, first.isFlat());
     }
 

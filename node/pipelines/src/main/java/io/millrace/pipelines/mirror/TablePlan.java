@@ -53,7 +53,7 @@ public record TablePlan(long number, String deletion, List<PlannedColumn> column
         List<Answer> answers = columns.stream()
                 .filter(PlannedColumn::isRetyped)
                 .map(column -> new Answer(Answer.Kind.RETYPE, column.name(),
-                        ColumnTypes.textFor(DataTypes.parse(column.type())).text()))
+                        MirrorTypes.textFor(DataTypes.parse(column.type())).text()))
                 .toList();
         return Optional.of(new Question("", answers)).filter(_ -> !answers.isEmpty());
     }

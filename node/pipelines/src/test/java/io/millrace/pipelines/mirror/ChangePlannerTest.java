@@ -35,7 +35,7 @@ final class ChangePlannerTest {
         Map<String, DataType> columns = new LinkedHashMap<>();
         layout.columns()
                 .forEach(column -> columns.put(column.name(),
-                        layout.key().contains(column.name()) ? ColumnTypes.ofKey(column.parsedType())
+                        layout.key().contains(column.name()) ? MirrorTypes.ofKey(column.parsedType())
                                 : column.parsedType()));
         return columns;
     }

@@ -79,6 +79,7 @@ final class DocumentedStepsTest {
             new Protocol("columns", "node/database/src/main/java/io/millrace/database/table/newfield", "Steps"),
             new Protocol("refresh", "node/database/src/main/java/io/millrace/database/refresh", "Steps of a refresh"),
             new Protocol("job", "node/database/src/main/java/io/millrace/database/job", "Steps"),
+            new Protocol("mirror", "node/pipelines/src/main/java/io/millrace/pipelines/mirror", "Steps"),
             new Protocol("order", "coordination/src/main/java/io/millrace/coordination/oncluster", "Steps"),
             new Protocol("fence", "coordination/src/main/java/io/millrace/coordination/fence", "Steps"),
             new Protocol("commit", "coordination/src/main/java/io/millrace/coordination/commit", "Steps"),
@@ -99,7 +100,8 @@ final class DocumentedStepsTest {
     private static final Map<String, String> UNSEEN = Map.of("consume.3", "decodes into memory", "consume.4",
             "closes a block in memory", "revoke.2", "forgets", "produce.3", "answers the client", "ddl.1",
             "tries on a copy of the catalog", "start.1", "opens the store, which has its own protocol", "start.2",
-            "opens a port", "rebuild.1", "reads and plans", "columns.1", "waits for a lease and the DDL log");
+            "opens a port", "rebuild.1", "reads and plans", "columns.1", "waits for a lease and the DDL log",
+            "mirror.1", "takes a lease and reads");
 
     /** Packages with numbered steps that are not interrupted step by step, with the reason. */
     private static final Map<String, String> WHOLE = Map.ofEntries(
@@ -113,6 +115,7 @@ final class DocumentedStepsTest {
             Map.entry("node/remote", "it only reads, and nothing of it is durable"),
             Map.entry("node/table/mask", "it only reads, and its masks are in memory"),
             Map.entry("node/table/deduplication", "only its last step is durable, and that is the commit of the block"),
+            Map.entry("node/table/mirror", "it only reads, and its block is committed like any other"),
             Map.entry("replication/journal",
                     "each step is one write, and the planner reckons with any that is missing"),
             Map.entry("replication/zkrecovery", "the plan is a pure function"),

@@ -45,7 +45,8 @@ final class MirrorsIT {
         broker = new EmbeddedBroker(Map.of());
         producer = broker.producer(Map.of());
         cluster = ShardedCluster.of(dir, """
-                test: {failpoints: true, arm: ['mirror.4.after=error@0.3/1']}
+                test: {failpoints: true, arm: ['mirror.2.before=error@0.1/2', 'mirror.3.before=error@0.1/3',
+                    'mirror.3.after=error@0.3/4', 'mirror.4.after=error@0.3/1', 'mirror.5.after=error@0.3/5']}
                 users: {default: {access_management: 1}}
                 """, 2, 1);
     }

@@ -13,14 +13,14 @@ import io.millrace.values.type.time.TimeOfDayType;
 import java.math.BigInteger;
 
 /** Which types of a mirror's columns can hold which. Pure. */
-final class ColumnTypes {
+final class MirrorTypes {
     private static final int MAX_DIGITS = 76;
 
-    private ColumnTypes() {}
+    private MirrorTypes() {}
 
     /** The type of a new column. Without a schema, one whose values were all NULL takes them as texts. */
     static DataType known(DataType type) {
-        return isUnknown(type) ? StringType.STRING : type.mapInnerTypes(ColumnTypes::known);
+        return isUnknown(type) ? StringType.STRING : type.mapInnerTypes(MirrorTypes::known);
     }
 
     private static boolean isUnknown(DataType type) {
