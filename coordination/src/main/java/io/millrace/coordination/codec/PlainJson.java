@@ -58,7 +58,7 @@ final class PlainJson {
         });
     }
 
-    /** Much faster than the pattern, which then finds nothing. */
+    /** Much faster than the pattern, which then changes nothing. */
     private static boolean isSpelledAlike(String json) {
         for (int i = 0; i < json.length(); i++) {
             if (json.charAt(i) >= 0x7f) {
