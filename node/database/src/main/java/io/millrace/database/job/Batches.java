@@ -12,28 +12,33 @@ import io.millrace.database.table.insert.InsertPlanner;
 import io.millrace.database.table.insert.RetypedColumns;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.Workers;
 import io.millrace.storage.store.DiskRoom;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Sizes, paces and commits the batches of one job on this node, whatever its source. Owned by the job's thread. */
 final class Batches {
     private static final long MOST_BATCH_BYTES = 32 << 20;
-    /** So many batches are read, written at the same time, and then committed in their order. */
-    private static final int LEAST_AT_ONCE = 2;
-    private static final int MOST_AT_ONCE = 4;
+    /** So many batches are under way at once. One of them waits for a thread, so that none is idle during a read or a commit. */
+    private static final int MOST_AT_ONCE = 5;
+    /** After this time a step reads no more, and the next one looks at the job, the disk and the consumers again. */
+    private static final Duration STEP_TIME = Duration.ofSeconds(1);
     /** A job leaves a twentieth of the disk free, or this much. */
     private static final long MOST_SPARED_BYTES = 4L << 30;
     /** The last round, during which ingestion waits, is about as long as the one before. */
@@ -52,11 +57,15 @@ final class Batches {
      *
      * @param rows     joins them. Any thread may ask, once
      * @param readRows how many count for the rate
+     * @param heldBytes what the reader holds for them of the allowance
      * @param advance  the operation that moves the cursor past them; empty once it is no longer before them
      * @param next     empty at the end of the round
      */
-    record Batch(Supplier<Block> rows, long readRows, Function<HistoryWriter.Written, Optional<ZnodeOp>> advance,
+    record Batch(Supplier<Block> rows, long readRows, long heldBytes,
+            Function<HistoryWriter.Written, Optional<ZnodeOp>> advance,
             Optional<Reader> next) {}
+
+    private record WrittenBatch(Batch batch, Optional<HistoryWriter.Prepared> parts) {}
 
     /** At least one granule or message is read, however large. */
     record Limits(long rowCount, long sizeBytes) {}
@@ -99,7 +108,7 @@ final class Batches {
         long startNs = shared.storage().ticker().nanoTime();
         try (Allowance allowance = context.allowance()) {
             int count = rate < Long.MAX_VALUE || rowLimit == 1 ? 1
-                    : Math.clamp(context.workers().threadCount(), LEAST_AT_ONCE, MOST_AT_ONCE);
+                    : Math.min(context.workers().threadCount() + 1, MOST_AT_ONCE);
             Limits limits = new Limits(rowLimit, Math.min(MOST_BATCH_BYTES, allowance.budgetBytes() / 16 / count));
             long pacedRows = allowance.during(() -> copy(scene, reader, count, limits, context));
             mostRows += mostRows < rowLimit * 2 ? mostRows / 16 + 1 : 0;
@@ -131,32 +140,47 @@ final class Batches {
         mostRows = rowLimit / 2;
     }
 
-    /** Returns the rows that count for the rate, which are none at the end of the round. */
+    /** Returns the rows that count for the rate, which are none at the end of the round. With a count of 1 it copies a single batch. */
     private long copy(JobScene scene, Reader first, int count, Limits limits, QueryContext context) {
         HistoryWriter writer = writerOf(scene, context);
-        List<Batch> batches = new ArrayList<>();
-        for (Optional<Reader> next = Optional.of(first); next.isPresent()
-                && batches.size() < count; next = batches.getLast().next()) {
-            batches.add(next.get().read(writer.sourceColumns(), limits, context));
-        }
-        Map<Integer, HistoryWriter.Prepared> prepared = new ConcurrentSkipListMap<>();
-        try {
-            context.workers().forEach(batches.size(), i -> {
-                Block rows = batches.get(i).rows().get();
-                if (scene.job().kind() == Job.Kind.REBUILD && scene.job().terms().compares()) {
-                    requireSameValues(scene, rows);
-                }
-                if (rows.rowCount() > 0) {
-                    prepared.put(i, writer.prepare(rows));
-                }
-            });
-            for (int i = 0; i < batches.size(); i++) {
-                commit(scene, batches.get(i), Optional.ofNullable(prepared.get(i)));
+        Deadline stepEnd = shared.deadline(count == 1 ? Duration.ZERO : STEP_TIME);
+        Queue<Reader> unread = new ArrayDeque<>(List.of(first));
+        Set<HistoryWriter.Prepared> unclosed = ConcurrentHashMap.newKeySet();
+        Supplier<@Nullable Supplier<WrittenBatch>> tasks = () -> {
+            Reader reader = unread.poll();
+            if (reader == null) {
+                return null;
+            }
+            Batch batch = Allowance.leaving(_ -> 0, () -> reader.read(writer.sourceColumns(), limits, context));
+            batch.next().filter(_ -> !stepEnd.isPassed()).ifPresent(unread::add);
+            return () -> write(scene, batch, writer, unclosed);
+        };
+        long pacedRows = 0;
+        try (Workers.Results<WrittenBatch> results = context.workers().inOrder(count, tasks, _ -> 0)) {
+            for (WrittenBatch each = results.next(); each != null; each = results.next()) {
+                commit(scene, each.batch(), each.parts());
+                each.parts().filter(unclosed::remove).ifPresent(HistoryWriter.Prepared::close);
+                context.allowance().hold(-each.batch().heldBytes());
+                pacedRows = each.batch().next().isEmpty() ? 0 : pacedRows + each.batch().readRows();
             }
         } finally {
-            prepared.values().forEach(HistoryWriter.Prepared::close);
+            unclosed.forEach(HistoryWriter.Prepared::close);
         }
-        return batches.getLast().next().isEmpty() ? 0 : batches.stream().mapToLong(Batch::readRows).sum();
+        return pacedRows;
+    }
+
+    /** Any thread. */
+    private WrittenBatch write(JobScene scene, Batch batch, HistoryWriter writer,
+            Set<HistoryWriter.Prepared> unclosed) {
+        Block rows = batch.rows().get();
+        if (scene.job().kind() == Job.Kind.REBUILD && scene.job().terms().compares()) {
+            requireSameValues(scene, rows);
+        }
+        Optional<HistoryWriter.Prepared> parts = Optional.of(rows)
+                .filter(_ -> rows.rowCount() > 0)
+                .map(writer::prepare);
+        parts.ifPresent(unclosed::add);
+        return new WrittenBatch(batch, parts);
     }
 
     private void commit(JobScene scene, Batch batch, Optional<HistoryWriter.Prepared> parts) {

@@ -6,8 +6,10 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.table.JobCursor;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
+import io.millrace.coordination.znode.Watch;
 import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
@@ -21,6 +23,7 @@ import org.slf4j.LoggerFactory;
 /** A statement that waits for its job, and shows its progress. The job does not depend on it. Used once, by the statement's thread. */
 final class JobWait {
     private static final Logger LOG = LoggerFactory.getLogger(JobWait.class);
+    private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(100);
 
     private final JobServices shared;
     private final LoggedDdl logged;
@@ -89,31 +92,38 @@ final class JobWait {
     }
 
     private Job.End awaitEnd() {
-        Retry retry = Retry.doubling(Duration.ofMillis(5), Duration.ofMillis(100));
-        try {
+        Signal changed = shared.node().threads().newSignal();
+        Retry retry = Retry.doubling(Duration.ofMillis(1), PROGRESS_INTERVAL);
+        try (Watch _ = shared.znodes().watch(job.id(), changed::raise)) {
             while (true) {
                 context.checkRunning();
+                long seen = changed.count();
                 Optional<Job.End> end = look();
-                if (end.isPresent()) {
+                if (end.isPresent() && !JobScene.isAtWorkIn(logged.catalog().catalog(), job.id())) {
                     return end.get();
                 }
-                if (!retry.pause(shared.deadline(Duration.ofMinutes(1)))) {
-                    throw new UserException(ErrorCode.ABORTED, "This node is stopping");
-                }
+                // The catalog of this node shows the end a moment later.
+                var _ = changed.awaitBeyond(seen, end.isPresent() ? retry.nextPause() : PROGRESS_INTERVAL);
             }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw withJobGoingOn(new UserException(ErrorCode.ABORTED, "This node is stopping", e));
         } catch (UserException e) {
-            throw e.withDetail(
-                    ". The job for " + job.fullName() + " goes on; system.jobs shows it, and how to cancel it");
+            throw withJobGoingOn(e);
         }
     }
 
-    /** Empty until the job has ended, and this node's catalog shows that. */
+    private UserException withJobGoingOn(UserException e) {
+        return e.withDetail(". The job for " + job.fullName() + " goes on; system.jobs shows it, and how to cancel it");
+    }
+
+    /** Empty until the job has ended. */
     private Optional<Job.End> look() {
         shared.storage().rescue().requireOff();
         try {
             Optional<Job> now = shared.znodes().read(job.id()).map(Versioned::value);
             now.map(shared.znodes()::reportOf).ifPresent(this::show);
-            return now.flatMap(Job::end).filter(_ -> !JobScene.isAtWorkIn(logged.catalog().catalog(), job.id()));
+            return now.flatMap(Job::end);
         } catch (RetriableException e) {
             LOG.debug("The job for {} cannot be read now: {}", job.fullName(), e.getMessage());
             return Optional.empty();

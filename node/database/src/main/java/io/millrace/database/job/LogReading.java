@@ -96,7 +96,7 @@ record LogReading(JobServices shared, Batches batches, String job) {
             JobBatch batch = JobBatch.read(shared.mergeTree(scene.source()), scene.source().schemaVersion(), cursor,
                     columns, limits,
                     context.withSettings(context.settings().with(QuerySettings.APPLY_MUTATIONS_ON_FLY, "1")));
-            return new Batches.Batch(batch.rows()::take, batch.storedRows(),
+            return new Batches.Batch(batch.rows()::take, batch.storedRows(), batch.rows().sizeBytes(),
                     written -> advance(log, cursor, batch, written),
                     batch.next().map(place -> readerAt(scene, log, cursor.at(place))));
         };

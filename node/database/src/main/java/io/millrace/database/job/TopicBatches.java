@@ -208,7 +208,7 @@ final class TopicBatches implements AutoCloseable {
             for (int i = 0; i < open.size(); i++) {
                 cursors.set(cursors.indexOf(open.get(i)), open.get(i).at(batch.reached().get(i)));
             }
-            return new Batches.Batch(() -> passed, batch.rows().rowCount(),
+            return new Batches.Batch(() -> passed, batch.rows().rowCount(), 0,
                     written -> advance(scene.job().id(), share, cursors, batch.skippedCount(), written),
                     Optional.of(share.with(cursors))
                             .filter(rest -> !rest.isBetweenRounds())

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The tasks of {@link Workers#inOrder} that are made and not yet answered. Owned by the thread that asks for the results. */
 final class TaskWindow<T> implements Workers.Results<T> {
-    private static final int TASKS_PER_THREAD = 4;
     /** Inputs and results that wait take at most this part of the query's memory. */
     private static final int MEMORY_PART = 8;
 
     private final TaskGroup.Job job;
     private final int threadCount;
+    private final int mostTasks;
     private final Allowance allowance;
     private final Supplier<@Nullable Supplier<T>> source;
     private final ToLongFunction<T> sizeBytes;
@@ -29,10 +29,12 @@ final class TaskWindow<T> implements Workers.Results<T> {
     /** It is thrown after the results of all tasks before it. */
     private @Nullable RuntimeException sourceFailure;
 
-    TaskWindow(TaskGroup.Job job, int threadCount, Allowance allowance, Supplier<@Nullable Supplier<T>> source,
+    TaskWindow(TaskGroup.Job job, int threadCount, int mostTasks, Allowance allowance,
+            Supplier<@Nullable Supplier<T>> source,
             ToLongFunction<T> sizeBytes) {
         this.job = job;
         this.threadCount = threadCount;
+        this.mostTasks = mostTasks;
         this.allowance = allowance;
         this.source = source;
         this.sizeBytes = sizeBytes;
@@ -58,7 +60,7 @@ final class TaskWindow<T> implements Workers.Results<T> {
     /** The window starts small, so that a LIMIT wastes little. It is filled in bursts, so that threads are woken seldom. */
     private void refill() {
         long most = threadCount == 1 ? 1
-                : Math.min(threadCount + answeredCount, (long) TASKS_PER_THREAD * threadCount);
+                : Math.min(threadCount + answeredCount, mostTasks);
         if (window.size() > 2 * threadCount) {
             return;
         }

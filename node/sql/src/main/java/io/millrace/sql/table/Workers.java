@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * when memory is short.
  */
 public final class Workers {
+    private static final int TASKS_PER_THREAD = 4;
+
     private final TaskGroup taskGroup;
     private final int threadCount;
     private final Allowance query;
@@ -98,8 +100,14 @@ public final class Workers {
      * @param sizeBytes of a result, which counts as the query's until {@code next} returns it
      */
     public <T> Results<T> inOrder(Supplier<@Nullable Supplier<T>> tasks, ToLongFunction<T> sizeBytes) {
+        return inOrder(TASKS_PER_THREAD * threadCount, tasks, sizeBytes);
+    }
+
+    /** The same for large tasks, of which at most so many are made and not yet answered. */
+    public <T> Results<T> inOrder(int mostTasks, Supplier<@Nullable Supplier<T>> tasks, ToLongFunction<T> sizeBytes) {
         Allowance caller = Allowance.currentOr(query);
-        return new TaskWindow<>(taskGroup.newJob(threadCount, caller), threadCount, caller, tasks, sizeBytes);
+        return new TaskWindow<>(taskGroup.newJob(threadCount, caller), threadCount, mostTasks, caller, tasks,
+                sizeBytes);
     }
 
     /** The same for inputs that are known beforehand. The task of each is made on the caller's thread, when its turn comes. */
