@@ -7,6 +7,7 @@ import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.column.NullableColumn;
+import io.millrace.values.column.ShortBytes;
 import io.millrace.values.column.StringColumn;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -89,17 +90,7 @@ record KeyBytes(byte[] bytes, int[] starts, int[] ends) {
     boolean isEqual(int row, byte[] other, int from, int end) {
         int start = starts[row];
         int length = ends[row] - start;
-        if (length != end - from) {
-            return false;
-        }
-        if (length <= Long.BYTES) {
-            return length == 0 || word(bytes, start, length) == word(other, from, length);
-        }
-        if (length <= 2 * Long.BYTES) {
-            return (long) LONGS.get(bytes, start) == (long) LONGS.get(other, from)
-                    && (long) LONGS.get(bytes, start + length - 8) == (long) LONGS.get(other, end - 8);
-        }
-        return Arrays.equals(bytes, start, start + length, other, from, end);
+        return length == end - from && ShortBytes.equal(bytes, start, other, from, length);
     }
 
     /** Writes a hash of each row. That of an empty range is zero. */

@@ -115,26 +115,40 @@ public final class Concatenation {
             int[] codes = joined(parts, new int[Allowance.arrayLength(rowCount, 4)]);
             return new DictionaryColumn(first.dictionary(), first.isNullable(), codes, 0, rowCount);
         }
-        DictionaryColumnBuilder out = (DictionaryColumnBuilder) shape.newBuilder(rowCount);
         int[] known = new int[parts.stream()
                 .mapToInt(p -> ((DictionaryColumn) p).dictionary().rowCount())
                 .max()
                 .orElseThrow()];
+        DictionaryColumnBuilder entries = (DictionaryColumnBuilder) shape.newBuilder(Math.min(rowCount, known.length));
+        entries.expectDistinct(Math.min(rowCount, known.length));
+        int[] codes = new int[Allowance.arrayLength(rowCount, 4)];
+        int at = 0;
         for (Column part : parts) {
-            recode((DictionaryColumn) part, known, out);
+            listEntries((DictionaryColumn) part, known, entries, codes, at);
+            at += part.rowCount();
         }
-        return out.build();
+        DictionaryColumn listed = entries.build();
+        for (int row = 0; row < rowCount; row++) {
+            codes[row] = listed.codeAt(codes[row]);
+        }
+        return new DictionaryColumn(listed.dictionary(), listed.isNullable(), codes, 0, rowCount);
     }
 
-    /** @param known zeros, before and after; meanwhile one more than the new code of each entry that was met */
-    private static void recode(DictionaryColumn part, int[] known, DictionaryColumnBuilder out) {
+    /**
+     * Appends each entry that the part uses, once. No code is needed yet, so the builder can look many up together.
+     *
+     * @param known  zeros, before and after; meanwhile one more than the builder's row of each entry that was met
+     * @param places gets that row for each row of the part, from {@code at} on
+     */
+    private static void listEntries(DictionaryColumn part, int[] known, DictionaryColumnBuilder out, int[] places,
+            int at) {
         for (int row = 0; row < part.rowCount(); row++) {
             int code = part.codeAt(row);
             if (known[code] == 0) {
-                known[code] = 1 + out.appendNow(part, row);
-            } else {
-                out.appendCode(known[code] - 1);
+                out.appendEntry(part, row);
+                known[code] = out.rowCount();
             }
+            places[at + row] = known[code] - 1;
         }
         if (part.rowCount() >= part.dictionary().rowCount() / 16) {
             Arrays.fill(known, 0, part.dictionary().rowCount(), 0);

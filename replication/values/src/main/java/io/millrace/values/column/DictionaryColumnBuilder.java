@@ -154,16 +154,21 @@ public final class DictionaryColumnBuilder implements ColumnBuilder {
         codes[rowCount++] = code;
     }
 
-    /** As {@link #appendFrom}, and returns the row's code. */
-    int appendNow(DictionaryColumn source, int row) {
+    /** As {@link #appendFrom}, and quicker for strings. */
+    void appendEntry(DictionaryColumn source, int row) {
         if (source.dictionary() instanceof StringColumn entries && !source.isNull(row)) {
             int entry = source.codeAt(row);
-            appendCode(code(entries.bytes(), entries.startAt(entry), entries.lengthAt(entry)));
+            append(entries.bytes(), entries.startAt(entry), entries.lengthAt(entry));
         } else {
             appendFrom(source, row);
-            settle();
         }
-        return codes[rowCount - 1];
+    }
+
+    /** Makes room for so many values at once. Growing costs little while the table is empty. */
+    void expectDistinct(int count) {
+        while (4L * count > table.length) {
+            grow();
+        }
     }
 
     /** Finds or adds a value, given in full width; the code stays valid until {@link #build()}. */

@@ -1,5 +1,6 @@
 package io.millrace.values.sort;
 
+import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.type.RowComparator;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -45,12 +46,32 @@ public final class WordSort {
 
     /** The rows in the order of the keys, equal ones in their order; null when they are in order already. */
     public static int @Nullable [] sort(List<SortColumn> keys, int rowCount) {
-        if (keys.isEmpty() || rowCount < 2) {
+        // Ranking a dictionary costs a sort of its entries, even if the rows are in order.
+        if (keys.isEmpty() || rowCount < 2
+                || (keys.stream().anyMatch(key -> key.column() instanceof DictionaryColumn)
+                        && isInOrder(keys, rowCount))) {
             return null;
         }
         WordSort order = new WordSort(keys, rowCount);
         order.sort(0, rowCount, 0, 0);
         return order.isChanged ? order.rows : null;
+    }
+
+    private static boolean isInOrder(List<SortColumn> keys, int rowCount) {
+        RowComparator[] columns = SortColumn.withoutTuples(keys)
+                .stream()
+                .map(key -> key.comparatorWith(key.column()))
+                .toArray(RowComparator[]::new);
+        for (int row = 1; row < rowCount; row++) {
+            int order = 0;
+            for (int i = 0; order == 0 && i < columns.length; i++) {
+                order = columns[i].compare(row - 1, row);
+            }
+            if (order > 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Sorts {@code rows[from, to)}, which are equal in all columns before {@code column} and its words before {@code w}. */

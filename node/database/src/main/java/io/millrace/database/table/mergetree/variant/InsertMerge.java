@@ -29,8 +29,10 @@ public final class InsertMerge {
         List<KeyedBlock> results = new ArrayList<>();
         int[] partitions = new int[all.rowCount()];
         int count = 0;
+        // A rule that only picks rows needs no memory for them, and one step saves joining the results.
+        int stepRows = rule.isReplacing() ? all.rowCount() : STEP_ROWS;
         for (int id = 0; id < ids.size(); id++) {
-            SortedRows reduced = rule.apply(inSteps(all, order(all, rows.partitions().rowsOf(id))));
+            SortedRows reduced = rule.apply(inSteps(all, order(all, rows.partitions().rowsOf(id)), stepRows));
             for (KeyedBlock block = reduced.next(); block != null; block = reduced.next()) {
                 results.add(block);
                 Arrays.fill(partitions, count, count + block.rowCount(), id);
@@ -51,13 +53,13 @@ public final class InsertMerge {
         return order == null ? rows : Arrays.stream(order).map(place -> rows[place]).toArray();
     }
 
-    private static SortedRows inSteps(KeyedBlock all, int[] order) {
+    private static SortedRows inSteps(KeyedBlock all, int[] order, int stepRows) {
         return new SortedRows() {
             private int at;
 
             @Override
             public @Nullable KeyedBlock next() {
-                int[] rows = Arrays.copyOfRange(order, at, Math.min(order.length, at + STEP_ROWS));
+                int[] rows = Arrays.copyOfRange(order, at, at + Math.min(order.length - at, stepRows));
                 at += rows.length;
                 return rows.length == 0 ? null : KeyRule.pick(all, rows, rows.length);
             }
