@@ -4,6 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 
 /**
  * Undoes {@link BitPacking#pack}, a word of the result at a time. One loop fetches the bits of each word's values. Further loops move them
@@ -61,9 +62,13 @@ final class BitUnpacker {
 
     /** Puts {@code step} bits into each word. */
     private void fetch(byte[] bytes, int from, int wordCount, int step) {
+        if (step == 0) { // as the differences of consecutive numbers have
+            Arrays.fill(words, 0, wordCount, 0);
+            return;
+        }
         // For the others, nine bytes would reach past the array.
-        int safeCount = step == 0 ? 0
-                : Math.clamp(Math.ceilDiv(Byte.SIZE * ((long) bytes.length - from - Long.BYTES), step), 0, wordCount);
+        int safeCount = Math.clamp(Math.ceilDiv(Byte.SIZE * ((long) bytes.length - from - Long.BYTES), step), 0,
+                wordCount);
         int mostShift = Byte.SIZE - Integer.lowestOneBit(step | Byte.SIZE);
         if (step + mostShift <= Long.SIZE) {
             fetchFromEightBytes(bytes, from, safeCount, step, lowest(step), words);
