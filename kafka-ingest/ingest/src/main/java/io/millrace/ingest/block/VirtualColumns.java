@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** The virtual columns of one open block: those that were asked for, and no others. Owned by the consumer's thread. */
 public final class VirtualColumns {
     private static final byte[] EMPTY = new byte[0];
+    private static final int NO_CODE = -1;
 
     private final Map<VirtualColumn, ColumnBuilder> builders = new EnumMap<>(VirtualColumn.class);
     private final @Nullable DictionaryColumnBuilder topic;
@@ -42,6 +43,8 @@ public final class VirtualColumns {
     private final @Nullable ByteColumnBuilder tombstone;
     private final byte[] tableName;
     private byte[] topicName = EMPTY;
+    /** Of that name in its column, once a row has it. */
+    private int topicCode = NO_CODE;
     private int partitionNumber;
 
     public VirtualColumns(Set<VirtualColumn> wanted, String tableName, int expectedRowCount) {
@@ -68,11 +71,13 @@ public final class VirtualColumns {
     /** Begins anew and keeps the memory; what was built before must not be in use. */
     public void clear() {
         builders.values().forEach(ColumnBuilder::clear);
+        topicCode = NO_CODE;
     }
 
     /** The following messages are of this topic partition. */
     public void enter(String topicText, int topicPartition) {
         this.topicName = topicText.getBytes(StandardCharsets.UTF_8);
+        this.topicCode = NO_CODE;
         this.partitionNumber = topicPartition;
     }
 
@@ -97,7 +102,8 @@ public final class VirtualColumns {
         boolean hasTime = message.timestampMs() >= 0;
         for (int row = 0; row < rows; row++) {
             if (topic != null) {
-                topic.append(topicName, 0, topicName.length);
+                topicCode = topicCode == NO_CODE ? topic.code(topicName, 0, topicName.length) : topicCode;
+                topic.appendCode(topicCode);
             }
             if (table != null) {
                 table.append(tableName, 0, tableName.length);

@@ -1,5 +1,6 @@
 package io.millrace.database.table.insert;
 
+import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.coordination.commit.CommitGuard;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.GatheredHashes;
@@ -24,6 +25,7 @@ import io.millrace.storage.quorum.QuorumInsert;
 import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.storage.replica.InsertTarget;
 import io.millrace.storage.replica.PreparedParts;
+import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.shardcommit.Participants;
 import io.millrace.storage.shardcommit.ShardAwayException;
 import io.millrace.values.error.ErrorCode;
@@ -67,6 +69,7 @@ final class PreparedWrites implements PreparedInsert {
     private final ShardWrites shards;
     private final Rules rules;
     private final List<TableQuorum> tables = new ArrayList<>();
+    private final Set<TableReplica> keyTables = new HashSet<>();
     private final List<Runnable> afterCommit = new ArrayList<>();
     private final List<Runnable> beforeCommit = new ArrayList<>();
     private final KeeperWrites keeper = new KeeperWrites();
@@ -155,7 +158,7 @@ final class PreparedWrites implements PreparedInsert {
             Map<String, Optional<BlockHash>> sent = new HashMap<>();
             block.send(holders, terms, rows -> sent.computeIfAbsent(rows.viewPath(),
                     path -> note(rows, hashes.apply(path, isDeduplicating(rows)), block)));
-            own = shards.storage().inserter().prepare(token, ownTargets(block, terms, hashes));
+            own = shards.storage().inserter().prepare(token, ownTargets(block, terms, hashes), keyTables);
         } catch (RuntimeException | Error e) {
             holders.release(true);
             throw e;
@@ -196,6 +199,9 @@ final class PreparedWrites implements PreparedInsert {
                 case TableWrite.Parts write -> {
                     write.gate().admit(write.rows(), terms.limits());
                     tables.add(write.gate().quorum());
+                    if (KafkaKeyTables.isKeyTable(r.table().entry().name())) {
+                        keyTables.add(write.replica());
+                    }
                     targets.add(new InsertTarget(write.replica(),
                             terms.optimize() ? write.merge().apply(write.rows()) : write.rows(), r.viewPath(),
                             r.viewVersion(), note(r, hashes.apply(r.viewPath(), write.isDeduplicating()), block)));
