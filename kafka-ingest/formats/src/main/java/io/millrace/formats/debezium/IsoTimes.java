@@ -1,7 +1,6 @@
 package io.millrace.formats.debezium;
 
 import io.millrace.values.text.Integers;
-import io.millrace.values.text.JsonScan;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.LocalDate;
@@ -10,16 +9,10 @@ import java.time.OffsetDateTime;
 
 /** Reads the ISO texts that Debezium sends for instants. Pure. */
 final class IsoTimes {
-    private static final byte[] USUAL = "0000-00-00T00:00:00".getBytes(StandardCharsets.US_ASCII);
-    /** Added to a byte's difference from the usual one, it passes 127 if that is more than 9 for a digit, or more than 0. */
-    private static final byte[] ROOM = USUAL.clone();
+    private static final DigitPattern USUAL = new DigitPattern(
+            "0000-00-00T00:00:00".getBytes(StandardCharsets.US_ASCII), _ -> true);
     private static final long DAY_SECONDS = 86_400;
-
-    static {
-        for (int i = 0; i < ROOM.length; i++) {
-            ROOM[i] = (byte) (USUAL[i] == '0' ? 127 - 9 : 127);
-        }
-    }
+    private static final int NANO_DIGITS = 9;
 
     private IsoTimes() {}
 
@@ -29,21 +22,24 @@ final class IsoTimes {
      * @throws DateTimeException it is no such text
      */
     static long ticks(byte[] b, int from, int end, int scale) {
-        if (isUsual(b, from, end)) {
-            long seconds = LocalDate.of(number(b, from, 4), number(b, from + 5, 2), number(b, from + 8, 2)).toEpochDay()
-                    * DAY_SECONDS
-                    + LocalTime.of(number(b, from + 11, 2), number(b, from + 14, 2), number(b, from + 17, 2))
-                            .toSecondOfDay();
-            int digits = Math.clamp(end - from - USUAL.length - 2L, 0, scale);
-            return ticks(seconds, number(b, from + USUAL.length + 1, digits) * Integers.powerOfTen(scale - digits),
-                    scale);
+        long fraction = USUAL.isAt(b, from, end) && b[end - 1] == 'Z'
+                ? fraction(b, from + USUAL.length(), end - 1, scale)
+                : DecimalDigits.NONE;
+        if (fraction == DecimalDigits.NONE) {
+            return ticks(new String(b, from, end - from, StandardCharsets.ISO_8859_1), scale);
         }
-        String text = new String(b, from, end - from, StandardCharsets.ISO_8859_1);
+        long day = LocalDate.of(100 * pair(b, from) + pair(b, from + 2), pair(b, from + 5), pair(b, from + 8))
+                .toEpochDay();
+        int second = LocalTime.of(pair(b, from + 11), pair(b, from + 14), pair(b, from + 17)).toSecondOfDay();
+        return ticks(day * DAY_SECONDS + second, fraction, scale);
+    }
+
+    private static long ticks(String text, int scale) {
         if (text.matches("[+-]?infinity")) {
             return text.startsWith("-") ? Long.MIN_VALUE : Long.MAX_VALUE;
         }
         OffsetDateTime time = OffsetDateTime.parse(text);
-        return ticks(time.toEpochSecond(), time.getNano() / Integers.powerOfTen(9 - scale), scale);
+        return ticks(time.toEpochSecond(), time.getNano() / Integers.powerOfTen(NANO_DIGITS - scale), scale);
     }
 
     private static long ticks(long seconds, long fraction, int scale) {
@@ -52,32 +48,18 @@ final class IsoTimes {
         return seconds > most ? Long.MAX_VALUE : seconds < -most ? Long.MIN_VALUE : seconds * perSecond + fraction;
     }
 
-    /** In UTC, with a year of four digits, and with or without a fraction. */
-    private static boolean isUsual(byte[] b, int from, int end) {
-        if (end - from <= USUAL.length || b[end - 1] != 'Z') {
-            return false;
+    /** The ticks of a point and digits, or of no bytes. Otherwise {@link DecimalDigits#NONE}. */
+    private static long fraction(byte[] b, int from, int end, int scale) {
+        if (from == end) {
+            return 0;
         }
-        boolean isUsual = bytesAre(b, from, 0) && bytesAre(b, from, Long.BYTES)
-                && bytesAre(b, from, USUAL.length - Long.BYTES)
-                && (end - from == USUAL.length + 1 || b[from + USUAL.length] == '.');
-        for (int p = from + USUAL.length + 1; p < end - 1; p++) {
-            isUsual &= JsonScan.isDigit(b[p]);
-        }
-        return isUsual;
+        long digits = b[from] == '.' ? DecimalDigits.valueOf(b, from + 1, end) : DecimalDigits.NONE;
+        int missing = scale - (end - from - 1);
+        return digits == DecimalDigits.NONE ? digits
+                : missing >= 0 ? digits * Integers.powerOfTen(missing) : digits / Integers.powerOfTen(-missing);
     }
 
-    /** Whether eight bytes have digits where {@link #USUAL} has, and its other signs. */
-    private static boolean bytesAre(byte[] b, int from, int at) {
-        long usual = (long) JsonScan.LONGS.get(USUAL, at);
-        long differences = (long) JsonScan.LONGS.get(b, from + at) ^ usual;
-        return (((differences + (long) JsonScan.LONGS.get(ROOM, at)) | differences) & 0x8080808080808080L) == 0;
-    }
-
-    private static int number(byte[] b, int from, int digits) {
-        int value = 0;
-        for (int p = from; p < from + digits; p++) {
-            value = value * 10 + b[p] - '0';
-        }
-        return value;
+    private static int pair(byte[] b, int from) {
+        return 10 * (b[from] - '0') + b[from + 1] - '0';
     }
 }

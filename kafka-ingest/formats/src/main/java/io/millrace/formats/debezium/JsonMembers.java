@@ -6,6 +6,7 @@ import io.millrace.values.text.JsonText;
 import io.millrace.values.text.ParseFailure;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -13,11 +14,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where the members of the last JSON object stand. It expects each object to have the names of the one before, and then only compares
- * bytes. Throws {@link ParseFailure}. Owned by one thread.
+ * bytes. An object that differs from an earlier one only in the digits of its values, as most {@code source}s do, is not read member by
+ * member. Throws {@link ParseFailure}. Owned by one thread.
  */
 final class JsonMembers {
     static final int ABSENT = -1;
     static final int MAX_DEPTH = 1000;
+
+    /** Making a pattern costs as much as reading several objects, and many never match. */
+    static final int MISSES_PER_PATTERN = 256;
+    private static final int MAX_PATTERN_BYTES = 2048;
+
+    /** An object with the present names, and where its values stand in it. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Example(DigitPattern pattern, int[] starts, int[] ends) {}
 
     /** A name, with the bytes from the end of the value before it, or from the object's start, to its colon. */
     private static final class Member {
@@ -61,6 +71,8 @@ final class JsonMembers {
     private boolean hasLearned;
     private List<String> names = List.of();
     private byte[] bytes = new byte[0];
+    private @Nullable Example example;
+    private int missCount;
 
     JsonMembers() {
         this(List.of(), Map.of());
@@ -80,6 +92,37 @@ final class JsonMembers {
     /** Returns the position after the object. */
     int read(byte[] b, int from, int end) {
         bytes = b;
+        Example like = example;
+        if (like != null && like.pattern().isAt(b, from, end)) {
+            for (int i = 0; i < like.starts().length; i++) {
+                starts[i] = from + like.starts()[i];
+                ends[i] = from + like.ends()[i];
+            }
+            return from + like.pattern().length();
+        }
+        int after = readMembers(b, from, end);
+        if (++missCount % MISSES_PER_PATTERN == 0) {
+            example = exampleOf(from, after);
+        }
+        return after;
+    }
+
+    private @Nullable Example exampleOf(int from, int end) {
+        if (!nested.isEmpty() || end - from < DigitPattern.LEAST_LENGTH || end - from > MAX_PATTERN_BYTES) {
+            return null;
+        }
+        int[] ownStarts = new int[names.size()];
+        int[] ownEnds = new int[names.size()];
+        BitSet inValues = new BitSet();
+        for (int i = 0; i < names.size(); i++) {
+            ownStarts[i] = starts[i] - from;
+            ownEnds[i] = ends[i] - from;
+            inValues.set(ownStarts[i], ownEnds[i]);
+        }
+        return new Example(new DigitPattern(Arrays.copyOfRange(bytes, from, end), inValues::get), ownStarts, ownEnds);
+    }
+
+    private int readMembers(byte[] b, int from, int end) {
         int p = from;
         int count = 0;
         while ((count < knownCount && members[count].isAt(b, p, end)) || learn(count, p, end)) {
@@ -101,6 +144,7 @@ final class JsonMembers {
         List<String> present = Stream.of(members).limit(count).map(member -> member.name).toList();
         if (!present.equals(names)) {
             names = present;
+            example = null;
             Arrays.setAll(wantedAt, i -> names.indexOf(wanted.get(i)));
         }
         hasLearned = false;
@@ -174,6 +218,11 @@ final class JsonMembers {
         if (member == ABSENT) {
             return 0;
         }
+        long value = DecimalDigits.valueOf(bytes, starts[member], ends[member]);
+        return value == DecimalDigits.NONE ? lastDigits(member) : value;
+    }
+
+    private long lastDigits(int member) {
         long value = 0;
         for (int p = starts[member]; p < ends[member] && (bytes[p] != '"' || p == starts[member]); p++) {
             value = JsonScan.isDigit(bytes[p]) ? value * 10 + bytes[p] - '0' : 0;

@@ -17,8 +17,11 @@ import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.time.DateType;
 import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.time.TimeType;
 import java.math.BigDecimal;
@@ -31,6 +34,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the JSON values of one field, and appends them to one column (step 4). Owned by one thread. */
@@ -39,12 +43,20 @@ final class ValueInput {
     /** PostgreSQL's own limit. A larger scale would only make a huge text of a small message. */
     private static final int MAX_SCALE = 131_072;
     private static final List<String> VARIABLE_DECIMAL = List.of("scale", "value");
+    /** By letter of Base64, its six bits; -1 for other bytes. */
+    private static final int[] SEXTETS = IntStream.range(0, 256)
+            .map("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"::indexOf)
+            .toArray();
 
     private final ConnectType from;
     private final String name;
     private final TypedInput to;
     private final DataType type;
     private final boolean isString;
+    /** The column stores the numbers from 0 to below this one as they are sent. */
+    private final long storedBelow;
+    /** The same for the digits of a decimal. */
+    private final long digitsBelow;
     private final JsonText text = new JsonText();
     private final JsonMembers decimal = new JsonMembers(VARIABLE_DECIMAL, Map.of());
     private @Nullable ValueInput element;
@@ -60,14 +72,47 @@ final class ValueInput {
         this.type = TypeTraits.plain(to.type());
         this.isString = TypeTraits.withoutNullable(to.type()) == StringType.STRING
                 && !(to.type() instanceof LowCardinalityType);
+        this.storedBelow = storedBelow();
+        this.digitsBelow = type instanceof DecimalType column && column.scale() == from.scale()
+                && column.precision() <= LONG_DIGITS
+                        ? Integers.powerOfTen(column.precision())
+                        : 0;
+    }
+
+    private long storedBelow() {
+        return switch (from.kind()) {
+            case INT8, INT16, INT32, INT64 ->
+                type instanceof NumberType number && type.isWholeNumber() && number.widthBytes() <= Long.BYTES
+                        ? -1L >>> (Long.SIZE + 1 - Byte.SIZE * number.widthBytes())
+                        : 0;
+            case DATE -> type instanceof DateType ? to.timeGuard().range().most() : 0;
+            case TIMESTAMP ->
+                type instanceof DateTime64Type time && time.precision() == from.scale() ? to.timeGuard().range().most()
+                        : 0;
+            case BOOLEAN, FLOAT32, FLOAT64, UUID, BYTES, ARRAY, TEXT, DECIMAL, VARIABLE_DECIMAL, TIME, DURATION -> 0;
+        };
+    }
+
+    private boolean tryPutStored(long number) {
+        boolean fits = number >= 0 && number < storedBelow;
+        if (fits) {
+            to.putStored(number);
+        }
+        return fits;
     }
 
     /** @throws UserException the column cannot hold the value, or it is not what its type says */
     void put(byte[] b, int p, int end) {
+        if (storedBelow == 0 || b[p] == '"' || !tryPutStored(DecimalDigits.valueOf(b, p, end))) {
+            convert(b, p, end);
+        }
+    }
+
+    private void convert(byte[] b, int p, int end) {
         try {
             switch (JsonKind.of(b[p])) {
                 case NULL -> putNull();
-                case BOOLEAN -> to.putBoolean(b[p] == 't');
+                case BOOLEAN -> putBoolean(b[p] == 't');
                 case NUMBER -> putNumber(b, p, end);
                 case STRING -> putString(b, p, end);
                 case ARRAY -> putArray(b, p, end);
@@ -86,6 +131,14 @@ final class ValueInput {
             to.endList();
         } else {
             to.putNull();
+        }
+    }
+
+    private void putBoolean(boolean value) {
+        if (type == BoolType.BOOL) {
+            to.putStored(value ? 1 : 0);
+        } else {
+            to.putBoolean(value);
         }
     }
 
@@ -125,14 +178,8 @@ final class ValueInput {
 
     private static long longAt(byte[] b, int p, int end) {
         boolean isNegative = b[p] == '-';
-        long value = 0;
-        for (int q = isNegative ? p + 1 : p; q < end; q++) {
-            if (!JsonScan.isDigit(b[q]) || end - p > LONG_DIGITS) {
-                return Long.parseLong(ascii(b, p, end));
-            }
-            value = value * 10 + b[q] - '0';
-        }
-        return isNegative ? -value : value;
+        long value = DecimalDigits.valueOf(b, isNegative ? p + 1 : p, end);
+        return value == DecimalDigits.NONE ? Long.parseLong(ascii(b, p, end)) : isNegative ? -value : value;
     }
 
     private static String ascii(byte[] b, int p, int end) {
@@ -163,7 +210,10 @@ final class ValueInput {
         switch (from.kind()) {
             case BYTES -> putBytes(base64());
             case DECIMAL -> {
-                if (isDecimalText(bytes, start, stop)) {
+                long digits = shortBase64(bytes, start, stop);
+                if (digits >= 0 && digits < digitsBelow) {
+                    to.putStored(digits);
+                } else if (isDecimalText(bytes, start, stop)) {
                     putExactly(new BigDecimal(ascii(bytes, start, stop)));
                 } else {
                     putDigits(base64(), from.scale());
@@ -172,7 +222,10 @@ final class ValueInput {
             case TIMESTAMP -> {
                 if (type instanceof TimeType) {
                     int scale = Math.max(from.scale(), 6);
-                    to.putInstant(IsoTimes.ticks(bytes, start, stop, scale), scale);
+                    long ticks = IsoTimes.ticks(bytes, start, stop, scale);
+                    if (scale != from.scale() || !tryPutStored(ticks)) {
+                        to.putInstant(ticks, scale);
+                    }
                 } else {
                     putText(bytes, start, text.length);
                 }
@@ -190,6 +243,19 @@ final class ValueInput {
             isText |= b[q] == '.' || b[q] == '-';
         }
         return isText;
+    }
+
+    /** The number that four or eight letters of Base64 hold in two's complement. Negative for any other text too. */
+    private static long shortBase64(byte[] b, int p, int end) {
+        if (end - p != 4 && end - p != 8) {
+            return -1;
+        }
+        int padding = b[end - 1] != '=' ? 0 : b[end - 2] != '=' ? 1 : 2;
+        long bits = SEXTETS[b[p] & 0xff] < 32 ? 0 : -1;
+        for (int q = p; q < end - padding; q++) {
+            bits = bits << 6 | SEXTETS[b[q] & 0xff];
+        }
+        return bits >> (2 * padding);
     }
 
     private byte[] base64() {
