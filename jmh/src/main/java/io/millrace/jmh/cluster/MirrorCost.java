@@ -170,11 +170,7 @@ public final class MirrorCost {
 
     /** Rows for each CPU second, until all that was sent is stored. */
     private double read(String topic, long count) throws IOException, InterruptedException {
-        Wait.until("the node is idle", DEADLINE, Duration.ZERO, () -> {
-            double before = node.usage().cpuSeconds();
-            Thread.sleep(1000);
-            return node.usage().cpuSeconds() - before < 0.1;
-        });
+        node.awaitIdle(DEADLINE);
         double before = node.usage().cpuSeconds();
         sql.run("SYSTEM START " + topic + "_queue");
         Wait.until(topic + " is read", DEADLINE, PAUSE, () -> {

@@ -250,18 +250,12 @@ public final class RepeatCost {
         Wait.until("the topic partitions are assigned", DEADLINE, Duration.ofMillis(100),
                 () -> sql.numbers(NodeSql.ASSIGNED + " WHERE table = '" + DEDUPLICATING + "'")
                         .getFirst() == PARTITIONS);
-        Wait.until("the node has ended its warm-up and its merges", DEADLINE, Duration.ZERO, this::isIdle);
+        node.awaitIdle(DEADLINE);
         long keysBefore = keyCount;
         sendEvents(Workload.USER, 1000);
         verdicts.atMost(
                 "seconds until a new owner has committed on all topic partitions, with " + Numbers.whole(keysBefore)
                         + " keys",
                 read(DEDUPLICATING).seconds(), 5);
-    }
-
-    private boolean isIdle() throws IOException, InterruptedException {
-        double before = node.usage().cpuSeconds();
-        Thread.sleep(1000);
-        return node.usage().cpuSeconds() - before < 0.2;
     }
 }

@@ -170,6 +170,15 @@ public final class FreshNode implements AutoCloseable {
         return process.usage();
     }
 
+    /** Waits for a second in which it takes less than a tenth of a core, so that its warm-up and its merges have ended. */
+    public void awaitIdle(Duration timeout) throws IOException, InterruptedException {
+        Wait.until("the node is idle", timeout, Duration.ZERO, () -> {
+            double before = usage().cpuSeconds();
+            Thread.sleep(1000);
+            return usage().cpuSeconds() - before < 0.1;
+        });
+    }
+
     /** Makes the node collect all garbage, which stops it for a moment. */
     public long liveHeapBytes() throws IOException, InterruptedException {
         Process jcmd = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),

@@ -14,9 +14,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -32,6 +30,7 @@ public final class FinalCost {
     private static final String NO_MERGES = " SETTINGS max_bytes_to_merge_at_max_space_in_pool = 0";
     private static final String QUERY = "SELECT kind, count(), sum(amount) FROM %s GROUP BY kind ORDER BY kind";
     private static final Duration TIMING = Duration.ofSeconds(6);
+    private static final int WARM_ROUNDS = 3;
     private static final int UPDATE_BLOCK_ROWS = 500_000;
     private static final int UPDATE_BLOCKS = 60;
 
@@ -134,19 +133,28 @@ public final class FinalCost {
                 medianMs(ours, sums) / medianMs(ours, sums + " SETTINGS max_threads = 1"));
     }
 
-    /** Each table gets a thousand rows ten times a second while it is timed, and merges as usual. */
+    /** The tables merge as usual, and take turns. In the first round the JIT still compiles the look-ups, on one of the cores. */
     private void measureUnderUpdates() throws IOException, InterruptedException {
-        Map<String, Double> times = new HashMap<>();
         for (String table : List.of("plain", "keyed")) {
             ours.ask("ALTER TABLE " + table + " RESET SETTING max_bytes_to_merge_at_max_space_in_pool");
-            Server.awaitMerges(List.of(ours));
-            repeatBeside(() -> update(table, versions.incrementAndGet(), 1000, options.rowCount),
-                    Duration.ofMillis(100),
-                    () -> times.put(table, medianMs(ours,
-                            QUERY.formatted(table + (table.equals("keyed") ? " FINAL" : "")), Duration.ofMillis(200))));
+        }
+        List<Double> ratios = new ArrayList<>();
+        for (int round = 0; round <= WARM_ROUNDS; round++) {
+            double plain = msUnderUpdates("plain", "");
+            ratios.add(msUnderUpdates("keyed", " FINAL") / plain);
         }
         verdicts.atMost("time of FINAL by that on a plain table, with 10,000 updates a second",
-                times.getOrDefault("keyed", Double.NaN) / times.getOrDefault("plain", Double.NaN), 2);
+                ratios.stream().skip(1).sorted().toList().get(WARM_ROUNDS / 2), 2);
+        verdicts.add("the same in the first seconds of such updates", ratios.getFirst());
+    }
+
+    /** The table gets a thousand rows ten times a second while it is timed. */
+    private double msUnderUpdates(String table, String modifier) throws IOException, InterruptedException {
+        Server.awaitMerges(List.of(ours));
+        List<Double> time = new ArrayList<>();
+        repeatBeside(() -> update(table, versions.incrementAndGet(), 1000, options.rowCount), Duration.ofMillis(100),
+                () -> time.add(medianMs(ours, QUERY.formatted(table + modifier), Duration.ofMillis(200))));
+        return time.getFirst();
     }
 
     private void measureInserts() throws IOException, InterruptedException {
