@@ -12,8 +12,8 @@ import org.apache.zookeeper.ZooKeeper;
 
 /** What the cluster may use at a check, however long it has run. Each use of a node is that of the node that uses most. */
 final class Ceilings {
-    /** Six tables and two outboxes, in two shards. */
-    private static final int REPLICATED_LOGS = 16;
+    /** Eleven tables and two outboxes in two shards, and the table of keys. */
+    private static final int REPLICATED_LOGS = 27;
     private static final int MAX_ZNODES = 1_000 + REPLICATED_LOGS * (3 * Site.KEPT_ENTRIES + Site.KEPT_HASHES);
     /** Those that are kept, the bases that they need, and one that is under way. */
     private static final int MAX_BACKUPS = Site.KEPT_BACKUPS + Site.BACKUPS_PER_FULL_ONE + 1;

@@ -83,7 +83,9 @@ final class FullSoakIT {
                 load.resumeStreams();
                 load.clerk().resume();
                 load.mutate();
-                storm(site, phase % PHASES_PER_REBALANCE == 0, Math.min(endNs, System.nanoTime() + PHASE.toNanos()));
+                load.source().changeSchemas();
+                storm(site, load, phase % PHASES_PER_REBALANCE == 0,
+                        Math.min(endNs, System.nanoTime() + PHASE.toNanos()));
                 check(site, load, inspection);
                 assertThat(dashboards.answerCount()).as("answers to dashboards").isGreaterThan(answersBefore);
                 dashboards.raise(load.ends());
@@ -97,28 +99,30 @@ final class FullSoakIT {
         assertThat(violations).isEmpty();
     }
 
-    private void storm(Site site, boolean hasRebalance, long endNs) throws Exception {
+    private void storm(Site site, Load load, boolean hasRebalance, long endNs) throws Exception {
         if (hasRebalance) {
-            rebalance(site, "--remove");
-            rebalance(site, "--keep");
+            rebalance(site, load, "--remove");
+            rebalance(site, load, "--keep");
             site.awaitMembers();
         }
+        load.startJobs();
         do {
-            strike(site);
+            strike(site, load);
             Thread.sleep(RESPITE);
         } while (System.nanoTime() < endNs);
+        ShopJobs.awaitDone(site.sql());
     }
 
     /** Empties the second shard, or fills it again. A fault meets the moves. */
-    private void rebalance(Site site, String option) throws Exception {
+    private void rebalance(Site site, Load load, String option) throws Exception {
         say("rebalance " + option);
         site.admin("rebalance start --detach " + option + " " + Site.SECOND_SHARD);
-        strike(site);
+        strike(site, load);
         site.admin("rebalance start");
     }
 
     /** Each kind comes once before any comes again. */
-    private void strike(Site site) throws Exception {
+    private void strike(Site site, Load load) throws Exception {
         if (deck.isEmpty()) {
             deck.addAll(List.of(Mishap.values()));
             Collections.shuffle(deck, random);
@@ -127,7 +131,9 @@ final class FullSoakIT {
         Node victim = site.nodes().get(random.nextInt(site.nodes().size()));
         say(mishap + ", at " + victim);
         try (Weather weather = new Weather(site.cluster().networks(), random.nextLong())) {
+            load.source().changeRows(1);
             mishap.strike(site, victim, random);
+            load.source().changeRows(1);
             faultCount += 1 + weather.firedCount();
         }
         site.heal();
@@ -165,6 +171,7 @@ final class FullSoakIT {
         Await.until("the schedule makes a backup", Site.TIMEOUT, () -> !site.sql().run(made).isEmpty());
         String backup = site.sql().run(made).strip();
         say("restoring " + backup + " into an empty cluster");
+        load.source().changeRows(2);
         site.replaceCluster();
         load.pauseStreams();
         Topics.deleteBelow(site.cluster().bootstrap(), ChangeProducer.TOPIC, stored.changes());

@@ -33,7 +33,7 @@ final class Inspection {
     }
 
     /** As each node shows them. */
-    void compareTables() throws InterruptedException {
+    void compareTables() throws IOException, InterruptedException {
         for (Node node : site.nodes()) {
             SqlClient sql = node.sql(Shop.NAME);
             await(node + " has each change once", () -> Shop.judgeStream(sql, load.history()));
@@ -43,7 +43,11 @@ final class Inspection {
                 return Clicks.judge(sql, load.registry(), load.mutationCount());
             });
             await(node + " keeps the rights", () -> Team.judge(node, load.registry()));
-            comparedRowCount += load.messageCount();
+            if (load.hasRunJobs()) {
+                await(node + " has each change once in the populated view", () -> ShopJobs.judge(sql));
+            }
+            load.source().awaitEqual(node.sql(), "on " + node);
+            comparedRowCount += load.messageCount() + load.repeats().compare(node.sql());
         }
     }
 

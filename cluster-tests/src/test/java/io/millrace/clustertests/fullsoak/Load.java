@@ -2,12 +2,14 @@ package io.millrace.clustertests.fullsoak;
 
 import io.millrace.clustertests.backup.Clerk;
 import io.millrace.clustertests.backup.Shop;
+import io.millrace.clustertests.mirror.RandomSource;
 import io.millrace.clustertests.oracle.ChangeHistory;
 import io.millrace.clustertests.oracle.ChangeProducer;
 import io.millrace.clustertests.oracle.ProducerRecordBook;
 import io.millrace.clustertests.oracle.RecordingProducer;
 import io.millrace.clustertests.oracle.Topics;
 import io.millrace.clustertests.process.Await;
+import io.millrace.clustertests.shard.RepeatStream;
 import io.millrace.clustertests.sql.SqlClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,6 +20,8 @@ import java.util.stream.IntStream;
 /** All that is sent to the cluster, and the record of it. Owned by the test's thread. */
 final class Load implements AutoCloseable {
     private static final int CLICKS_PER_SECOND = 50;
+    private static final int REPEATS_PER_SECOND = 30;
+    private static final String MIRROR = "mirrored";
     private static final Duration CLERK_REST = Duration.ofSeconds(3);
 
     private final Site site;
@@ -26,7 +30,10 @@ final class Load implements AutoCloseable {
     private final ChangeProducer changes;
     private final RecordingProducer clicks;
     private final Clerk clerk;
+    private final RepeatStream repeats;
+    private final RandomSource source;
     private int mutationCount;
+    private int jobTurn;
 
     /** Creates the topics, users and tables, and begins. */
     Load(Site site, long seed, Consumer<String> violations) throws Exception {
@@ -37,8 +44,11 @@ final class Load implements AutoCloseable {
         Topics.create(bootstrap, Clicks.OUT_TOPIC, 1);
         Team.create(site.sql());
         Shop.create(owner());
-        owner().run("ALTER TABLE changes MODIFY SETTING kafka_flush_interval_ms = 5000");
+        owner().run("ALTER TABLE changes RESET SETTING kafka_flush_interval_ms");
         Clicks.create(owner());
+        source = new RandomSource(site.cluster(), MIRROR, new Random(seed));
+        owner().run("CREATE DATABASE " + MIRROR + " ENGINE = Debezium('{broker}', '" + source.topics() + "')");
+        repeats = new RepeatStream(bootstrap, site.sql(), REPEATS_PER_SECOND, seed);
         changes = new ChangeProducer(bootstrap, history, seed, violations);
         clicks = new RecordingProducer(bootstrap, Clicks.TOPIC, registry, new Random(seed), Long.MAX_VALUE,
                 CLICKS_PER_SECOND, Clicks::field);
@@ -63,12 +73,24 @@ final class Load implements AutoCloseable {
         return clerk;
     }
 
+    RepeatStream repeats() {
+        return repeats;
+    }
+
+    RandomSource source() {
+        return source;
+    }
+
     int mutationCount() {
         return mutationCount;
     }
 
     long messageCount() {
-        return registry.count() + history.ends().stream().mapToLong(Long::longValue).sum();
+        return registry.count() + changeCount();
+    }
+
+    private long changeCount() {
+        return history.ends().stream().mapToLong(Long::longValue).sum();
     }
 
     Dashboards.Floor ends() {
@@ -85,21 +107,33 @@ final class Load implements AutoCloseable {
         mutationCount++;
     }
 
+    /** It does not wait, so that faults can meet them. */
+    void startJobs() throws IOException, InterruptedException {
+        ShopJobs.start(owner(), ++jobTurn, changeCount() / site.shards().size());
+    }
+
+    boolean hasRunJobs() {
+        return jobTurn > 0;
+    }
+
     /** Returns when the broker has all that is in the records. */
     void pauseStreams() throws InterruptedException {
         changes.pause();
+        repeats.pause();
         clicks.quiesce(Site.TIMEOUT);
         clicks.check();
     }
 
     void resumeStreams() {
         changes.resume();
+        repeats.resume();
         clicks.resume();
     }
 
     @Override
     public void close() throws InterruptedException {
         clerk.close();
+        repeats.close();
         clicks.close();
         changes.close();
     }

@@ -18,6 +18,7 @@ final class Team {
             CREATE DATABASE shop
             CREATE ROLE shop_owner
             GRANT ALL ON shop.* TO shop_owner
+            GRANT ALL ON mirrored.* TO shop_owner
             GRANT KAFKA, S3, REMOTE, CLUSTER ON *.* TO shop_owner
             GRANT NAMED COLLECTION ON bucket TO shop_owner
             CREATE USER olga IDENTIFIED BY 'olga-password' DEFAULT ROLE shop_owner

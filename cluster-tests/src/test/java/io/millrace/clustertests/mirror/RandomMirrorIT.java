@@ -5,15 +5,13 @@ import io.millrace.clustertests.process.ChildProcess;
 import io.millrace.clustertests.process.Cluster;
 import io.millrace.clustertests.process.ClusterFixture;
 import io.millrace.clustertests.process.Node;
+import io.millrace.clustertests.sql.SqlClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,61 +30,38 @@ final class RandomMirrorIT {
             .laidOut(new Cluster.Spec("random-mirrors", 2, 4_000, 6_000, new Cluster.Faulty(false, 1, 1, "")));
 
     private final RandomGenerator random = new SplittableRandom(SEED);
-    private final List<ChangingTable> tables = Stream.of("a", "b", "c")
-            .map(name -> new ChangingTable(name, random))
-            .toList();
 
     @Test
     @Timeout(7_200)
     void theMirrorEqualsItsSourceAtTheEnd() throws Exception {
         Cluster cluster = FIXTURE.cluster();
-        ConnectWorker connect = new ConnectWorker(cluster);
         List<Node> nodes = startTwoShards(cluster);
-        PostgreSql source = new PostgreSql(cluster);
-        source.run(tables.stream().map(ChangingTable::create).collect(Collectors.joining()));
-        connect.start(DATABASE, source, ConnectWorker.Encoding.JSON_WITH_SCHEMAS, Map.of());
-        Mirror.create(cluster, DATABASE + ".public.*");
-        Mirror mirror = new Mirror(new MirrorComparison(source, nodes.getFirst().sql(), DATABASE, true), _ -> true);
-        mirror.awaitEqual("after the snapshot", Map.of());
-
+        SqlClient sql = nodes.getFirst().sql();
+        RandomSource source = new RandomSource(cluster, DATABASE, random);
+        Mirror.create(cluster, source.topics());
+        source.awaitEqual(sql, "after the snapshot");
         for (int round = 1; round <= ROUNDS; round++) {
-            Map<String, String> answers = new HashMap<>();
-            // Debezium reads keys and defaults from the catalog as it is then, so it must have sent what came before.
-            for (ChangingTable table : tables) {
-                ChangingTable.SchemaChange change = table.changeSchema();
-                source.run(change.sql());
-                answers.put(table.name(), change.answer());
-                System.out.println(
-                        "seed " + SEED + ", round " + round + ": " + change.sql().lines().findFirst().orElseThrow());
-            }
-            changeRows(source, random.nextInt(4));
-            mirror.answer(answers);
+            System.out.println("seed " + SEED + ", round " + round);
+            source.changeSchemas();
+            source.changeRows(random.nextInt(4));
+            source.answer(sql);
             ChildProcess victim = nodes.get(random.nextInt(nodes.size())).process();
             boolean killsWorker = random.nextInt(3) == 0;
             victim.kill();
             if (killsWorker) {
-                connect.kill();
+                source.worker().kill();
             }
             System.out.println("killed " + victim.name() + (killsWorker ? " and the worker" : ""));
-            changeRows(source, 3);
+            source.changeRows(3);
             victim.start();
             if (killsWorker) {
-                connect.restart();
+                source.worker().restart();
             }
-            changeRows(source, 3);
-            mirror.awaitEqual("after round " + round + " of seed " + SEED, answers);
+            source.changeRows(3);
+            source.awaitEqual(sql, "after round " + round + " of seed " + SEED);
         }
         for (Node node : nodes) {
-            new Mirror(new MirrorComparison(source, node.sql(), DATABASE, true), _ -> true)
-                    .awaitEqual("on " + node.name(), Map.of());
-        }
-    }
-
-    private void changeRows(PostgreSql source, int batchCount) throws IOException, InterruptedException {
-        for (int batch = 0; batch < batchCount; batch++) {
-            source.run(Stream.generate(() -> tables.get(random.nextInt(tables.size())).changeRows())
-                    .limit(40)
-                    .collect(Collectors.joining()));
+            source.awaitEqual(node.sql(), "on " + node.name());
         }
     }
 

@@ -30,7 +30,8 @@ final class RepeatCellsIT {
         try (ShardRig rig = new ShardRig(FIXTURE.cluster(), SERIES.seed())) {
             rig.awaitNewRows();
             rig.addShardOfTwoReplicas();
-            try (RepeatStream stream = new RepeatStream(rig, SERIES.seed())) {
+            try (RepeatStream stream = new RepeatStream(rig.cluster().bootstrap(), rig.first().sql(), 600,
+                    SERIES.seed())) {
                 running.set(stream);
                 SERIES.run(cells, rig);
             }

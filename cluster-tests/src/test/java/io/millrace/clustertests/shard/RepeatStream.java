@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -21,35 +21,37 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * Sends events of which every third is a repeat, on its own thread, into a pipeline that drops repeats and sums the rest. Steered by the
  * test's thread.
  */
-final class RepeatStream implements AutoCloseable {
+public final class RepeatStream implements AutoCloseable {
     static final String QUEUE = "sent_twice";
     private static final int PARTITIONS = 8;
     private static final int GROUPS = 10;
     private static final Duration WINDOW = Duration.ofSeconds(60);
     private static final int BURST = 30;
-    private static final Duration BURST_PAUSE = Duration.ofMillis(50);
 
     private final Random random;
+    private final Duration burstPause;
     private final KafkaProducer<String, String> producer;
     private final AtomicReference<Exception> failure = new AtomicReference<>();
-    private final Semaphore turn = new Semaphore(1, true);
+    private final ReentrantLock turn = new ReentrantLock(true);
     /** By id, when each event was first sent. Guarded by the turn, as is the count. */
     private final List<Long> sentAtMs = new ArrayList<>();
     private long repeatCount;
     private final Thread thread;
     private volatile boolean isClosed;
 
-    RepeatStream(ShardRig rig, long seed) throws Exception {
-        Topics.create(rig.cluster().bootstrap(), QUEUE, PARTITIONS);
+    /** @param sql in the database {@code default} */
+    public RepeatStream(String bootstrap, SqlClient sql, int messagesPerSecond, long seed) throws Exception {
+        burstPause = Duration.ofSeconds(BURST).dividedBy(messagesPerSecond);
+        Topics.create(bootstrap, QUEUE, PARTITIONS);
         for (String statement : List.of(
                 "CREATE TABLE $ (id UInt32) ENGINE = Kafka('{broker}', '$', '$', 'CSV') SETTINGS kafka_deduplicate_by = 'id',"
                         + " kafka_deduplicate_window_seconds = " + WINDOW.toSeconds(),
                 "CREATE MATERIALIZED VIEW $_sums ENGINE = SummingMergeTree ORDER BY g AS SELECT id % " + GROUPS
                         + " AS g, count() AS c, sum(id) AS s FROM $ GROUP BY g")) {
-            assertThat(rig.first().sql().run(statement.replace("$", QUEUE))).isEmpty();
+            assertThat(sql.run(statement.replace("$", QUEUE))).isEmpty();
         }
         random = new Random(seed);
-        producer = new KafkaProducer<>(RecordingProducer.settings(rig.cluster().bootstrap()), new StringSerializer(),
+        producer = new KafkaProducer<>(RecordingProducer.settings(bootstrap), new StringSerializer(),
                 new StringSerializer());
         thread = Thread.ofPlatform().name("repeating-producer").start(this::run);
     }
@@ -57,12 +59,15 @@ final class RepeatStream implements AutoCloseable {
     private void run() {
         try {
             while (!isClosed) {
-                turn.acquire();
-                for (int i = 0; i < BURST; i++) {
-                    sendOne(System.currentTimeMillis());
+                turn.lockInterruptibly();
+                try {
+                    for (int i = 0; i < BURST; i++) {
+                        sendOne(System.currentTimeMillis());
+                    }
+                } finally {
+                    turn.unlock();
                 }
-                turn.release();
-                Thread.sleep(BURST_PAUSE);
+                Thread.sleep(burstPause);
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
@@ -82,11 +87,20 @@ final class RepeatStream implements AutoCloseable {
                 (_, failed) -> failure.compareAndSet(null, failed));
     }
 
+    /** Returns when the broker has all that was sent. Each call needs its {@link #resume}. */
+    public void pause() throws InterruptedException {
+        turn.lockInterruptibly();
+        producer.flush();
+    }
+
+    public void resume() {
+        turn.unlock();
+    }
+
     /** Pauses the stream. The roll-up must have each event once, and the ledgers each repeat. Returns the number of events. */
-    long compare(SqlClient sql) throws InterruptedException, IOException {
-        turn.acquire();
+    public long compare(SqlClient sql) throws InterruptedException, IOException {
+        pause();
         try {
-            producer.flush();
             assertThat(failure.get()).isNull();
             int count = sentAtMs.size();
             String ledgers = " FROM system.kafka_ledger WHERE table = '" + QUEUE + "'";
@@ -103,13 +117,16 @@ final class RepeatStream implements AutoCloseable {
                     () -> sql.rows(sums).equals(expected));
             return count;
         } finally {
-            turn.release();
+            resume();
         }
     }
 
     @Override
     public void close() throws InterruptedException {
         isClosed = true;
+        while (turn.isHeldByCurrentThread()) {
+            resume();
+        }
         thread.join();
         producer.close(Duration.ofSeconds(10));
     }
