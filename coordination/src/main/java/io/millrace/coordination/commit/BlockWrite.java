@@ -186,7 +186,7 @@ final class BlockWrite implements FencedWrite<List<Long>> {
         for (TargetCommit target : wanted) {
             LogSearch.Found found = byTable.get(target.table());
             if (found == null) { // the other logs decide for one that is gone
-                indexes.add(Math.max(0, lowerBounds.getOrDefault(target.table(), 0L)));
+                indexes.add(lowerBounds.getOrDefault(target.table(), -1L) + 1);
                 continue;
             }
             int at = taken.merge(target.table(), 1, Integer::sum) - 1;

@@ -27,10 +27,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,8 +54,9 @@ public final class Committer {
     /** Commits whose outcome was reported to the caller as unknown, by token. */
     private final Map<String, Unresolved> unresolved = new ConcurrentHashMap<>();
 
-    /** Where to search for a commit's entries, and which of its targets were found to have the block before. */
-    private record Unresolved(Map<TablePath, Long> lowerBounds, List<@Nullable TargetResult> results) {}
+    /** Where to search for a commit's entries, which of its targets were found to have the block before, and the heads that it has checked. */
+    private record Unresolved(Map<TablePath, Long> lowerBounds, List<@Nullable TargetResult> results,
+            Map<TablePath, Versioned<LogHead>> heads) {}
 
     /**
      * @param timeout how long one call tries, in all
@@ -136,7 +139,7 @@ public final class Committer {
             unresolved.remove(token);
             return outcome;
         } catch (UnknownOutcomeException e) {
-            unresolved.put(token, new Unresolved(Map.of(change.table(), lowerBound), List.of()));
+            unresolved.put(token, new Unresolved(Map.of(change.table(), lowerBound), List.of(), Map.of()));
             throw e;
         } catch (RetriableException e) {
             unresolved.remove(token);
@@ -198,6 +201,7 @@ public final class Committer {
         /** Null while the target is still wanted. */
         private List<@Nullable TargetResult> results;
         private final Map<TablePath, Long> lowerBounds = new HashMap<>();
+        private final Map<TablePath, Versioned<LogHead>> usedHeads = new HashMap<>();
         private SpreadHashes spread = SpreadHashes.NONE;
         private ScopeDetail detail = ScopeDetail.FULL;
 
@@ -213,6 +217,7 @@ public final class Committer {
             try {
                 if (asked != null) {
                     lowerBounds.putAll(asked.lowerBounds());
+                    usedHeads.putAll(asked.heads());
                     results = new ArrayList<>(asked.results());
                     return resolveThenCommit();
                 }
@@ -224,7 +229,7 @@ public final class Committer {
                 return new CommitOutcome.TableGone(goneTables());
             } catch (TruncatedOutcomeException e) {
                 if (commit.ledgers().isEmpty()) {
-                    unresolved.put(commit.token(), new Unresolved(lowerBounds, results));
+                    unresolved.put(commit.token(), new Unresolved(lowerBounds, results, usedHeads));
                     throw e;
                 }
                 // The writer of the ledgers since then is their new owner; the ledgers record what was consumed.
@@ -233,7 +238,7 @@ public final class Committer {
                 commit.ledgers().forEach(advance -> moved.add(advance.key()));
                 return new CommitOutcome.Overtaken(moved, e.decidedBy());
             } catch (UnknownOutcomeException e) {
-                unresolved.put(commit.token(), new Unresolved(lowerBounds, results));
+                unresolved.put(commit.token(), new Unresolved(lowerBounds, results, usedHeads));
                 throw e;
             } catch (RetriableException e) {
                 unresolved.remove(commit.token());
@@ -243,8 +248,7 @@ public final class Committer {
 
         /** An earlier call ended with an unknown outcome, so the commit's entry may already be in the log. */
         private CommitOutcome resolveThenCommit() {
-            BlockWrite whole = write();
-            Optional<List<Long>> found = fence.settle(whole::find, deadline);
+            Optional<List<Long>> found = find();
             unresolved.remove(commit.token());
             return found.isPresent() ? committed(found.get()) : commitOnce();
         }
@@ -255,7 +259,7 @@ public final class Committer {
                 if (commit.ledgers().isEmpty() && !results.contains(null)) {
                     return committed(List.of());
                 }
-                BlockWrite write = write();
+                BlockWrite write = write(this::headOf);
                 try {
                     List<Long> indexes = fence.write(write, deadline);
                     failpoints.reach(CommitFailpoints.AFTER_MULTI);
@@ -294,9 +298,20 @@ public final class Committer {
             }
         }
 
-        private BlockWrite write() {
-            return new BlockWrite(commit, results, spread, detail,
-                    table -> heads.head(table).orElseThrow(() -> new TableGoneException(table)), lowerBounds, search,
+        /** It reads no head again: a failure of that would be taken to mean that the commit is not applied. */
+        private Optional<List<Long>> find() {
+            BlockWrite sent = write(table -> Objects.requireNonNullElseGet(usedHeads.get(table), () -> headOf(table)));
+            return fence.settle(sent::find, deadline);
+        }
+
+        private Versioned<LogHead> headOf(TablePath table) {
+            Versioned<LogHead> head = heads.head(table).orElseThrow(() -> new TableGoneException(table));
+            usedHeads.put(table, head);
+            return head;
+        }
+
+        private BlockWrite write(Function<TablePath, Versioned<LogHead>> headOf) {
+            return new BlockWrite(commit, results, spread, detail, headOf, lowerBounds, search,
                     znodes::read, beforeEachTry, failpoints);
         }
 
@@ -364,7 +379,7 @@ public final class Committer {
                                     new TargetResult.AlreadyThere(found.token(), found.dropped())));
                 }
             }
-            return committed(fence.settle(write()::find, deadline)
+            return committed(find()
                     .orElseThrow(() -> new UnknownOutcomeException(
                             "commit " + commit.token()
                                     + " was applied, but its log entries are gone or not visible yet")));

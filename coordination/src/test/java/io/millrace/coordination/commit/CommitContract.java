@@ -302,6 +302,33 @@ public abstract class CommitContract extends CommitFixture {
     }
 
     @Test
+    void aDropDoesNotTurnAnUnknownOutcomeIntoARefusal() {
+        String token = newToken();
+        BlockCommit block = new BlockCommit(token, List.of(), List.of(target(token, T1, -1)));
+        cutConnectionAfter(MultiFault.LOST_AFTER_APPLY);
+        assertThatThrownBy(() -> committer.commit(block)).isInstanceOf(UnknownOutcomeException.class);
+        znodes.clearFaults();
+        tables.drop(T1);
+        // This makes the committer forget the log's head.
+        assertThat(committer.commit(block(Shape.HASH_ONLY))).isInstanceOf(CommitOutcome.TableGone.class);
+        assertThatThrownBy(() -> committer.commit(block)).isInstanceOf(UnknownOutcomeException.class);
+    }
+
+    /** An old index would look as if ZooKeeper had lost entries. */
+    @Test
+    void aTargetThatIsDroppedAfterALostReplyGetsANewIndex() {
+        String first = newToken();
+        long before = indexOf(committer.commit(new BlockCommit(first, List.of(), List.of(target(first, T2, -1)))), 0);
+        String token = newToken();
+        BlockCommit block = new BlockCommit(token, List.of(), List.of(target(token, T1, -1), target(token, T2, -1)));
+        cutConnectionAfter(MultiFault.LOST_AFTER_APPLY);
+        assertThatThrownBy(() -> committer.commit(block)).isInstanceOf(UnknownOutcomeException.class);
+        znodes.clearFaults();
+        tables.drop(T2);
+        assertThat(indexOf(committer.commit(block), 1)).isGreaterThan(before);
+    }
+
+    @Test
     void aTableCreatedAnewAtTheSamePathDoesNotGetTheOldOnesBlocks() {
         committer.commit(block(Shape.HASH_ONLY));
         tables.drop(T1);
