@@ -178,6 +178,7 @@ final class UnsyncedFiles {
 
     private void rewrite(PartId part, byte[] bytes) {
         Medium medium = store.medium();
+        medium.delete(PartDirectory.TMP, part); // what a failed try has left would be appended to
         try (IncomingFile file = medium.receive(part)) {
             file.append(bytes, 0, bytes.length);
         }

@@ -151,6 +151,19 @@ final class PendingPartsIT {
         assertThat(file(part)).hasBinaryContent(whole);
     }
 
+    @Test
+    void aRepairThatHasFailedDoesNotSpoilTheNext() throws IOException {
+        PartId part = insert(5);
+        byte[] whole = Files.readAllBytes(file(part));
+        for (String step : List.of("sync", "addName")) {
+            failing = step;
+            assertThatThrownBy(() -> stored(part).syncedFile()).isInstanceOf(RetriableException.class);
+        }
+        failing = "";
+        var _ = stored(part).syncedFile();
+        assertThat(file(part)).hasBinaryContent(whole);
+    }
+
     private StoredPart stored(PartId part) {
         return table.index().describe(part).orElseThrow().stored();
     }
