@@ -93,7 +93,9 @@ public final class FillingViews {
                             case Effect.Dropped(TableEntry table) -> before.byUuid(table.uuid()).map(TableEntry::name);
                             case Effect.Renamed(QualifiedName name, TableEntry _) -> Optional.of(name);
                             case Effect.Altered(TableEntry old, TableEntry next) ->
-                                Optional.of(old.name()).filter(_ -> old.isFilling() || !next.keepsColumnsOf(old));
+                                Optional.of(old.name())
+                                        .filter(_ -> old.isFilling() || !next.keepsColumnsOf(old)
+                                                || KafkaKeyTables.stopsDeduplicating(old, next));
                         };
                         disturbed.filter(name -> read.contains(name) || written.contains(name)).ifPresent(name -> {
                             throw refusal(name, view);

@@ -57,6 +57,11 @@ public final class KafkaKeyTables {
                 .isPresent();
     }
 
+    /** Whether an ALTER takes the repeats away from a job that reads the table's topics. */
+    static boolean stopsDeduplicating(TableEntry before, TableEntry after) {
+        return deduplicates(before) && !deduplicates(after);
+    }
+
     /** Empty for a table that does not deduplicate. */
     public static Optional<TableEntry> of(TableEntry table, Catalog catalog) {
         return deduplicates(table) ? catalog.entry(nameOf(table.name())) : Optional.empty();

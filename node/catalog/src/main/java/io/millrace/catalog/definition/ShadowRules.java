@@ -61,7 +61,8 @@ public final class ShadowRules {
                     case Effect.Renamed(QualifiedName _, TableEntry table) -> before.byUuid(table.uuid());
                     case Effect.Altered(TableEntry old, TableEntry next) -> Optional.of(old)
                             .filter(_ -> changed.contains(next) ? !onlyAddsColumns(old, next)
-                                    : !next.keepsColumnsOf(old) || !next.query().equals(old.query()));
+                                    : !next.keepsColumnsOf(old) || !next.query().equals(old.query())
+                                            || KafkaKeyTables.stopsDeduplicating(old, next));
                 };
                 disturbed.filter(table -> job.uses().contains(table.uuid())).ifPresent(table -> {
                     throw job.refusal(table.name());

@@ -3,6 +3,7 @@ package io.millrace.database.job;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.FillingViews;
 import io.millrace.catalog.definition.ForwardingTables;
+import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.catalog.definition.ShadowJob;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.session.QueryResult;
@@ -55,6 +56,11 @@ record JobRefusals(Supplier<Catalog> catalog) implements StatementTask<DdlStatem
         Catalog now = catalog.get();
         return written.filter(name -> context.temporaryTable(name).isEmpty())
                 .map(name -> name.inDatabase(context.currentDatabase()))
+                // A job that reads a Kafka table needs the repeats in its key table.
+                .map(name -> KafkaKeyTables.ownerOf(name, now)
+                        .filter(_ -> !keepsRows)
+                        .map(TableEntry::name)
+                        .orElse(name))
                 .flatMap(name -> Stream.concat(
                         now.tables()
                                 .filter(view -> view.isFilling()

@@ -43,7 +43,7 @@ public final class BlockInserter {
         return prepare(token, targets, Set.of());
     }
 
-    /** The same. If these tables get many rows, a second thread writes and syncs them beside the others. */
+    /** The same. If these tables get many rows, they are written and synced at the same time as the others. */
     public PreparedParts prepare(String token, List<InsertTarget> targets, Set<TableReplica> beside) {
         Failpoints failpoints = context.failpoints();
         failpoints.reach(ReplicaFailpoints.BEFORE_PREPARE);

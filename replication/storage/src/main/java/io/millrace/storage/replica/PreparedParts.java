@@ -102,6 +102,7 @@ public final class PreparedParts implements AutoCloseable {
     private Map<BlockHash, List<TablePath>> spread = Map.of();
     /** A drop deletes the log that would have shown the outcome after a lost reply. */
     private boolean isTableGone;
+    private boolean isVisible;
     /** Once step 3 of the commit is done. */
     private CommitOutcome.@Nullable Committed committed;
 
@@ -172,6 +173,11 @@ public final class PreparedParts implements AutoCloseable {
     /** Whether step 3 is done, although {@link #commit} may have thrown after it. */
     public boolean isCommitted() {
         return committed != null;
+    }
+
+    /** Whether step 4 is done too. {@link #commit} does not wait for that for ever. */
+    public boolean isVisible() {
+        return isVisible;
     }
 
     public long rowCount() {
@@ -439,7 +445,8 @@ public final class PreparedParts implements AutoCloseable {
                 }
             }
         }
-        if (!late.isEmpty()) {
+        isVisible = late.isEmpty();
+        if (!isVisible) {
             requireStillLogged(wanted);
             if (deadline.isPassed()) { // else a table was closed
                 LOG.warn("Insert {} is committed, but not yet visible here after {} ms: {}", token,

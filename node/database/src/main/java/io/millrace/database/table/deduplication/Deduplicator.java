@@ -70,7 +70,7 @@ public record Deduplicator(KeyExpression key, Duration window, KeyTableReader ta
             each.repeats().stream().forEach(row -> repeats.set(each.run().firstRow() + row));
             repeatedMessages.put(each.run().range(), each.run().messagesWithin(each.repeats()));
         }
-        KeyTableRows rows = KeyTableRows.of(decided, key.identity());
+        KeyTableRows rows = KeyTableRows.of(decided, key.identity(), table::recordsOf);
         Map<SourceRange, PassedKeys> passed = rows.passed();
         return new Decided(source.without(repeats, rows.blocks().stream().mapToLong(Block::sizeBytes).sum()),
                 rows.blocks(), repeatedMessages,

@@ -37,7 +37,11 @@ public final class KeyReplay {
         StringColumn keys = source.key().apply(messages);
         KeyTableRows rows = KeyTableRows
                 .of(MessageRuns.of(messages, ranges).stream().map(run -> decide(source, run, keys)).toList(),
-                        source.key().identity());
+                        source.key().identity(), run -> {
+                            try (PartSnapshot parts = table.replica().storage().snapshot()) {
+                                return table.recordsIn(parts, run);
+                            }
+                        });
         if (rows.blocks().stream().anyMatch(taker)) {
             remember(source, rows);
             return true;

@@ -169,23 +169,34 @@ public final class KeyTableReader {
         for (MessageRuns.Run run : MessageRuns.of(rows, ranges)) {
             long end = run.offsets().valueAt(run.rowCount() - 1) + 1;
             try (PartSnapshot parts = completeSnapshot(KeyTableRows.REPEATS, run.range(), end)) {
-                read(parts, KeyTableRows.streamOfRepeats(run.range()), end,
-                        span -> span.lastOffset() >= run.offsets().valueAt(0),
-                        recorded -> mark(recorded, run, repeats));
+                recordsIn(parts, run).repeats().stream().forEach(row -> repeats.set(run.firstRow() + row));
             }
         }
         return repeats;
     }
 
-    /** After a truncation of the topic's log an offset has another message, which its timestamp tells. */
-    private static void mark(SpanRows recorded, MessageRuns.Run run, BitSet repeats) {
-        for (int i = 0; i < recorded.offsets().rowCount(); i++) {
-            long offset = recorded.offsets().valueAt(i);
-            int row = MessageRuns.firstAtOrAbove(run.offsets(), offset) + recorded.rowsInMessage().valueAt(i);
-            if (row < run.rowCount() && run.offsets().valueAt(row) == offset
-                    && run.timesMs().valueAt(row) == recorded.timesMs().valueAt(i)) {
-                repeats.set(run.firstRow() + row);
-            }
+    /**
+     * For a consumer that has applied all blocks up to its ledger.
+     *
+     * @throws RetriableException the messages were read before, and this node lacks a part of that time
+     */
+    RepeatRecords recordsOf(MessageRuns.Run run) {
+        SourceRange range = run.range();
+        boolean lacksSome = missing(KeyTableRows.REPEATS, range, range.endOffsetExclusive()).stream()
+                .flatMap(part -> part.sourceRanges().stream())
+                .anyMatch(its -> isSamePartition(its, range) && its.endOffsetExclusive() > range.firstOffset());
+        try (PartSnapshot parts = lacksSome ? completeSnapshot(KeyTableRows.REPEATS, range, range.endOffsetExclusive())
+                : replica.storage().snapshot()) {
+            return recordsIn(parts, run);
         }
+    }
+
+    RepeatRecords recordsIn(PartSnapshot parts, MessageRuns.Run run) {
+        RepeatRecords records = new RepeatRecords(run);
+        try (PartSnapshot ofRepeats = parts.only(part -> part.fact().tablePartition().equals(KeyTableRows.REPEATS))) {
+            read(ofRepeats, KeyTableRows.streamOfRepeats(run.range()), run.offsets().valueAt(run.rowCount() - 1) + 1,
+                    span -> span.lastOffset() >= run.offsets().valueAt(0), records::add);
+        }
+        return records;
     }
 }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -58,15 +59,16 @@ record KeyTableRows(List<Block> blocks, Map<SourceRange, PassedKeys> passed) {
         return Xxh3.hash(name, 0, name.length) >>> 1;
     }
 
-    /** A repeat stays one when the key's expression changes. */
+    /** A repeat stays one when the key's expression changes, until it is read again. */
     static long streamOfRepeats(SourceRange range) {
         return streamOfKeys(range, "");
     }
 
-    static KeyTableRows of(List<Decided> runs, String keyIdentity) {
+    /** @param recorded what the table says of a run so far */
+    static KeyTableRows of(List<Decided> runs, String keyIdentity, Function<MessageRuns.Run, RepeatRecords> recorded) {
         Map<SourceRange, PassedKeys> passed = new HashMap<>();
         return new KeyTableRows(
-                Stream.of(keysOf(runs, keyIdentity, passed), repeatsOf(runs))
+                Stream.of(keysOf(runs, keyIdentity, passed), repeatsOf(runs, recorded))
                         .filter(rows -> rows.rowCount() > 0)
                         .toList(),
                 passed);
@@ -111,27 +113,34 @@ record KeyTableRows(List<Block> blocks, Map<SourceRange, PassedKeys> passed) {
                 count);
     }
 
-    private static Block repeatsOf(List<Decided> runs) {
+    /** Also of the rows that were repeats, and pass now. */
+    private static Block repeatsOf(List<Decided> runs, Function<MessageRuns.Run, RepeatRecords> recorded) {
         int count = runs.stream().mapToInt(each -> each.repeats().cardinality()).sum();
         LongColumnBuilder streams = new LongColumnBuilder(count);
         LongColumnBuilder offsets = new LongColumnBuilder(count);
         IntColumnBuilder rowsInMessage = new IntColumnBuilder(count);
         LongColumnBuilder timesMs = new LongColumnBuilder(count);
+        LongColumnBuilder generations = new LongColumnBuilder(count);
         for (Decided each : inOrder(runs, KeyTableRows::streamOfRepeats)) {
             MessageRuns.Run run = each.run();
             long stream = streamOfRepeats(run.range());
-            each.repeats().stream().forEach(row -> {
+            RepeatRecords before = recorded.apply(run);
+            BitSet rows = before.repeats();
+            rows.or(each.repeats());
+            rows.stream().forEach(row -> {
+                generations.append(before.generationOf(row, each.repeats().get(row)));
                 streams.append(stream);
                 offsets.append(run.offsets().valueAt(row));
                 rowsInMessage.append(run.rowInMessage(row));
                 timesMs.append(run.timesMs().valueAt(row));
             });
         }
+        int rowCount = streams.rowCount();
         return new Block(SCHEMA,
-                List.of(ColumnShapes.constantLong(NumberType.UINT8, 1, count), streams.build(), offsets.build(),
-                        rowsInMessage.build(), timesMs.build(), ColumnShapes.constantLong(NumberType.UINT64, 0, count),
-                        ColumnShapes.constantString("", count)),
-                count);
+                List.of(ColumnShapes.constantLong(NumberType.UINT8, 1, rowCount), streams.build(), offsets.build(),
+                        rowsInMessage.build(), timesMs.build(), generations.build(),
+                        ColumnShapes.constantString("", rowCount)),
+                rowCount);
     }
 
     private static Collection<Decided> inOrder(List<Decided> runs, ToLongFunction<SourceRange> stream) {

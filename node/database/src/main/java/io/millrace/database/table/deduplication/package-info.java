@@ -11,7 +11,8 @@
  * <pre>
  * is_repeat = 0   each row with a key that has passed: offset, timestamp, 48 bits of the key's XXH3, and the key's bytes.
  *                 The stream is the XXH3 of topic id, topic, topic partition, and the key's expression and types
- * is_repeat = 1   each repeat: offset, row in the message, and timestamp. The stream is that of no expression
+ * is_repeat = 1   each repeat: offset, row in the message, timestamp, and in place of the hash a generation ({@code RepeatRecords}).
+ *                 The stream is that of no expression
  * </pre>
  * The {@code StreamIndex} of a stream is derived from the table. It is only in memory.
  *

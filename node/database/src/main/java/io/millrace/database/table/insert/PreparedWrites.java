@@ -46,7 +46,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The rows of one block for all targets of a plan, prepared: parts written, nothing visible. Owned by the inserting thread.
+ * The rows of one block for all targets of a plan, prepared: parts written, nothing visible. Owned by one thread at a time.
  */
 final class PreparedWrites implements PreparedInsert {
     private static final Duration COPIES_TIMEOUT = Duration.ofSeconds(5);
@@ -248,7 +248,9 @@ final class PreparedWrites implements PreparedInsert {
         switch (outcome) {
             case CommitOutcome.Committed c -> {
                 writeLocalTargets();
-                onVisible.run();
+                if (parts.isVisible()) {
+                    onVisible.run();
+                }
             }
             case CommitOutcome.Duplicate d -> {
                 // An earlier commit has stored the rows.

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class DeduplicationIT {
     private static final String KEYS = """
             kafka: {heartbeat_interval_ms: 100}
+            test: {failpoints: true}
             profiles: {default: {stream_flush_interval_ms: 50, stream_poll_timeout_ms: 20}}
             """;
 
@@ -119,6 +120,68 @@ final class DeduplicationIT {
         events.send(1000);
         events.awaitIn(node, whole("jobs.late"), 1);
         node.run("DROP DATABASE jobs");
+    }
+
+    @Test
+    void aJobGetsTheRowsThatPassedWhenTheyWereLastRead() throws Exception {
+        RepeatedEvents events = pipeline(node, "again", "");
+        events.sendOne(0, 1_000, "a");
+        events.sendOne(0, 2_000, "a");
+        events.awaitIn(node, whole("again.t"), 1);
+        int consumed = 2;
+        for (String key : List.of("n", "id", "n")) {
+            node.await("SELECT sum(consumed) FROM system.kafka_ledger WHERE database = 'again'",
+                    Integer.toString(consumed));
+            node.run("ALTER TABLE again.q MODIFY SETTING kafka_deduplicate_by = '" + key + "'");
+            assertThat(node.ask("SYSTEM SEEK again.q TO EARLIEST")).startsWith("again\t0");
+            consumed += 2;
+            node.await("SELECT sum(consumed) FROM system.kafka_ledger WHERE database = 'again'",
+                    Integer.toString(consumed));
+            node.run("CREATE OR REPLACE MATERIALIZED VIEW again.late ORDER BY n POPULATE AS SELECT n FROM again.q");
+            assertThat(node.ask("SELECT count() FROM " + whole("again.late"))).as(key)
+                    .isEqualTo(key.equals("n") ? "2" : "1");
+        }
+        node.run("DROP DATABASE again");
+    }
+
+    @Test
+    void theRepeatsCannotBeForgottenWhileAJobNeedsThem() throws Exception {
+        sendAndAwait(pipeline(node, "needed", ""), 1000, "needed");
+        for (String job : List.of("CREATE MATERIALIZED VIEW needed.late ORDER BY n POPULATE AS SELECT n FROM needed.q",
+                "REPROCESS VIEW needed.v PARTITION ALL")) {
+            node.run(job + " SETTINGS wait_for_job = 0, max_job_rows_per_second = 1");
+            for (String statement : List.of("TRUNCATE needed.`.inner_keys.q`",
+                    "ALTER TABLE needed.q RESET SETTING kafka_deduplicate_by, kafka_deduplicate_window_seconds")) {
+                assertThat(node.ask(statement)).as(statement).contains("Code: 630.");
+            }
+            node.run("CANCEL JOB '"
+                    + node.ask("SELECT id FROM system.jobs WHERE database = 'needed' AND status = 'running'") + "'");
+        }
+        node.run("DROP DATABASE needed");
+    }
+
+    /** A commit gives up waiting for its own replica after ten seconds. */
+    @Test
+    void keysCountAlthoughTheirOwnNodeAppliesThemLate(@TempDir Path own) throws Exception {
+        try (TestNode alone = TestNode.alone(own.resolve("data"), KEYS)) {
+            alone.await("SELECT 1", "1");
+            RepeatedEvents events = pipeline(alone, "slow", "");
+            String consumed = "SELECT sum(consumed) FROM system.kafka_ledger";
+            for (int count = 1; count <= 3; count++) {
+                if (count == 3) { // the index is in use from the second block on
+                    alone.await("SELECT count() FROM slow.t", "2");
+                    AdminRun.of(alone, "failpoint", "arm", "follow.2.before=pause:600000@every").expect(0);
+                }
+                events.sendOne(0, 1_000, "k" + count);
+                alone.await(consumed, Integer.toString(count));
+            }
+            events.sendOne(0, 1_000, "k3");
+            alone.await("SELECT (" + consumed + ") = 4 OR (SELECT count() FROM system.kafka_consumers"
+                    + " WHERE toString(exceptions.text) LIKE '%has not applied the whole log%') > 0", "1");
+            AdminRun.of(alone, "failpoint", "disarm", "follow.2.before").expect(0);
+            alone.await(consumed, "4");
+            assertThat(alone.ask("SELECT sum(repeated) FROM system.kafka_ledger")).isEqualTo("1");
+        }
     }
 
     @Test
