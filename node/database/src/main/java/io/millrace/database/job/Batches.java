@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /** Sizes, paces and commits the batches of one job on this node, whatever its source. Owned by the job's thread. */
 final class Batches {
     private static final long MOST_BATCH_BYTES = 32 << 20;
-    /** So many batches are under way at once. One of them waits for a thread, so that none is idle during a read or a commit. */
+    /** Batches under way. Up to this limit there is one more than threads, so that no thread is idle during a read or a commit. */
     private static final int MOST_AT_ONCE = 5;
     /** After this time a step reads no more, and the next one looks at the job, the disk and the consumers again. */
     private static final Duration STEP_TIME = Duration.ofSeconds(1);

@@ -94,10 +94,13 @@ record JobZnodes(Znodes znodes, WriterFence fence) {
                 .reduce(JobCursor.Report.NONE, JobCursor.Report::plus);
     }
 
-    /** The operation that creates a job. This call creates the parent znode, and deletes the oldest jobs that have ended. */
+    /** The operation that creates a job. This call creates the parent znode, and deletes the jobs that ended first: statements may still wait for the others. */
     ZnodeOp creation(Job job) {
         znodes.ensurePath(ROOT);
-        List<Versioned<Job>> ended = readAll().stream().filter(old -> !old.value().isOpen()).toList();
+        List<Versioned<Job>> ended = readAll().stream()
+                .filter(old -> !old.value().isOpen())
+                .sorted(Comparator.comparingLong(old -> old.value().end().orElseThrow().atMs()))
+                .toList();
         for (Versioned<Job> old : ended.subList(0, Math.max(0, ended.size() - KEPT_ENDED + 1))) {
             var _ = write(Stream.of(new ZnodeOp.Delete(path(old.value().id()), old.version()))); // or another node has
         }
