@@ -16,14 +16,19 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Works out which old column each new one continues, and what the messages leave open about that (step 2). Pure. */
 record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<Answer> answers) {
+    /** What migrations add to the name of a column for the one that will replace it. */
+    private static final Pattern SUCCESSOR = Pattern.compile("_*(new|next|tmp|temp|v2)_*");
+
     Optional<Answer> answer(String column, Kind... kinds) {
         return answers.stream()
                 .filter(answer -> answer.column().equals(column) && List.of(kinds).contains(answer.kind()))
@@ -79,7 +84,8 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
                 .filter(old -> event.layout().column(old).isEmpty() ? !free.isEmpty() : moved.contains(old))
                 .map(old -> new Question(
                         moved.contains(old)
-                                ? "Column " + old + " of the source has another place. Is it the same column, or was it"
+                                ? "Column " + old
+                                        + " of the source may have another place. Is it the same column, or was it"
                                         + (free.isEmpty() ? "" : " renamed or")
                                         + " dropped, and a new one has its name?"
                                 : "Column " + old + " of the source is gone, and " + String.join(", ", free)
@@ -91,23 +97,41 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
     }
 
     /**
-     * PostgreSQL only appends columns. So one that comes after a column that it preceded is a new one of the same name. So may be one that
-     * a new column has pushed from the last place.
+     * PostgreSQL only appends columns. So one that comes after a column that it preceded is a new one of the same name. So may be those that
+     * as many new columns have pushed from the last places.
      */
     private Set<String> moved() {
         List<String> old = history.layout().names();
         Set<String> moved = new HashSet<>();
         int last = -1;
-        boolean followsNewName = false;
+        int newNameCount = 0;
+        boolean isPushed = false;
         for (String name : event.layout().names()) {
             int before = old.indexOf(name);
-            if (before >= 0 && (before < last || (followsNewName && before == last + 1 && before == old.size() - 1))) {
+            isPushed |= before == last + 1 && old.size() - before <= newNameCount;
+            if (before >= 0 && (before < last || isPushed || mayBeItsSuccessor(before))) {
                 moved.add(name);
             }
-            followsNewName = before < 0;
+            newNameCount = before < 0 ? newNameCount + 1 : 0;
             last = Math.max(last, before);
         }
         return moved;
+    }
+
+    /** To drop a column and give its name to the next one looks like dropping that one. Only a type or a name can hint at it. */
+    private boolean mayBeItsSuccessor(int position) {
+        List<SourceColumn> old = history.layout().columns();
+        if (position + 1 == old.size() || event.layout().column(old.get(position + 1).name()).isPresent()) {
+            return false;
+        }
+        SourceColumn kept = old.get(position);
+        SourceColumn gone = old.get(position + 1);
+        DataType type = TypeTraits.plain(event.layout().column(kept.name()).orElseThrow().parsedType());
+        return (event.layout().isDeclared() && !type.equals(TypeTraits.plain(kept.parsedType()))
+                && type.equals(TypeTraits.plain(gone.parsedType())))
+                || SUCCESSOR.matcher(gone.name()
+                        .toLowerCase(Locale.ROOT)
+                        .replaceFirst(Pattern.quote(kept.name().toLowerCase(Locale.ROOT)), "")).matches();
     }
 
     private Stream<Question> aboutKey() {
@@ -125,8 +149,8 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
         Map<String, String> origins = origins();
         return event.layout().columns().stream().flatMap(column -> {
             SourceColumn old = history.layout().column(origins.getOrDefault(column.name(), "")).orElse(null);
-            if (old == null || !history.layout().isDeclared() || !event.layout().isDeclared()
-                    || MirrorTypes.keepsValues(old.parsedType(), column.parsedType())
+            if (old == null || !event.layout().isDeclared()
+                    || MirrorTypes.keepsValues(MirrorTypes.known(old.parsedType()), column.parsedType())
                     || answer(column.name(), Kind.RETYPE).isPresent()) {
                 return Stream.empty();
             }
