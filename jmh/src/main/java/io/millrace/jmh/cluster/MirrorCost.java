@@ -56,7 +56,7 @@ public final class MirrorCost {
     private static final class Options {
         @Option(names = "--count", paramLabel = "N", description = "changes in each backlog")
         @Within(least = 1000, most = 100_000_000)
-        long count = 1_000_000;
+        long count = 3_000_000;
         @Option(names = "--tables", paramLabel = "N", description = "in the database; 0 leaves that out")
         @Within(least = 0, most = 10_000)
         int tableCount = 500;
@@ -102,7 +102,7 @@ public final class MirrorCost {
                 MeasuredProcess other = teardown.add(clickHouse.startAnswering(scratch.sub("clickhouse")));
                 cost.compare(options.count, other);
                 teardown.close(other);
-                cost.measureLargeValues(options.count / 10);
+                cost.measureLargeValues(options.count / 30);
                 if (options.tableCount > 0) {
                     cost.mirrorDatabase(options.tableCount);
                 }
@@ -115,7 +115,7 @@ public final class MirrorCost {
     private void compare(long count, MeasuredProcess clickHouse) throws IOException, InterruptedException {
         createMirror("warm");
         send("warm", count, 'c', number -> number, () -> "note " + random.nextInt(1000));
-        var _ = read("warm", count);
+        verdicts.add("rows for each CPU second in the node's first backlog", (long) read("warm", count));
         send("warm", count / 2, 'u', _ -> random.nextLong(count), () -> OrderChanges.PLACEHOLDER);
         var _ = read("warm", count / 2);
         sql.run("DROP TABLE warm_mv, warm_queue, warm SYNC");
