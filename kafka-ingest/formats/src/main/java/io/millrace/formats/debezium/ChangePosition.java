@@ -56,6 +56,11 @@ public record ChangePosition(long timeMs, long file, long place, long offset,
         return new ChangePosition(timeMs, file, place, isEnd ? Long.MAX_VALUE : 0, sourceTimeMs);
     }
 
+    /** After all earlier changes. It has no time of the source, so it is no event in the log. */
+    public ChangePosition justBefore() {
+        return new ChangePosition(timeMs, file, place, offset - 1, 0);
+    }
+
     private int compareInLog(ChangePosition other) {
         return file != other.file ? Long.compare(file, other.file) : Long.compare(place, other.place);
     }
@@ -94,8 +99,16 @@ public record ChangePosition(long timeMs, long file, long place, long offset,
 
     /** For the end of a snapshot: the SQL condition for the earlier rows that are not the snapshot's. */
     public String rowsBeforeSnapshot() {
-        return rowsBefore() + " AND bitAnd(" + ChangeColumns.VERSION + ", " + number(MAX_FILE, Long.MAX_VALUE, 0)
-                + ") != "
+        return rowsBefore() + " AND NOT " + rowsWithPlace();
+    }
+
+    /** The same for the snapshot's own rows up to this time. */
+    public String rowsOfSnapshotUntil(long untilMs) {
+        return new ChangePosition(untilMs + 1, 0, 0, 0, 0).rowsBefore() + " AND " + rowsWithPlace();
+    }
+
+    private String rowsWithPlace() {
+        return "bitAnd(" + ChangeColumns.VERSION + ", " + number(MAX_FILE, Long.MAX_VALUE, 0) + ") = "
                 + number(file, place, 0);
     }
 

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * @param layout      the present one
  * @param key         of the mirror; empty if it is a log of changes
  * @param changes     the last schema changes, oldest first
- * @param truncatedAt the last TRUNCATE
+ * @param truncatedAt the last TRUNCATE, or up to where an answer has deleted all rows
  * @param snapshotAt  the last first or last row of a snapshot
  * @param prunedAt    the end of the last snapshot whose missing rows were removed
  * @param isHeld      the tables are being changed, so no message may be read

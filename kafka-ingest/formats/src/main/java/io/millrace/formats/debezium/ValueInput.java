@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts the JSON values of one field, and appends them to one column (step 4). Owned by one thread. */
 final class ValueInput {
-    private static final int LONG_DIGITS = 18;
     /** PostgreSQL's own limit. A larger scale would only make a huge text of a small message. */
     private static final int MAX_SCALE = 131_072;
     private static final List<String> VARIABLE_DECIMAL = List.of("scale", "value");
@@ -74,7 +73,7 @@ final class ValueInput {
                 && !(to.type() instanceof LowCardinalityType);
         this.storedBelow = storedBelow();
         this.digitsBelow = type instanceof DecimalType column && column.scale() == from.scale()
-                && column.precision() <= LONG_DIGITS
+                && column.precision() <= DecimalDigits.MOST
                         ? Integers.powerOfTen(column.precision())
                         : 0;
     }
@@ -167,7 +166,7 @@ final class ValueInput {
                 }
             }
             case BOOLEAN, INT8, INT16, INT32, INT64, FLOAT64, UUID, BYTES, ARRAY, TEXT -> {
-                if (type.isWholeNumber() && end - p <= LONG_DIGITS) {
+                if (type.isWholeNumber() && end - p <= DecimalDigits.MOST) {
                     to.putLong(longAt(b, p, end));
                 } else {
                     putText(b, p, end - p);
@@ -236,13 +235,18 @@ final class ValueInput {
         }
     }
 
-    /** With decimal.handling.mode = string and no schema. Base64 has no point and no minus, and comes in fours. */
+    /** With decimal.handling.mode = string and no schema. Base64 has no point, and comes in fours. */
     private static boolean isDecimalText(byte[] b, int p, int end) {
-        boolean isText = (end - p) % 4 != 0;
         for (int q = p; q < end; q++) {
-            isText |= b[q] == '.' || b[q] == '-';
+            if (b[q] == '.') {
+                return true;
+            }
         }
-        return isText;
+        if ((end - p) % 4 != 0) {
+            throw new IllegalArgumentException(
+                    "a text without a point could be Base64. Use a column of integers for it");
+        }
+        return false;
     }
 
     /** The number that four or eight letters of Base64 hold in two's complement. Negative for any other text too. */
@@ -278,7 +282,7 @@ final class ValueInput {
             for (int i = 1; i < digits.length; i++) {
                 value = value << 8 | (digits[i] & 0xff);
             }
-            if (column.precision() > LONG_DIGITS) {
+            if (column.precision() > DecimalDigits.MOST) {
                 to.putDecimal(digits, 0, digits.length, scale);
                 return;
             }

@@ -198,6 +198,7 @@ final class DebeziumDecoderTest {
             Decimal(3, 2)    | 'B88='
             Decimal(10, 2)   | {'scale':4,'value':'MDk='}
             Decimal(10, 2)   | {'scale':2000000000,'value':'MDk='}
+            Decimal(10, 0)   | '123'
             Date32           | 'soon'
             """)
     void aValueThatDoesNotFitIsNeverChanged(String type, String value) {

@@ -11,6 +11,8 @@ import io.millrace.backup.plan.RestoredTable;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.kafka.KafkaFeed;
 import io.millrace.database.table.kafka.TopicList;
+import io.millrace.database.table.mirror.MirrorTables;
+import io.millrace.ingest.settings.DebeziumSettings;
 import io.millrace.sql.syntax.QualifiedName;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -217,6 +219,12 @@ final class RewindChoice {
                         changed.add(each);
                     }
                 }, () -> added.add(each)));
+        if (changed.contains(table.table()) && MirrorTables.isQueue(table.table())
+                && hasFollowed(facts.saved().catalog().entry(table.name()).orElseThrow(), table.table())) {
+            lines.accept(refusal(table.name(),
+                    "Since the backup, the mirror has followed a TRUNCATE, a snapshot or a schema change"
+                            + " of its source, which it would not follow again. Restore " + table.name() + " too"));
+        }
         if (!added.isEmpty()) {
             lines.accept(notice(table.name(),
                     "Added since the backup: " + facts.names(added) + ". They get the messages of "
@@ -227,6 +235,12 @@ final class RewindChoice {
             lines.accept(notice(table.name(), "Changed since the backup: " + facts.names(changed)
                     + ". The messages after the backup's positions are read by the present definitions"));
         }
+    }
+
+    private static boolean hasFollowed(TableEntry old, TableEntry now) {
+        return !old.elements().equals(now.elements())
+                || !MirrorTables.setting(old, DebeziumSettings.HISTORY)
+                        .equals(MirrorTables.setting(now, DebeziumSettings.HISTORY));
     }
 
     private boolean leadsToRestored(TableEntry view) {

@@ -13,6 +13,7 @@ import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
 import io.millrace.catalog.namedcollection.CollectionArguments;
 import io.millrace.catalog.namedcollection.NamedCollection;
+import io.millrace.database.table.mirror.MirrorTables;
 import io.millrace.sql.syntax.AccessKind;
 import io.millrace.sql.syntax.BackupElement;
 import io.millrace.sql.syntax.DdlStatement.PartitionChoice;
@@ -90,6 +91,15 @@ record BackupChoice(Catalog catalog, Map<QualifiedName, Chosen> tables, Map<Stri
                 throw FillingViews.refusal(name, view);
             }
         });
+        // Its view is detached meanwhile, and would not be saved.
+        MirrorTables.all(catalog)
+                .filter(mirror -> mirror.view().isDetached() && tables.containsKey(mirror.queue().name())
+                        && mirror.history().isHeld())
+                .forEach(mirror -> {
+                    throw new UserException(ErrorCode.HAVE_DEPENDENT_OBJECTS,
+                            "Mirror " + mirror.target().name()
+                                    + " is changing its columns. Try again when system.mirrors shows it as running");
+                });
         return new BackupChoice(catalog, tables, databases, SavedSystemTable.takenBy(elements),
                 notices);
     }

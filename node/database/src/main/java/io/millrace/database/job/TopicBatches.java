@@ -13,15 +13,19 @@ import io.millrace.database.table.deduplication.KeyTableReader;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.insert.HistoryWriter;
 import io.millrace.database.table.kafka.KafkaAccess;
+import io.millrace.database.table.mirror.MirrorTables;
+import io.millrace.formats.debezium.ChangeColumns;
 import io.millrace.ingest.block.MessageRows;
 import io.millrace.ingest.block.RunOrder;
 import io.millrace.ingest.consume.HistoryReader;
 import io.millrace.ingest.consume.RangeReader;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.source.TopicIds;
+import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -189,31 +194,50 @@ final class TopicBatches implements AutoCloseable {
                 .inserts()
                 .deduplicatorOf((KafkaEngine) shared.engineOf(scene.source()), scene.catalog())
                 .map(Deduplicator::table);
-        return (columns, limits, _) -> {
+        boolean mayOmit = MirrorTables.isQueue(scene.source())
+                && scene.source().column(ChangeColumns.OMITTED).isPresent();
+        return (columns, limits, context) -> {
             List<SourceRange> holdings = topics.holdings();
             List<TopicShare.Cursor> cursors = new ArrayList<>(
                     share.cursors().stream().map(cursor -> cursor.within(holdings)).toList());
             List<TopicShare.Cursor> open = cursors.stream().filter(cursor -> cursor.next() < cursor.upTo()).toList();
             Set<String> wanted = new HashSet<>(columns);
             keys.ifPresent(_ -> wanted.addAll(KeyTableReader.placeColumns()));
+            if (mayOmit) {
+                wanted.add(ChangeColumns.OMITTED);
+            }
             MessageRows rows = RangeReader.newRows(access.settings(), scene.source().name().name(), access.columns(),
                     wanted,
                     shared.tables().services().server().formats());
             List<SourceRange> ranges = open.stream().map(TopicShare.Cursor::rest).toList();
             HistoryReader.Batch batch = topics.read(ranges, rows,
                     new HistoryReader.Limits(limits.rowCount(), limits.sizeBytes()));
+            if (mayOmit) {
+                requireWholeChanges(batch.rows());
+            }
             Block passed = keys
                     .map(table -> RunOrder.without(table.recordedRepeats(batch.rows(), ranges), batch.rows()))
                     .orElse(batch.rows());
             for (int i = 0; i < open.size(); i++) {
                 cursors.set(cursors.indexOf(open.get(i)), open.get(i).at(batch.reached().get(i)));
             }
-            return new Batches.Batch(() -> passed, batch.rows().rowCount(), 0,
+            long heldBytes = passed.sizeBytes();
+            context.allowance().hold(heldBytes);
+            return new Batches.Batch(() -> passed, batch.rows().rowCount(), heldBytes,
                     written -> advance(scene.job().id(), share, cursors, batch.skippedCount(), written),
                     Optional.of(share.with(cursors))
                             .filter(rest -> !rest.isBetweenRounds())
                             .map(rest -> readerAt(scene, rest)));
         };
+    }
+
+    /** The version that a consumer took such a value from may have been replaced since. */
+    private static void requireWholeChanges(Block rows) {
+        ArrayColumn omitted = (ArrayColumn) Columns.full(rows.column(ChangeColumns.OMITTED));
+        if (IntStream.range(0, rows.rowCount()).anyMatch(row -> omitted.lengthAt(row) > 0)) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    "A change in the topic leaves out values, which a job cannot look up. Let the view read the mirror's table");
+        }
     }
 
     private Optional<ZnodeOp> advance(UUID job, TopicShare before, List<TopicShare.Cursor> next, long skipped,

@@ -23,6 +23,7 @@ import io.millrace.database.table.insert.ViewSink;
 import io.millrace.database.table.kafka.KafkaSettingNames;
 import io.millrace.database.table.mirror.LastVersions;
 import io.millrace.database.table.mirror.LookupSink;
+import io.millrace.database.table.mirror.MirrorTables;
 import io.millrace.database.table.newfield.NewFields;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.consume.ConsumerCommand;
@@ -278,6 +279,10 @@ public final class Consumption implements AutoCloseable {
 
     public boolean deduplicates(QualifiedName table) {
         return catalog.entry(table).filter(KafkaKeyTables::deduplicates).isPresent();
+    }
+
+    public boolean isMirror(QualifiedName table) {
+        return catalog.entry(table).filter(MirrorTables::isQueue).isPresent();
     }
 
     /** SYSTEM REPLAY DEAD LETTERS. */

@@ -104,7 +104,8 @@ record ChangePlanner(MirrorSettings now, Map<String, DataType> columns, ChangePo
                 .stream()
                 .filter(name -> planned.stream().noneMatch(column -> column.origin().equals(name)))
                 .toList());
-        SourceHistory history = now.history().after(changeOf(plan, origins), event.layout(), key);
+        SourceHistory history = (deletes ? now.history().truncated(at.justBefore()) : now.history())
+                .after(changeOf(plan, origins), event.layout(), key);
         String summary = summaryOf(plan, key);
         return new MirrorSettings(history, summary.isEmpty() ? now.state().withoutQuestion()
                 : now.state().withPlan(plan).logging(at.timeMs(), summary));

@@ -1,13 +1,16 @@
 package io.millrace.pipelines.mirror;
 
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.database.table.mirror.MirrorTables;
 import io.millrace.formats.debezium.ChangePosition;
 import io.millrace.formats.debezium.SourceEvent;
 import io.millrace.sql.syntax.SqlText;
-import java.util.List;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -76,35 +79,55 @@ final class Follower {
             case SourceEvent.NewLayout layout -> ChangePlanner.of(mirror, at).after(layout);
             case SourceEvent.UnfitValue value -> ChangePlanner.of(mirror, at).after(value);
             case SourceEvent.Truncate _ -> now.truncated(at);
-            case SourceEvent.SnapshotBound(boolean isEnd) -> now.withSnapshotAt(at.asBound(isEnd),
-                    isEnd ? afterSnapshot(at.asBound(true), now) : MirrorState.Snapshot.RUNNING);
+            case SourceEvent.SnapshotBound(boolean isEnd) -> isEnd ? afterSnapshot(at.asBound(true), now)
+                    : now.withSnapshotAt(at.asBound(false), MirrorState.Snapshot.RUNNING);
         };
     }
 
     /** The snapshot's last row is not stored yet, so a count above 0 must be taken again. */
-    private MirrorState.Snapshot afterSnapshot(ChangePosition end, MirrorSettings now) {
-        if (now.hasMissedStartOf(end)) {
-            return MirrorState.Snapshot.MISSED;
+    private MirrorSettings afterSnapshot(ChangePosition end, MirrorSettings now) {
+        MirrorNode.Gaps gaps = node.gapsOf(mirror.queue());
+        if (now.hasMissedStartOf(end)
+                || (gaps.offsetCount() > now.state().gapCount() && hasBegunBy(gaps.lastMs(), end))) {
+            return now.withSnapshotAt(end, MirrorState.Snapshot.MISSED);
         }
-        return countMissing(end, now) == 0 ? MirrorState.Snapshot.COMPLETE : MirrorState.Snapshot.ENDING;
+        return now.with(now.state().withGapCount(gaps.offsetCount()))
+                .withSnapshotAt(end,
+                        countMissing(end, now) == 0 ? MirrorState.Snapshot.COMPLETE : MirrorState.Snapshot.ENDING);
+    }
+
+    /** Whether the snapshot that ends there had sent a row by this time. Its first row need not have been marked, or read. */
+    private boolean hasBegunBy(long timeMs, ChangePosition end) {
+        return end.timeMs() <= timeMs || count(end.rowsOfSnapshotUntil(timeMs), false) > 0;
     }
 
     private long countMissing(ChangePosition end, MirrorSettings now) {
-        if (end.place() == 0 || now.history().key().isEmpty()) {
-            return 0;
-        }
+        return end.place() == 0 || now.history().key().isEmpty() ? 0 : count(end.rowsBeforeSnapshot(), true);
+    }
+
+    private long count(String condition, boolean isFinal) {
+        requireAllRows();
         node.tables().catchUp(mirror.local());
         return node.asDefinerOf(mirror.view())
-                .count("SELECT count() FROM " + SqlText.name(mirror.target().name()) + " FINAL WHERE "
-                        + end.rowsBeforeSnapshot()
-                        + " SETTINGS wait_for_kafka = 0, fallback_to_stale_replicas_for_distributed_queries = 0");
+                .count("SELECT count() FROM " + SqlText.name(mirror.target().name()) + (isFinal ? " FINAL" : "")
+                        + " WHERE " + condition
+                        + MirrorTables.ALL_ROWS + (isFinal ? "" : ", final = 0"));
+    }
+
+    /** Any node may follow, also one of a new shard, where a table from before that shard is empty. */
+    private void requireAllRows() {
+        mirror.requireUnfiltered(node.asDefinerOf(mirror.view()).author());
+        if (mirror.needsDistributedTable(node.services().storage().topologies().fresh())) {
+            throw new UserException(ErrorCode.UNFINISHED,
+                    "The cluster has got another shard, so " + mirror.target().name()
+                            + " needs a Distributed table. Run the statements that `millrace admin rebalance` prints");
+        }
     }
 
     /** Steps 3 and 5. */
     void store(MirrorSettings next) {
         runIfAsSeen("ALTER TABLE " + SqlText.name(mirror.queue().name()) + " MODIFY SETTING "
-                + MirrorDesign.assignments(next.values(), ", "),
-                next);
+                + MirrorDesign.assignments(next.values(), ", "), next, _ -> true);
         Question question = next.state().question();
         if (question != null) {
             LOG.warn("Mirror {} waits for an answer: {} See system.mirrors", mirror.target().name(), question.text());
@@ -115,9 +138,13 @@ final class Follower {
     private void carryOut(TablePlan plan, MirrorSettings now) {
         Supplier<PlanStatements> statements = () -> new PlanStatements(mirror, plan, now.history().key());
         if (!plan.deletion().isEmpty()) {
+            mirror.requireUnfiltered(node.asDefinerOf(mirror.view()).author());
             run(statements.get().deletion(), now);
         }
         if (!plan.columns().isEmpty()) {
+            if (!statements.get().hasColumns() && statements.get().needsCopy()) {
+                requireAllRows(); // while the view can still be replaced
+            }
             String view = SqlText.name(mirror.view().name());
             if (!mirror.view().isDetached()) {
                 run("DETACH TABLE " + view, now);
@@ -132,8 +159,11 @@ final class Follower {
     private void changeTable(Supplier<PlanStatements> statements, MirrorSettings now) {
         if (!statements.get().hasColumns()) {
             node.tables().catchUp(mirror.local());
-            (statements.get().needsCopy() ? statements.get().copy() : List.of(statements.get().alterTable()))
-                    .forEach(sql -> run(sql, now));
+            if (statements.get().needsCopy()) {
+                replaceByCopy(statements.get(), now);
+            } else {
+                run(statements.get().alterTable(), now);
+            }
         }
         statements.get().rebuild().forEach(sql -> run(sql, now));
         // The old table has the name of the copy until the Distributed table has the new sharding key.
@@ -144,20 +174,29 @@ final class Follower {
         }
     }
 
+    /** A node that has taken over the lease meanwhile has begun another copy under the same name. */
+    private void replaceByCopy(PlanStatements statements, MirrorSettings now) {
+        UUID own = node.context().newUuid();
+        statements.copy(own).forEach(sql -> run(sql, now));
+        runIfAsSeen(statements.exchange(), now,
+                catalog -> catalog.entry(statements.spares().getLast()).map(TableEntry::uuid).equals(Optional.of(own)));
+        reach(MirrorFailpoints.AFTER_STATEMENT);
+    }
+
     private void run(String sql, MirrorSettings now) {
-        runIfAsSeen(sql, now);
+        runIfAsSeen(sql, now, _ -> true);
         reach(MirrorFailpoints.AFTER_STATEMENT);
     }
 
     /** @param expected the settings that the Kafka table has afterwards */
-    private void runIfAsSeen(String sql, MirrorSettings expected) {
+    private void runIfAsSeen(String sql, MirrorSettings expected, Predicate<Catalog> alsoHolds) {
         MirrorTables seen = mirror;
         // A job changes the catalog several times by itself, and running it twice does no harm.
         Predicate<Catalog> isAsSeen = catalog -> sql.startsWith("REBUILD") || Stream.of(seen.queue(), seen.local())
                 .allMatch(table -> catalog.entry(table.name())
                         .filter(now -> now.create().equals(table.create()))
                         .isPresent());
-        node.asDefinerOf(seen.view()).runIf(isAsSeen, sql);
+        node.asDefinerOf(seen.view()).runIf(isAsSeen.and(alsoHolds), sql);
         Catalog catalog = node.catalog().get();
         mirror = MirrorTables.require(catalog.require(seen.queue().name()), catalog);
         if (!mirror.queue().uuid().equals(seen.queue().uuid()) || !MirrorSettings.of(mirror).equals(expected)) {

@@ -46,7 +46,8 @@ public record MirrorCommands(Mirrors mirrors) implements StatementTask<Statement
         MirrorTables mirror = mirrorOf(call.fullName(written), node.catalog().get());
         MirrorSettings now = MirrorSettings.of(mirror);
         MirrorSettings next = given != null ? answered(now, given, mirror, call.context().principal())
-                : pruned(now, mirror, node.context().clock().millis());
+                : pruned(now.with(now.state().afterGaps(node.gapsOf(mirror.queue()).offsetCount())), mirror,
+                        node.context().clock().millis());
         try {
             new Follower(node, mirror).store(next);
         } catch (RetriableException _) {

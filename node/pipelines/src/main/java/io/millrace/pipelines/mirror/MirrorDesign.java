@@ -100,9 +100,9 @@ public record MirrorDesign(Names names, List<Field> columns, List<String> key, b
                 .toList(), history.key(), history.layout().hasDocuments());
     }
 
-    /** Whether a mirror that begins with this sample may never get some rows. */
+    /** Whether a mirror that begins with this sample may never get some rows. A snapshot's first row vouches only for its own topic partition. */
     public static boolean missesRows(ChangeSample sample, TopicSummary topic) {
-        return topic.removedCount() > 0 && !sample.beginsWithFirstRow();
+        return topic.removedCount() > 0 && (topic.partitionCount() > 1 || !sample.beginsWithFirstRow());
     }
 
     /** The settings that the Kafka table needs, as SQL. */

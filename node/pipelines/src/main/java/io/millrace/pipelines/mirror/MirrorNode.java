@@ -6,6 +6,8 @@ import io.millrace.coordination.ephemeral.Hold;
 import io.millrace.coordination.ephemeral.HoldState;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.lease.Leases;
+import io.millrace.coordination.ledger.Gap;
+import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.database.session.QueryService;
@@ -14,6 +16,7 @@ import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.storage.replica.ReplicaContext;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.UUID;
 import java.util.function.Supplier;
 
@@ -35,6 +38,19 @@ record MirrorNode(Supplier<Catalog> catalog, LiveTables tables, TableServices se
             return kafka;
         }
         throw new RetriableException("table " + table.name() + " is not open");
+    }
+
+    /** The offsets that a mirror has passed over unread, and when it last did. */
+    record Gaps(long offsetCount, long lastMs) {}
+
+    Gaps gapsOf(TableEntry queue) {
+        Collection<LedgerState> ledgers = engineOf(queue).access().ledgers().values();
+        return new Gaps(ledgers.stream().mapToLong(ledger -> ledger.counters().gap()).sum(),
+                ledgers.stream()
+                        .flatMap(ledger -> ledger.gaps().stream())
+                        .mapToLong(Gap::recordedAtMs)
+                        .max()
+                        .orElse(0));
     }
 
     /** Does the work unless another node has the lease of the table. */

@@ -16,16 +16,17 @@ import org.jspecify.annotations.Nullable;
  * @param answers     to the earlier questions about the same event
  * @param planCount   of all plans so far
  * @param log         the last things that happened, oldest first
+ * @param gapCount    the offsets that were passed over unread before the last whole snapshot
  */
 public record MirrorState(Snapshot snapshot, long missingRows, @Nullable Question question, List<Answer> answers,
-        long planCount, @Nullable TablePlan plan, List<Happening> log) {
-    static final MirrorState NEW = new MirrorState(Snapshot.NONE, 0, null, List.of(), 0, null, List.of());
+        long planCount, @Nullable TablePlan plan, List<Happening> log, long gapCount) {
+    static final MirrorState NEW = new MirrorState(Snapshot.NONE, 0, null, List.of(), 0, null, List.of(), 0);
     private static final int KEPT_HAPPENINGS = 50;
     private static final int MAX_TEXT_CHARS = 500;
 
     public enum Snapshot {
         NONE,
-        /** Kafka had removed the topic's oldest messages when the mirror began, and no snapshot has come since. */
+        /** Some messages were never read, and no whole snapshot has come since. */
         MISSED,
         RUNNING,
         /** Its last row has come, and the rows that it lacks are not counted yet. */
@@ -54,30 +55,39 @@ public record MirrorState(Snapshot snapshot, long missingRows, @Nullable Questio
     }
 
     MirrorState with(Snapshot progress, long missing) {
-        return new MirrorState(progress, missing, question, answers, planCount, plan, log);
+        return new MirrorState(progress, missing, question, answers, planCount, plan, log, gapCount);
+    }
+
+    /** As it stands if the ledgers have passed over so many offsets by now. */
+    public MirrorState afterGaps(long count) {
+        return count > gapCount ? with(Snapshot.MISSED, 0) : this;
+    }
+
+    MirrorState withGapCount(long count) {
+        return new MirrorState(snapshot, missingRows, question, answers, planCount, plan, log, count);
     }
 
     MirrorState asking(Question next) {
-        return new MirrorState(snapshot, missingRows, next, answers, planCount, plan, log);
+        return new MirrorState(snapshot, missingRows, next, answers, planCount, plan, log, gapCount);
     }
 
     MirrorState answered(Answer answer) {
         return new MirrorState(snapshot, missingRows, null, Stream.concat(answers.stream(), Stream.of(answer)).toList(),
-                planCount, plan, log);
+                planCount, plan, log, gapCount);
     }
 
     MirrorState withoutQuestion() {
-        return new MirrorState(snapshot, missingRows, null, List.of(), planCount, plan, log);
+        return new MirrorState(snapshot, missingRows, null, List.of(), planCount, plan, log, gapCount);
     }
 
     MirrorState withPlan(@Nullable TablePlan next) {
         return new MirrorState(snapshot, missingRows, null, List.of(), next == null ? planCount : next.number(), next,
-                log);
+                log, gapCount);
     }
 
     MirrorState logging(long timeMs, String text) {
         String kept = text.length() <= MAX_TEXT_CHARS ? text : text.substring(0, MAX_TEXT_CHARS) + "…";
         return new MirrorState(snapshot, missingRows, question, answers, planCount, plan,
-                Stream.concat(log.stream(), Stream.of(new Happening(timeMs, kept))).toList());
+                Stream.concat(log.stream(), Stream.of(new Happening(timeMs, kept))).toList(), gapCount);
     }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -77,8 +78,11 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
                         name -> !key.contains(name) || plan.column(name).filter(PlannedColumn::isRetyped).isPresent()));
     }
 
+    /** A column that leaves the key would be converted by the ALTER, when it is still in the sorting key. */
     private boolean staysInPlace(String name) {
-        return plan.column(name).filter(column -> column.origin().equals(name)).isPresent();
+        return plan.column(name)
+                .filter(column -> column.origin().equals(name) && (key.contains(name) || !column.isRetyped()))
+                .isPresent();
     }
 
     /** The columns that the view leaves out of the table stay out. */
@@ -146,12 +150,12 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
         return QualifiedName.of(mirror.local().database(), "_cdc_" + mirror.queue().uuid() + ending);
     }
 
-    /** They fill a second table, and exchange the two. Nothing is written meanwhile. */
-    List<String> copy() {
+    /** They fill a second table, which gets this UUID. Nothing is written meanwhile. */
+    List<String> copy(UUID id) {
         QualifiedName copy = spare("_copy");
         QualifiedName into = mirror.isSharded() ? spare("_all") : copy;
         List<String> statements = new ArrayList<>(dropSpares());
-        statements.add(createCopy(copy));
+        statements.add(createCopy(copy, id));
         if (mirror.isSharded()) {
             statements.add("CREATE " + MirrorDesign.distributed(into, copy, MirrorDesign.shardingKey(key)));
         }
@@ -165,9 +169,12 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
         statements.add("INSERT INTO " + SqlText.name(into) + " (" + MirrorDesign.list(List.copyOf(values.keySet()))
                 + ") SELECT "
                 + String.join(", ", values.values()) + " FROM " + SqlText.name(mirror.target().name())
-                + " FINAL SETTINGS wait_for_kafka = 0");
-        statements.add("EXCHANGE TABLES " + local() + " AND " + SqlText.name(copy));
+                + " FINAL" + MirrorTables.ALL_ROWS);
         return statements;
+    }
+
+    String exchange() {
+        return "EXCHANGE TABLES " + local() + " AND " + SqlText.name(spare("_copy"));
     }
 
     /** The format's columns, and those that the user has added to the table. */
@@ -180,7 +187,7 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
     }
 
     /** With the engine, indexes, TTL and settings of the table. */
-    private String createCopy(QualifiedName name) {
+    private String createCopy(QualifiedName name, UUID id) {
         var planned = (DdlStatement.CreateTable) SqlParser.parse(stored().stream()
                 .map(PlannedColumn::definition)
                 .collect(Collectors.joining(", ", "CREATE TABLE t (", ", " + ChangeColumns.VERSION + " UInt256 COMMENT "
@@ -188,7 +195,7 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
                 .statement();
         DdlStatement.TableElements elements = mirror.local().elements();
         DdlStatement.Storage storage = mirror.local().storage();
-        return SqlText.format(new DdlStatement.CreateTable(DdlStatement.CreateMode.CREATE, false, false, name, null,
+        return SqlText.format(new DdlStatement.CreateTable(DdlStatement.CreateMode.CREATE, false, false, name, id,
                 null,
                 new DdlStatement.TableElements(
                         Stream.concat(planned.definition().columns().stream(),

@@ -21,8 +21,9 @@
  * <li>One ALTER removes the plan.
  * </ol>
  *
- * <h2>Guarantees</h2> A statement is logged only while the Kafka table and the table are as its author saw them. So a node that has lost
- * its lease does no harm. The ALTER of the table's columns also writes the plan's number into a comment, and so runs once.
+ * <h2>Guarantees</h2> A statement is logged only while the Kafka table and the table are as its author saw them, and a copy replaces the
+ * table only if that node has filled it. So a node that has lost its lease does no harm.
+ * The ALTER of the table's columns also writes the plan's number into a comment, and so runs once.
  *
  * <h2>After a crash</h2> Before step 3 nothing has changed. After it, any node finds the plan, and repeats step 4.
  */

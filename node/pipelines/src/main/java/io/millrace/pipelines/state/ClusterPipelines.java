@@ -2,6 +2,7 @@ package io.millrace.pipelines.state;
 
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
+import io.millrace.coordination.shard.Topology;
 import io.millrace.database.system.NodeFacts;
 import io.millrace.database.system.RowTable;
 import io.millrace.database.table.LiveTables;
@@ -77,6 +78,10 @@ public final class ClusterPipelines {
 
     Catalog catalog() {
         return node.catalog();
+    }
+
+    Topology topology() {
+        return storage.topologies().current();
     }
 
     /** Of all nodes that answer. */

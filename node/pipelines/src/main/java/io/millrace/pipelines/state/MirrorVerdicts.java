@@ -1,5 +1,7 @@
 package io.millrace.pipelines.state;
 
+import io.millrace.coordination.ledger.Counters;
+import io.millrace.coordination.shard.Topology;
 import io.millrace.database.table.mirror.MirrorTables;
 import io.millrace.ingest.consume.PartitionPhase;
 import io.millrace.pipelines.mirror.MirrorState;
@@ -12,8 +14,17 @@ import io.millrace.sql.syntax.SqlText;
 final class MirrorVerdicts {
     private MirrorVerdicts() {}
 
-    static PipelineVerdict of(MirrorTables mirror, PipelineFacts facts) {
-        MirrorState state = MirrorState.of(mirror.queue());
+    static MirrorState stateOf(MirrorTables mirror, PipelineFacts facts) {
+        return MirrorState.of(mirror.queue())
+                .afterGaps(facts.partitions()
+                        .stream()
+                        .flatMap(each -> each.counters().stream())
+                        .mapToLong(Counters::gap)
+                        .sum());
+    }
+
+    static PipelineVerdict of(MirrorTables mirror, PipelineFacts facts, Topology cluster) {
+        MirrorState state = stateOf(mirror, facts);
         PipelineVerdict usual = Diagnosis.of(facts);
         boolean waits = facts.firstIn(PartitionPhase.DECODER_UNAVAILABLE).isPresent() && usual.state() == State.BLOCKED;
         if (state.question() != null) {
@@ -35,8 +46,13 @@ final class MirrorVerdicts {
         }
         if (state.snapshot() == MirrorState.Snapshot.MISSED && usual.severity().compareTo(Severity.WARNING) < 0) {
             return PipelineVerdict.of(usual.state(), Severity.WARNING,
-                    "The mirror may lack rows, since Kafka had removed the topic's oldest messages when it began.",
+                    "The mirror may lack rows, since retention or a seek has kept it from reading some messages.",
                     "Have the connector take a new snapshot that is not incremental.");
+        }
+        if (mirror.needsDistributedTable(cluster) && usual.severity().compareTo(Severity.WARNING) < 0) {
+            return PipelineVerdict.of(usual.state(), Severity.WARNING,
+                    "Queries of the mirror read only one of the shards.",
+                    "Run the statements that millrace admin rebalance prints, and query the new Distributed table.");
         }
         return usual;
     }

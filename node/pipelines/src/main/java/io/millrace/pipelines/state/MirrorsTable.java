@@ -87,9 +87,9 @@ record MirrorsTable(ClusterPipelines pipelines) {
                 : "The topics cannot be listed.";
     }
 
-    private static void row(RowSink sink, MirrorTables mirror, PipelineFacts facts, Optional<Mirrors.Problem> problem) {
-        MirrorState state = MirrorState.of(mirror.queue());
-        PipelineVerdict verdict = MirrorVerdicts.of(mirror, facts);
+    private void row(RowSink sink, MirrorTables mirror, PipelineFacts facts, Optional<Mirrors.Problem> problem) {
+        MirrorState state = MirrorVerdicts.stateOf(mirror, facts);
+        PipelineVerdict verdict = MirrorVerdicts.of(mirror, facts, pipelines.topology());
         QualifiedName table = mirror.target().name();
         Optional<Question> question = Optional.ofNullable(state.question());
         boolean offersPrune = question.isEmpty() && state.missingRows() > 0;

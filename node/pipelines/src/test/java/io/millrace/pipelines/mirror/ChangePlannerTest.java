@@ -87,6 +87,40 @@ final class ChangePlannerTest {
                 Stream.ofNullable(answer).toList())).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            id Int32; a Int32; a_new Int32 | id Int32; a Int32                            | drop a, rename a_new to a    | Dropped a; renamed a_new to a
+            id Int32; a Int32; a_new Int32 | id Int32; a Int32                            | keep a                       | Dropped a_new
+            id Int32; a Int32; b Int64     | id Int32; a Int64                            | drop a, rename b to a        | Dropped a; renamed b to a
+            id Int32; a Int8; b Int8       | id Int32; c Int8; d Int8; a Int8; b Int8     | rename a to c, rename b to d | ? fill a with 0 / fill a with NULL
+            """)
+    void asksWhereAColumnMayHaveTakenTheNameOfAnother(String before, String after, String answers, String expected) {
+        assertThat(follow(layout(before), columnsOf(layout(before)), new SourceEvent.NewLayout(layout(after), Map.of()),
+                List.of(answers.split(", ", -1)))).isEqualTo(expected);
+    }
+
+    @Test
+    void asksWhenAFirstSchemaGivesStoredValuesAnotherMeaning() {
+        SourceLayout guessed = new SourceLayout(layout("id Int64; day Int64").columns(), List.of("id"), false, false);
+        assertThat(follow(guessed, columnsOf(guessed),
+                new SourceEvent.NewLayout(layout("id Int32; day Date32"), Map.of()), List.of()))
+                .startsWith("? convert day to Date32");
+    }
+
+    @Test
+    void rowsThatAnAnswerHasDeletedAreNotReadAgain() {
+        SourceLayout before = layout("id Int32");
+        MirrorState answered = MirrorState.NEW.answered(new Answer(Answer.Kind.DROP, "id", ""))
+                .answered(new Answer(Answer.Kind.DELETE_ROWS, "code", ""));
+        ChangePosition removedUpTo = new ChangePlanner(new MirrorSettings(SourceHistory.of(before), answered),
+                columnsOf(before), AT)
+                .after(new SourceEvent.NewLayout(layout("code String"), Map.of()))
+                .history()
+                .truncatedAt();
+        assertThat(removedUpTo).isStrictlyBetween(new ChangePosition(9, 0, 8, 5, 9), AT);
+        assertThat(AT.isSameInLog(removedUpTo)).isFalse();
+    }
+
     @Test
     void onlyAConstantDefaultReachesOlderRowsUnasked() {
         SourceLayout before = layout("id Int32");
@@ -116,7 +150,7 @@ final class ChangePlannerTest {
         MirrorState state = new MirrorState(MirrorState.Snapshot.COMPLETE, 1, new Question("q", List.of(answer)),
                 List.of(answer), 2,
                 new TablePlan(2, "d", List.of(new TablePlan.PlannedColumn("n", "Int8", "o", true, "7")), List.of("x")),
-                List.of(new MirrorState.Happening(3, "t")));
+                List.of(new MirrorState.Happening(3, "t")), 0);
         String text = """
                 {"snapshot":"COMPLETE","missingRows":1,"question":{"text":"q","answers":[{"kind":"RENAME","column":"a","value":"b"}]},\
                 "answers":[{"kind":"RENAME","column":"a","value":"b"}],"planCount":2,"plan":{"number":2,"deletion":"d",\
@@ -125,5 +159,6 @@ final class ChangePlannerTest {
 
         assertThat(SettingJson.text(state)).isEqualTo(text);
         assertThat(SettingJson.parse("s", text, MirrorState.class)).isEqualTo(state);
+        assertThat(SettingJson.text(state.withGapCount(4))).endsWith("}],\"gapCount\":4}");
     }
 }

@@ -29,6 +29,11 @@ public record ReplayDeadLetters(LiveTables tables) implements StatementTask<Stat
             context.notice("A replay does not look at " + DeduplicationSettings.KEY
                     + ". If a message that could not be parsed was sent twice, the views have got it twice");
         }
+        if (report.replayed() > 0 && tables.consumption().isMirror(table)) {
+            context.notice(
+                    "A replayed change does not reach later changes of its row that have left a value out, and after a change"
+                            + " of the key it can bring a deleted row back. If that may have happened, take a new snapshot");
+        }
         return call.texts(List.of("replayed", "remaining", "first_error"), List
                 .of(List.of(Long.toString(report.replayed()), Long.toString(report.remaining()), report.firstError())));
     }

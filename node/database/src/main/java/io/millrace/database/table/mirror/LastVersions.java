@@ -79,6 +79,7 @@ public record LastVersions(TableEntry queue, List<String> key, Supplier<Catalog>
             QueryContext context = services.server()
                     .contextOf(mirror.view())
                     .forTask(queue.database(), allowance, Map.of(KEYS, keyTable));
+            mirror.requireUnfiltered(context.principal());
             // A Distributed table does so by itself, but only if there are several shards.
             ReplicaCatchUp.await(new TableOpener(tables, Principal.NODE).open(mirror.local().name())
                     .orElseThrow(() -> new RetriableException("table " + mirror.local().name() + " is detached")),
@@ -106,7 +107,6 @@ public record LastVersions(TableEntry queue, List<String> key, Supplier<Catalog>
                         : "defaultValueOfTypeName(" + SqlText.string(field.type().text()) + ")")
                 .collect(Collectors.joining(", ", "SELECT ", " FROM " + SqlText.name(target.name())))
                 + key.stream().map(SqlText::identifier).collect(Collectors.joining(", ", " WHERE (", ") IN "))
-                + "(SELECT * FROM " + KEYS + ") SETTINGS final = 0, wait_for_kafka = 0, skip_unavailable_shards = 0,"
-                + " fallback_to_stale_replicas_for_distributed_queries = 0";
+                + "(SELECT * FROM " + KEYS + ")" + MirrorTables.ALL_ROWS + ", final = 0";
     }
 }

@@ -4,9 +4,11 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
+import io.millrace.coordination.shard.Topology;
 import io.millrace.formats.debezium.SettingJson;
 import io.millrace.formats.debezium.SourceHistory;
 import io.millrace.ingest.settings.DebeziumSettings;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.values.error.ErrorCode;
@@ -26,6 +28,9 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
     public static final String TOPICS = "_topics";
     /** The view of such a database whose definer creates its tables. */
     public static final String STATUS = "_status";
+    /** For the end of a query that must see all committed rows of the target, whatever the definer's profile says. */
+    public static final String ALL_ROWS = " SETTINGS wait_for_kafka = 0, skip_unavailable_shards = 0, apply_mutations_on_fly = 1,"
+            + " fallback_to_stale_replicas_for_distributed_queries = 0";
 
     public static boolean isQueue(TableEntry table) {
         return table.kind() == TableKind.KAFKA && setting(table, DebeziumSettings.VIEW).isPresent();
@@ -75,6 +80,16 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
     public SourceHistory history() {
         return SettingJson.parse(DebeziumSettings.HISTORY, setting(queue, DebeziumSettings.HISTORY).orElse(""),
                 SourceHistory.class);
+    }
+
+    /** @throws UserException ACCESS_DENIED (497) if a row policy would keep rows from what the definer copies, deletes or looks up */
+    public void requireUnfiltered(Principal definer) {
+        Stream.of(target, local).forEach(table -> definer.requireUnfiltered(table.database(), table.name().name()));
+    }
+
+    /** Whether it has a key, and was made before the cluster had several shards. */
+    public boolean needsDistributedTable(Topology cluster) {
+        return !isSharded() && !cluster.isOneShard() && !history().key().isEmpty();
     }
 
     public boolean isSharded() {

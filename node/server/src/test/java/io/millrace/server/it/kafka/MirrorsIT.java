@@ -15,10 +15,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -81,13 +84,17 @@ final class MirrorsIT {
     }
 
     private static void pipe(String topic, String options) throws Exception {
+        pipe(node(), topic, options);
+    }
+
+    private static void pipe(TestNode on, String topic, String options) throws Exception {
         producer.flush();
-        String statements = node()
+        String statements = on
                 .ask("SELECT hex(value) FROM proposePipeline('" + broker.bootstrap() + "', '" + topic + "'" + options
                         + ") WHERE kind = 'statement'");
         assertThat(statements).doesNotContain("Code:");
         for (String statement : statements.lines().toList()) {
-            node().run(new String(HexFormat.of().parseHex(statement), UTF_8));
+            on.run(new String(HexFormat.of().parseHex(statement), UTF_8));
         }
     }
 
@@ -242,6 +249,149 @@ final class MirrorsIT {
         snapshot("late", "first", "true", "true", "last");
         node().await("SELECT count() FROM late_all", "4");
         node().await(status("snapshot, problem = ''", "late_all"), "complete\t1");
+    }
+
+    @Test
+    void theFirstRowOfASnapshotSaysNothingOfOtherTopicPartitions() throws Exception {
+        broker.createTopic("uneven", 2);
+        snapshot("uneven", "first", "true", "true", "true", "true", "true", "true", "last");
+        producer.flush();
+        int ofFirstRow = BuiltInPartitioner.partitionForKey("{\"id\":0}".getBytes(UTF_8), 2);
+        broker.removeBefore(new TopicPartition("uneven", 1 - ofFirstRow), 1);
+        pipe("uneven", "");
+        node().await("SELECT count(), min(id) FROM uneven_all", "7\t0");
+        node().await(status("snapshot, startsWith(problem, 'The mirror may lack rows')", "uneven_all"), "missed\t1");
+    }
+
+    @Test
+    void aMirrorThatRetentionOvertakesWarnsUntilAWholeSnapshot() throws Exception {
+        broker.createTopic("passed", 1);
+        IntStream.range(0, 4).forEach(id -> send("passed", 'c', id, ""));
+        pipe("passed", "");
+        node().await("SELECT count() FROM passed_all", "4");
+        node().run("DETACH TABLE passed_mv");
+        snapshot("passed", "first", "true", "true", "last");
+        send("passed", 'c', 9, "");
+        producer.flush();
+        broker.removeBefore(new TopicPartition("passed", 0), 6);
+        node().run("ATTACH TABLE passed_mv");
+        node().await("SELECT count() FROM passed_all", "5");
+        assertThat(node().ask("SYSTEM PRUNE MIRROR passed_all")).contains("no rows that a complete snapshot lacks");
+        node().await(status("snapshot, missing_rows, startsWith(problem, 'The mirror may lack rows')", "passed_all"),
+                "missed\t0\t1");
+
+        place = System.currentTimeMillis(); // the connector's clock, which is compared with the time of the gap
+        snapshot("passed", "first", "true", "true", "last");
+        node().await(status("snapshot, missing_rows", "passed_all"), "complete\t1");
+    }
+
+    @Test
+    void aTableIsRestoredOnlyWithWhatItsMirrorKnewThen() throws Exception {
+        broker.createTopic("saved", 1);
+        send("saved", 'c', 1, "");
+        pipe("saved", "");
+        node().await("SELECT id FROM saved_all", "1");
+        assertThat(node().ask("BACKUP TABLE saved, TABLE saved_queue TO File('saved')")).contains("BACKUP_CREATED");
+        send("saved", "", 't', "null", "");
+        send("saved", 'c', 2, "");
+        node().await("SELECT id FROM saved_all", "2");
+
+        String replacing = " FROM File('saved') SETTINGS replace_existing_tables = 1";
+        assertThat(node().ask("RESTORE TABLE saved" + replacing)).contains("Restore default.saved_queue too");
+        assertThat(node().ask("RESTORE TABLE saved, TABLE saved_queue" + replacing)).contains("RESTORED");
+        send("saved", 'c', 3, "");
+        node().await("SELECT id FROM saved_all ORDER BY id", "2\n3");
+    }
+
+    @Test
+    void aJobDoesNotStoreAChangeThatLeavesAValueOut() throws Exception {
+        broker.createTopic("partly", 1);
+        send("partly", 'c', 1, "'v':'a','n':1");
+        send("partly", 'u', 1, "'v':" + PLACEHOLDER + ",'n':2");
+        pipe("partly", "");
+        node().await("SELECT v, n FROM partly_all", "a\t2");
+        assertThat(
+                node().ask("CREATE MATERIALIZED VIEW versions ORDER BY id POPULATE AS SELECT id, v FROM partly_queue"))
+                .contains("Code: 48.", "the mirror's table");
+    }
+
+    @Test
+    void aMirrorOfOneShardCopiesNothingUntilItReadsAllShards(@TempDir Path own) throws Exception {
+        broker.createTopic("grown", 1);
+        IntStream.range(0, 9).forEach(id -> send("grown", 'c', id, ""));
+        try (ShardedCluster growing = ShardedCluster.of(own, "", 1)) {
+            TestNode first = growing.node("s1r1");
+            pipe(first, "grown", "");
+            first.await("SELECT count() FROM grown", "9");
+
+            TestNode second = growing.add("s2r1", "02");
+            second.await(status("problem", "grown"), "Queries of the mirror read only one of the shards.");
+            send("grown", "{'k':10}", 'c', "{'k':10}", "");
+            first.await(status("state", "grown"), "question");
+            assertThat(first.ask("max_execution_time=2", "SYSTEM ANSWER MIRROR grown 'rename id to k'"))
+                    .contains("Code: 159.");
+            first.await(status("state, error LIKE '%Distributed table%'", "grown"), "failing\t1");
+
+            first.run(Pattern.compile("CREATE [^;]+")
+                    .matcher(growing.admin("s1r1", "rebalance").text())
+                    .results()
+                    .map(MatchResult::group)
+                    .toArray(String[]::new));
+            second.await("SELECT count(), sum(k) FROM grown_all", "10\t46");
+        }
+    }
+
+    @Test
+    void aColumnMayChangeItsTypeAsItLeavesTheKey(@TempDir Path own) throws Exception {
+        broker.createTopic("rekeyed", 1);
+        for (boolean isLater : List.of(false, true)) {
+            String value = ("{'schema':{'fields':[{'field':'after','fields':[{'field':'id','type':'int64','optional':%s},"
+                    + "{'field':'u','type':'int64','optional':false}]}]},'payload':{'after':%s,'op':'c','ts_ms':%d}}")
+                    .formatted(isLater, isLater ? "{'id':null,'u':2}" : "{'id':1,'u':1}", ++place);
+            var _ = producer.send(new ProducerRecord<>("rekeyed", isLater ? "{\"u\":2}" : "{\"id\":1}",
+                    value.replace('\'', '"').getBytes(UTF_8)));
+        }
+        try (ShardedCluster one = ShardedCluster.of(own, "", 1)) {
+            pipe(one.node("s1r1"), "rekeyed", "");
+            one.node("s1r1").await("SELECT count(), count(id) FROM rekeyed", "2\t1");
+        }
+    }
+
+    @Test
+    void aMirrorWaitsWhileARowPolicyHidesRowsFromItsDefiner() throws Exception {
+        broker.createTopic("hidden", 1);
+        send("hidden", 'c', 1, "'u':1");
+        pipe("hidden", "");
+        node().await("SELECT count() FROM hidden_all", "1");
+        node().run("CREATE USER bob", "GRANT ALL ON default.* TO bob", "GRANT KAFKA, REMOTE, CLUSTER ON *.* TO bob",
+                "ALTER TABLE hidden_mv MODIFY DEFINER = bob", "CREATE ROW POLICY nothing ON hidden_all USING 0 TO bob");
+        send("hidden", "{'u':2}", 'c', "{'id':2,'u':2}", "");
+        node().await(status("state, startsWith(error, 'Code: 497')", "hidden_all"), "failing\t1");
+        node().run("DROP ROW POLICY nothing ON hidden_all");
+        node().await("SELECT count() FROM hidden_all", "2");
+    }
+
+    /** As when a node that has taken over the lease begins the copy again. */
+    @Test
+    void onlyTheCopyThatANodeHasFilledReplacesTheTable(@TempDir Path own) throws Exception {
+        broker.createTopic("copied", 1);
+        IntStream.range(0, 9).forEach(id -> send("copied", 'c', id, ""));
+        try (ShardedCluster one = ShardedCluster.of(own,
+                "test: {failpoints: true, arm: ['mirror.4.after=pause:600000@5']}\n", 1)) {
+            TestNode alone = one.node("s1r1");
+            pipe(alone, "copied", "");
+            send("copied", "{'k':9}", 'c', "{'k':9}", "");
+            alone.await(status("state", "copied"), "question");
+            assertThat(alone.ask("max_execution_time=2", "SYSTEM ANSWER MIRROR copied 'rename id to k'"))
+                    .contains("Code: 159.");
+            alone.await("SELECT total_rows FROM system.tables WHERE endsWith(name, '_copy')", "9");
+            assertThat(alone.ask("BACKUP DATABASE default TO File('halfway')")).contains("is changing its columns");
+            String copy = "`" + alone.ask("SELECT name FROM system.tables WHERE endsWith(name, '_copy')") + "`";
+            alone.run("CREATE TABLE other AS " + copy, "EXCHANGE TABLES other AND " + copy);
+            assertThat(one.admin("s1r1", "failpoint", "disarm", "mirror.4.after").exitCode()).isZero();
+            alone.await("SELECT max(k) FROM copied", "9");
+            assertThat(alone.ask("SELECT count() FROM copied")).isEqualTo("10");
+        }
     }
 
     private static void snapshot(String topic, String... marks) {
