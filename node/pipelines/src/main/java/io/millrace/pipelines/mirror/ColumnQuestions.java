@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,7 +26,7 @@ import java.util.stream.Stream;
 /** Works out which old column each new one continues, and what the messages leave open about that (step 2). Pure. */
 record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<Answer> answers) {
     /** What migrations add to the name of a column for the one that will replace it. */
-    private static final Pattern SUCCESSOR = Pattern.compile("_*(new|next|tmp|temp|v2)_*");
+    private static final String SUCCESSOR = "_*(new|next|tmp|temp|v2)_*";
 
     Optional<Answer> answer(String column, Kind... kinds) {
         return answers.stream()
@@ -127,11 +126,10 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
         SourceColumn kept = old.get(position);
         SourceColumn gone = old.get(position + 1);
         DataType type = TypeTraits.plain(event.layout().column(kept.name()).orElseThrow().parsedType());
-        return (event.layout().isDeclared() && !type.equals(TypeTraits.plain(kept.parsedType()))
-                && type.equals(TypeTraits.plain(gone.parsedType())))
-                || SUCCESSOR.matcher(gone.name()
-                        .toLowerCase(Locale.ROOT)
-                        .replaceFirst(Pattern.quote(kept.name().toLowerCase(Locale.ROOT)), "")).matches();
+        boolean hasItsType = event.layout().isDeclared() && !type.equals(TypeTraits.plain(kept.parsedType()))
+                && type.equals(TypeTraits.plain(gone.parsedType()));
+        String name = Pattern.quote(kept.name());
+        return hasItsType || gone.name().matches("(?i)" + name + SUCCESSOR + "|" + SUCCESSOR + name);
     }
 
     private Stream<Question> aboutKey() {

@@ -100,6 +100,13 @@ final class ChangePlannerTest {
     }
 
     @Test
+    void anOrdinaryDropAsksNothing() {
+        SourceLayout before = layout("id Int32; a Int32; tmp Int32");
+        assertThat(follow(before, columnsOf(before), new SourceEvent.NewLayout(layout("id Int32; a Int32"), Map.of()),
+                List.of())).isEqualTo("Dropped tmp");
+    }
+
+    @Test
     void asksWhenAFirstSchemaGivesStoredValuesAnotherMeaning() {
         SourceLayout guessed = new SourceLayout(layout("id Int64; day Int64").columns(), List.of("id"), false, false);
         assertThat(follow(guessed, columnsOf(guessed),
