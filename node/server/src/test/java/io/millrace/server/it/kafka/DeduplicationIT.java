@@ -125,8 +125,8 @@ final class DeduplicationIT {
     @Test
     void aJobGetsTheRowsThatPassedWhenTheyWereLastRead() throws Exception {
         RepeatedEvents events = pipeline(node, "again", "");
-        events.sendOne(0, 1_000, "a");
-        events.sendOne(0, 2_000, "a");
+        events.sendOne(0, System.currentTimeMillis(), "a");
+        events.sendOne(0, System.currentTimeMillis(), "a");
         events.awaitIn(node, whole("again.t"), 1);
         int consumed = 2;
         for (String key : List.of("n", "id", "n")) {
@@ -172,10 +172,10 @@ final class DeduplicationIT {
                     alone.await("SELECT count() FROM slow.t", "2");
                     AdminRun.of(alone, "failpoint", "arm", "follow.2.before=pause:600000@every").expect(0);
                 }
-                events.sendOne(0, 1_000, "k" + count);
+                events.sendOne(0, System.currentTimeMillis(), "k" + count);
                 alone.await(consumed, Integer.toString(count));
             }
-            events.sendOne(0, 1_000, "k3");
+            events.sendOne(0, System.currentTimeMillis(), "k3");
             alone.await("SELECT (" + consumed + ") = 4 OR (SELECT count() FROM system.kafka_consumers"
                     + " WHERE toString(exceptions.text) LIKE '%has not applied the whole log%') > 0", "1");
             AdminRun.of(alone, "failpoint", "disarm", "follow.2.before").expect(0);
