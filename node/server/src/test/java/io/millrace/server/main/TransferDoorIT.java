@@ -94,9 +94,14 @@ final class TransferDoorIT {
     }
 
     private static Optional<TlsFiles> tls(TestAuthority signedBy, TestAuthority believed, String name) {
+        return tls(signedBy, believed, name, InstantSource.system());
+    }
+
+    private static Optional<TlsFiles> tls(TestAuthority signedBy, TestAuthority believed, String name,
+            InstantSource clock) {
         return Optional.of(TlsFiles.load(new TlsSettings(new Names("certificateFile", "privateKeyFile", "caConfig"),
                 signedBy.file(name + ".crt"), signedBy.file(name + ".key"), null, believed.file("authority.crt"),
-                Check.STRICT, List.of()), InstantSource.system()));
+                Check.STRICT, List.of()), clock));
     }
 
     private static TableState ask(TransferGuard server, ClientGuard client) throws Exception {
@@ -150,8 +155,10 @@ final class TransferDoorIT {
         Optional<TlsFiles> own = switch (shown) {
             case "one of another authority" -> tls(other, authority, "good");
             case "an expired one" -> {
+                // Its end is cut to a whole second, which may have passed by the time that it is loaded.
+                InstantSource whileValid = InstantSource.fixed(InstantSource.system().instant());
                 authority.issue("short", Duration.ofSeconds(1));
-                Optional<TlsFiles> loaded = tls(authority, authority, "short");
+                Optional<TlsFiles> loaded = tls(authority, authority, "short", whileValid);
                 Thread.sleep(1100);
                 yield loaded;
             }
