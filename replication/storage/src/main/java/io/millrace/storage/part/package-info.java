@@ -82,7 +82,7 @@
  * covers the order and the text of types, the values and the row count; not names, encodings, dictionaries, or the values under a NULL.
  *
  * <h2>After a crash</h2>
- * An incomplete file is never taken for a part: the manifest is its last pair, and the file is synced before it is announced.
+ * An incomplete file is never taken for a part: the manifest is its last pair, and the file or a copy of it is durable before it is announced.
  */
 @NullMarked
 package io.millrace.storage.part;

@@ -64,9 +64,12 @@ final class PartFiles {
         try {
             Files.createLink(to, file);
         } catch (FileAlreadyExistsException e) {
-            // Left by an import that was cut off between link and record.
-            Files.delete(to);
-            Files.createLink(to, file);
+            // Left by an import that was cut off, or the name of a file that is written again. A reader must find one of the two.
+            Path spare = to.resolveSibling(to.getFileName() + ".new");
+            Files.deleteIfExists(spare);
+            Files.move(Files.createLink(spare, file), to, StandardCopyOption.REPLACE_EXISTING,
+                    StandardCopyOption.ATOMIC_MOVE);
+            Files.deleteIfExists(spare); // two names of one file stay as they are
         }
     }
 

@@ -33,7 +33,7 @@ record StoreCleanup(PartStore store, Medium medium, Quarantine quarantine) {
         Set<PartId> pending = new HashSet<>();
         if (store.hasSecondLayout()) {
             store.unsynced()
-                    .restore(part -> recorded.getOrDefault(part, PartState.KNOWN).hasBytes() && !here.contains(part));
+                    .restore(part -> recorded.containsKey(part) && !here.contains(part));
             medium.list(PartDirectory.PARTS).stream().filter(here::add).forEach(pending::add);
             pending.forEach(store.pending()::add);
         }

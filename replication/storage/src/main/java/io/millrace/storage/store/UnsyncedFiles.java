@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class UnsyncedFiles {
     /** For all parts of one block together. */
     private static final long MOST_BLOCK_BYTES = 128 << 10;
-    /** A start compares every copy with its file. These two bound that work. */
+    /** A start writes every file again. These two bound that work. */
     private static final int MOST_FILES = 20_000;
     private static final long MOST_BYTES = 64 << 20;
     private static final Duration CLOSE_TIME = Duration.ofSeconds(2);
@@ -145,9 +145,9 @@ final class UnsyncedFiles {
     }
 
     /**
-     * Writes each file again that differs from its copy, as after a power failure. Meant for startup.
+     * Writes each file again. Meant for startup: after a failed sync, a file may look whole and be only in the system's cache.
      *
-     * @param isWanted whether a part is recorded with its bytes, and is not in the database
+     * @param isWanted whether a part is recorded, and is not in the database
      */
     void restore(Predicate<PartId> isWanted) {
         StoreBatch unwanted = new StoreBatch();
@@ -158,7 +158,13 @@ final class UnsyncedFiles {
                 return;
             }
             add(part, bytes.length);
-            repair(part, bytes);
+            try {
+                rewrite(part, bytes);
+            } catch (RetriableException e) { // a node must start on a full disk
+                LOG.debug("Part {}: its file is written again before its first sync", part, e);
+                failedSyncs.add(part);
+                repair(part, bytes);
+            }
         });
         delete(unwanted);
     }
@@ -184,10 +190,10 @@ final class UnsyncedFiles {
         }
         medium.addName(part, PartDirectory.TMP, PartDirectory.PARTS);
         medium.delete(PartDirectory.TMP, part);
-        LOG.info("Part {}: its file was never synced, and is written again from its copy", part);
+        LOG.debug("Part {}: its file was never synced, and is written again from its copy", part);
     }
 
-    /** Syncs as many files as a moment allows, so that the next start has less to compare. */
+    /** Syncs as many files as a moment allows, so that the next start has less to write. */
     void syncBeforeClose() {
         long endMs = store.nowMs() + CLOSE_TIME.toMillis();
         try {
@@ -197,7 +203,7 @@ final class UnsyncedFiles {
                     .takeWhile(_ -> store.nowMs() < endMs)
                     .forEach(some -> store.runInside(() -> sync(some)));
         } catch (RetriableException | CorruptionException e) {
-            LOG.debug("The next start compares the files of small parts with their copies", e);
+            LOG.debug("The next start writes the files of small parts again from their copies", e);
         }
     }
 }

@@ -74,7 +74,7 @@
  * 1. Move its file from {@code parts} to {@code quarantine}, sync. 2. Take it out of the database.
  *
  * <h2>Steps of opening</h2>
- * 1. Empty {@code tmp}, and write each unsynced file again that differs from its copy.
+ * 1. Empty {@code tmp}, and write each unsynced file again from its copy.
  * 2. Delete the bytes of parts that no record names, and the tails of known parts; quarantine the bytes of known
  * parts, and in the first layout what is left of parts that the database has lost. 3. Make the names in {@code parts} those of the database
  * and of the pending parts; delete from {@code quarantine} what no record names, and what is here again. A part with statistics is then

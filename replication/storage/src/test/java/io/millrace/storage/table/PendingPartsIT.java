@@ -9,6 +9,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.thread.ThreadPool;
+import io.millrace.storage.medium.IncomingFile;
 import io.millrace.storage.medium.Medium;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartSpec;
@@ -149,6 +150,46 @@ final class PendingPartsIT {
         Files.write(file(part), new byte[whole.length]); // the system has dropped the pages
         var _ = stored(part).syncedFile();
         assertThat(file(part)).hasBinaryContent(whole);
+    }
+
+    @Test
+    void aStartDoesNotTrustAFileWhoseSyncHasFailed() throws IOException {
+        PartId part = insert(5);
+        Path cached = Files.createLink(directory.resolve("cached"), file(part));
+        List<List<Object>> expected = rows();
+        failing = "sync";
+        close();
+        failing = "";
+        open();
+        var _ = stored(part).syncedFile();
+        Files.write(cached, new byte[(int) Files.size(cached)]); // the system drops the pages only now
+        assertThat(rows()).isEqualTo(expected);
+    }
+
+    @Test
+    void aStartMendsAFileThatWasFoundDamagedJustBefore() throws IOException {
+        PartId part = insert(5);
+        byte[] whole = Files.readAllBytes(file(part));
+        Files.write(file(part), new byte[whole.length]);
+        var _ = table.snapshot(); // a reader holds the part until the node ends
+        table.change().lose(stored(part)).commit();
+        failing = "sync";
+        close();
+        failing = "";
+        open();
+        assertThat(directory.resolve("quarantine").resolve(part + ".sst")).hasBinaryContent(whole);
+    }
+
+    @Test
+    void aDownloadThatCannotBeSyncedBeginsAgain() {
+        PartId part = new PartId(3, 4);
+        IncomingFile first = store.receive(part);
+        first.append(new byte[10], 0, 10);
+        first.close(); // makes the sync fail
+        assertThatThrownBy(first::force).isInstanceOf(RetriableException.class);
+        try (IncomingFile second = store.receive(part)) {
+            assertThat(second.sizeBytes()).isZero();
+        }
     }
 
     @Test
