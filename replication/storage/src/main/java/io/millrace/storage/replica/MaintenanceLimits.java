@@ -11,8 +11,8 @@ import java.time.Duration;
  * @param maxHashes   of blocks, per table
  */
 public record MaintenanceLimits(Duration interval, int keptEntries, Duration keptTime, int maxHashes) {
-    /** Bounds what ZooKeeper holds of a very busy table. */
-    static final int MOST_KEPT_FACTOR = 20;
+    /** Bounds what ZooKeeper holds of a very busy table. Without persistent watches, a log of over 10,000 entries is only polled. */
+    static final int MOST_KEPT_FACTOR = 8;
     public static final MaintenanceLimits DEFAULT = new MaintenanceLimits(Duration.ofSeconds(15), 1000,
             Duration.ofMinutes(10),
             BlockWindow.DEFAULT_MAX_HASHES);

@@ -25,7 +25,7 @@ final class LogRetentionTest {
 
     @Test
     void aVeryBusyLogKeepsNoMoreThanItsLimit() {
-        assertThat(retention.firstKept(500_000, 500_000, 0)).isEqualTo(480_000);
+        assertThat(retention.firstKept(500_000, 500_000, 0)).isEqualTo(492_000);
     }
 
     @Test
