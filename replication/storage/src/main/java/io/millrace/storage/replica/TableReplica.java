@@ -478,6 +478,7 @@ public final class TableReplica {
     private int cloneState() {
         return switch (clone.attempt(this)) {
             case StateClone.Outcome.Taken taken -> {
+                context.committer().seen(spec.path(), taken.appliedIndex());
                 stops.forEach(LogStop::skipped);
                 standing.setAwaitsPeer(false);
                 become(ReplicaPhase.FOLLOWING, "took the state of a peer at " + taken.appliedIndex() + " with "
