@@ -3,6 +3,7 @@ package io.millrace.ingest.block;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.unknown.UnknownField;
 import io.millrace.ingest.fetch.Message;
+import io.millrace.values.allowance.OversizeException;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
@@ -40,12 +41,17 @@ public final class MessageRows {
             virtuals.append(message, appended);
             return appended;
         } catch (UserException e) {
-            if (!hasErrorRows) {
+            if (!hasErrorRows || !isOfMessage(e)) {
                 throw e;
             }
             virtuals.appendBroken(message, String.valueOf(e.getMessage()), rows);
             return 1;
         }
+    }
+
+    /** Whether {@link #add} has failed because of the message, and not at a limit of the statement. */
+    public static boolean isOfMessage(UserException e) {
+        return !e.isOfStatement() || OversizeException.isCauseOf(e);
     }
 
     /** The unknown fields of the messages so far. The decoder must not be shared. */

@@ -226,7 +226,7 @@ public final class HistoryReader implements AutoCloseable {
         try {
             var _ = rows.add(partition.topic(), partition.partition(), message);
         } catch (UserException e) {
-            if (e.isOfStatement()) {
+            if (!MessageRows.isOfMessage(e)) {
                 throw e;
             }
             if (settings.errorMode() == ErrorMode.DEFAULT && settings.skipBrokenMessages() == 0) {

@@ -15,16 +15,24 @@ import io.millrace.values.type.Schema;
 import io.millrace.values.type.number.NumberType;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 
 final class RecordDecoderTest {
+    private static final Schema COLUMNS = new Schema(List.of(new Field("n", NumberType.UINT8)));
+    private static final Message MESSAGE = Message
+            .of(new ConsumerRecord<ByteBuffer, ByteBuffer>("t", 0, 0, null, ByteBuffer.allocate(1)));
+
     /** Fails after its first row. */
-    private record FailingDecoder(Error failure) implements RowDecoder {
+    private record FailingDecoder(Throwable failure) implements RowDecoder {
         @Override
         public int decode(byte[] source, int from, int length, BlockBuilder target) {
             target.column(0).appendDefault();
-            throw failure;
+            if (failure instanceof Error error) {
+                throw error;
+            }
+            throw (RuntimeException) failure;
         }
 
         @Override
@@ -36,12 +44,13 @@ final class RecordDecoderTest {
         }
     }
 
+    private static RecordDecoder decoderWith(Throwable failure) {
+        return new RecordDecoder(new FailingDecoder(failure), 0, List.of(), new ChangedTimes(), new UnknownFields());
+    }
+
     private static void assertBroken(Error failure, ErrorCode code) {
-        BlockBuilder rows = new BlockBuilder(new Schema(List.of(new Field("n", NumberType.UINT8))), 1);
-        Message message = Message
-                .of(new ConsumerRecord<ByteBuffer, ByteBuffer>("t", 0, 0, null, ByteBuffer.allocate(1)));
-        assertThatThrownBy(() -> new RecordDecoder(new FailingDecoder(failure), 0, List.of(), new ChangedTimes(),
-                new UnknownFields()).decode("t", message, rows))
+        BlockBuilder rows = new BlockBuilder(COLUMNS, 1);
+        assertThatThrownBy(() -> decoderWith(failure).decode("t", MESSAGE, rows))
                 .isInstanceOfSatisfying(UserException.class, e -> assertThat(e.code()).isEqualTo(code));
         assertThat(rows.rowCount()).isZero();
     }
@@ -54,5 +63,16 @@ final class RecordDecoderTest {
     @Test
     void aMessageThatDoesNotFitIntoAHeapWithRoomIsBroken() {
         assertBroken(new OutOfMemoryError("Java heap space"), ErrorCode.MEMORY_LIMIT_EXCEEDED);
+    }
+
+    @Test
+    void onlyAnErrorOfTheMessageBecomesAnErrorRow() {
+        assertThat(errorRowsOf(new OutOfMemoryError("Java heap space"))).isOne();
+        UserException limit = new UserException(ErrorCode.MEMORY_LIMIT_EXCEEDED, "of the statement");
+        assertThatThrownBy(() -> errorRowsOf(limit)).isSameAs(limit);
+    }
+
+    private static int errorRowsOf(Throwable failure) {
+        return new MessageRows(decoderWith(failure), COLUMNS, Set.of(), "queue", true).add("t", 0, MESSAGE);
     }
 }
