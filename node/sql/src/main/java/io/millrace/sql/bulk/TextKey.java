@@ -17,7 +17,7 @@ import io.millrace.values.column.TupleColumn;
 import io.millrace.values.text.ByteSink;
 import java.nio.ByteBuffer;
 
-/** A value of any shape as bytes that are equal exactly when the values are. Owned by one thread. */
+/** A value of any shape as bytes that are equal exactly when the values are, except that -0 is not 0. Owned by one thread. */
 public final class TextKey {
     private final ByteSink out = new ByteSink(64);
 

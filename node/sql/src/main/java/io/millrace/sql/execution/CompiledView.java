@@ -17,6 +17,7 @@ import io.millrace.sql.plan.SettingsNode;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.table.ClusterTables;
 import io.millrace.sql.table.FileCall;
 import io.millrace.sql.table.FileTables;
@@ -101,7 +102,9 @@ public final class CompiledView {
         });
         this.required = Set.copyOf(names);
         this.picked = picks(planned);
-        this.isRowByRow = !looksAside && withoutErrorMode(planned.node()).steps().allMatch(CompiledView::isRowByRow);
+        this.isRowByRow = !looksAside && withoutErrorMode(planned.node()).steps().allMatch(CompiledView::isRowByRow)
+                && !SyntaxTrees.any(query,
+                        node -> node instanceof Expression.FunctionCall call && call.name().equals("randConstant"));
     }
 
     /**

@@ -43,6 +43,7 @@ public record Equality(Bound first, Bound second, DataType type, boolean matches
                 && second.type().isNullable();
         return Supertype.findToCompare(first.type(), second.type())
                 .filter(type -> !SchemalessType.isIn(type) && !NothingType.isNothing(type))
+                .filter(type -> !matchesNull || !NumberRules.isFloating(TypeTraits.plain(type))) // in a tuple, -0 and 0 are two keys
                 .map(type -> new Equality(first, second, type, matchesNull,
                         isNullSafe || !NumberRules.isFloating(TypeTraits.plain(type))));
     }

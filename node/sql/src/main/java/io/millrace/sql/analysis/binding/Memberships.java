@@ -226,7 +226,7 @@ final class Memberships {
         List<Bound> values = IntStream.range(0, given.size())
                 .mapToObj(i -> sought(written.get(i), given.get(i)))
                 .toList();
-        Supplier<Bound> here = () -> new Bound.Membership(values, subquerySet(values, planned, null), negated,
+        Supplier<Bound> here = () -> membership(written, values, subquerySet(values, planned, null), negated,
                 resultType(written));
         SpreadSelect.Paired paired = scope.pairing("IN", isGlobal, ownValuesBefore).of(planned.node()).orElse(null);
         if (paired == null) {
@@ -238,11 +238,23 @@ final class Memberships {
             }
             return here.get();
         }
-        Bound onShards = new Bound.Membership(Stream.concat(values.stream(), Stream.of(paired.ownShard())).toList(),
+        Bound onShards = membership(written, Stream.concat(values.stream(), Stream.of(paired.ownShard())).toList(),
                 subquerySet(values, planned, paired), negated,
                 TypeTraits.withoutLowCardinality(resultType(written)));
         return Objects.requireNonNull(scope.spread())
                 .orAfterMerge(onShards, () -> analyzer.cast(here.get(), onShards.type()));
+    }
+
+    /** A text that is no value of the members' type is in no set. Only one that is NULL gives NULL. */
+    private Bound membership(List<Bound> written, List<Bound> sought, ValueSet set, boolean negated, DataType type) {
+        if (!type.isNullable() || !sought.getFirst().isCall("accurateCastOrNull")
+                || sought.getFirst().equals(written.getFirst())) {
+            return new Bound.Membership(sought, set, negated, type);
+        }
+        return analyzer.cast(binder.calls()
+                .call("if", List.of(binder.calls().call("isNull", written), Bound.Constant.defaultOf(NothingType.NULL),
+                        new Bound.Membership(sought, set, negated, NumberType.UINT8))),
+                type);
     }
 
     /** A text among values of another type is read as one of them. */
@@ -440,7 +452,7 @@ final class Memberships {
             ArrayColumn members = ColumnShapes.compact(c.value());
             DataType element = ((ArrayType) c.type()).element();
             Bound sought = sought(value, element);
-            return new Bound.Membership(List.of(sought),
+            return membership(List.of(value), List.of(sought),
                     setOf(List.of(sought.type()), List.of(element), new Column[] {members.elements()}), negated,
                     resultType(List.of(value)));
         }

@@ -14,8 +14,6 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.dynamic.SchemalessType;
-import io.millrace.values.type.nothing.NothingType;
-import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,7 +145,7 @@ final class JoinCondition {
             if (part.mayThrow() || part.isVolatile()) {
                 continue;
             }
-            if (keepsLeft && keepsRight && (comparesAsKeysDo(part) && addEquality(part) || addNullSafe(part))) {
+            if (keepsLeft && keepsRight && addNullSafe(part)) {
                 continue;
             }
             if (keepsLeft && keepsRight && hasAlternatives(part)) {
@@ -173,20 +171,6 @@ final class JoinCondition {
 
     private Bound truth(Bound condition) {
         return binder.calls().call("notEquals", List.of(condition, FALSE));
-    }
-
-    private static boolean comparesAsKeysDo(Bound part) {
-        return part instanceof Bound.Call call && call.arguments().size() == 2
-                && isExact(call.arguments().get(0).type(), call.arguments().get(1).type());
-    }
-
-    private static boolean isExact(DataType left, DataType right) {
-        DataType a = TypeTraits.plain(left);
-        DataType b = TypeTraits.plain(right);
-        if (NumberRules.isInteger(a) && NumberRules.isInteger(b)) {
-            return true;
-        }
-        return a.equals(b) && !NumberRules.isFloating(a) && !NothingType.isNothing(a);
     }
 
     private boolean addEquality(Bound part) {
