@@ -20,6 +20,7 @@ final class FloatReader extends ValueReader {
         1e14, 1e15,
         1e16, 1e17, 1e18, 1e19, 1e20, 1e21, 1e22};
     private static final long EXACT_MANTISSA = 1L << 53;
+    private static final long EXACT_MANTISSA_32 = 1L << 24;
 
     private final NumberType type;
     private final boolean bools;
@@ -123,7 +124,8 @@ final class FloatReader extends ValueReader {
         if (exact && exponent >= -22 && exponent <= 22) {
             double value = exponent < 0 ? mantissa / POWERS[-exponent] : mantissa * POWERS[exponent];
             // Rounding twice errs only where the double lies exactly between two floats.
-            if (type == NumberType.FLOAT64 || (Double.doubleToRawLongBits(value) & 0x1FFFFFFF) != 0x10000000) {
+            if (type == NumberType.FLOAT64 || ((!context.isExact || value < EXACT_MANTISSA_32)
+                    && (Double.doubleToRawLongBits(value) & 0x1FFFFFFF) != 0x10000000)) {
                 append(negative ? -value : value);
                 return q;
             }
@@ -137,8 +139,8 @@ final class FloatReader extends ValueReader {
         return q;
     }
 
-    private static boolean losesWholeDigits(double nearest, String text) {
-        if (Math.abs(nearest) < EXACT_MANTISSA) {
+    private boolean losesWholeDigits(double nearest, String text) {
+        if (Math.abs(nearest) < (type == NumberType.FLOAT32 ? EXACT_MANTISSA_32 : EXACT_MANTISSA)) {
             return false;
         }
         int point = text.indexOf('.');
