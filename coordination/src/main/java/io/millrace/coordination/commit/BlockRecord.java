@@ -22,6 +22,9 @@ import java.util.Optional;
  */
 public record BlockRecord(String token, List<String> partitions, List<String> dropped, long firstTxn, String viewPath) {
 
+    /** Stands for the dropped table partitions of a partition key that the table no longer has. */
+    public static final String OF_FORMER_KEY = "(former key)";
+
     private static final ValueFormat FORMAT = new ValueFormat("block", 1);
 
     public static BlockRecord of(LogEntry.PartsAdded entry) {
@@ -29,12 +32,19 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
                 0, "");
     }
 
-    /** If the table has all rows of the block with this hash, a check that fails once that is no longer so. */
-    public static Optional<ZnodeOp> witness(Znodes znodes, TablePath table, BlockHash hash) {
+    /** @param check fails once the record has changed or is gone */
+    public record Witness(ZnodeOp check, boolean hasAllRows) {}
+
+    /** Empty unless the table has had the block with this hash. */
+    public static Optional<Witness> witness(Znodes znodes, TablePath table, BlockHash hash) {
         String path = path(table, hash);
         return znodes.read(path)
-                .filter(znode -> decode(znode.text(), path).dropped().isEmpty())
-                .map(znode -> new ZnodeOp.Check(path, znode.version()));
+                .map(znode -> new Witness(new ZnodeOp.Check(path, znode.version()),
+                        decode(znode.text(), path).dropped().isEmpty()));
+    }
+
+    BlockRecord underAnotherKey() {
+        return new BlockRecord(token, List.of(), dropped.isEmpty() ? List.of() : List.of(OF_FORMER_KEY), firstTxn, "");
     }
 
     static String path(TablePath table, BlockHash hash) {

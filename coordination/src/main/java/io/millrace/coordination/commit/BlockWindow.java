@@ -134,15 +134,11 @@ public final class BlockWindow {
             for (Map.Entry<String, Znode> each : some) {
                 BlockRecord block = BlockRecord.decode(each.getValue().text(), each.getKey());
                 ops.add(new ZnodeOp.Create(path(each.getKey()),
-                        (hasSamePartitions ? block : new BlockRecord(block.token(), List.of(), List.of(), 0, ""))
+                        (hasSamePartitions ? block : block.underAnotherKey())
                                 .encode(),
                         ZnodeOp.CreateMode.PERSISTENT));
             }
-            try {
-                znodes.multi(ops);
-            } catch (ZnodeConflictException | UnknownOutcomeException e) {
-                throw new RetriableException("the block hashes of " + other + " are not all copied", e);
-            }
+            znodes.multiOrRetryLater(ops, "the block hashes of " + other + " are not all copied");
         }
     }
 

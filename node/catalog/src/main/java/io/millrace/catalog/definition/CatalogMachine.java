@@ -27,7 +27,12 @@ public final class CatalogMachine {
 
     /** @throws UserException when the statement is invalid; the catalog stays as it was */
     public static CatalogStep apply(Catalog catalog, DdlStatement statement) {
-        CatalogStep step = KafkaKeyTables.follow(catalog, stepOf(catalog, statement));
+        return checked(catalog, stepOf(catalog, statement));
+    }
+
+    /** The step with its key tables. Refuses one that disturbs a job. */
+    static CatalogStep checked(Catalog catalog, CatalogStep plain) {
+        CatalogStep step = KafkaKeyTables.follow(catalog, plain);
         FillingViews.check(catalog, step);
         ShadowRules.check(catalog, step);
         return step;

@@ -92,7 +92,7 @@ public sealed interface StagingStep {
             }
             CatalogStep dropped = new CatalogStep(next.plus(contents), effects);
             CatalogStep kept = keepUntilMs == 0 ? dropped : DroppedTables.keep(dropped, keepUntilMs);
-            return KafkaKeyTables.follow(catalog, new CatalogStep(kept.next(),
+            return CatalogMachine.checked(catalog, new CatalogStep(kept.next(),
                     Stream.concat(kept.effects().stream(), all.tables().flatMap(table -> effect(table).stream()))
                             .toList()));
         }

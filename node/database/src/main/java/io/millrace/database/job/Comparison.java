@@ -166,12 +166,15 @@ record Comparison(JobServices shared, JobScene scene) {
         return questions;
     }
 
-    private static String unexpired(TableEntry table, Instant until) {
+    /** REPROCESS also compares the rows that a TTL has rolled up, since their source is the most likely to be gone. */
+    private String unexpired(TableEntry table, Instant until) {
         String rules = table.storage()
                 .ttl()
                 .stream()
-                .filter(rule -> rule.destination() == null)
-                .map(rule -> "(" + SqlText.format(rule.expression()) + ") > toDateTime(" + until.getEpochSecond() + ")")
+                .filter(rule -> rule.destination() == null
+                        && (rule.groupBy().isEmpty() || scene.job().kind() == Job.Kind.REBUILD))
+                .map(rule -> "((" + SqlText.format(rule.expression()) + ") > toDateTime(" + until.getEpochSecond() + ")"
+                        + (rule.where() == null ? "" : " OR NOT ifNull(" + SqlText.format(rule.where()) + ", 0)") + ")")
                 .collect(Collectors.joining(" AND "));
         return rules.isEmpty() ? "" : " WHERE " + rules;
     }

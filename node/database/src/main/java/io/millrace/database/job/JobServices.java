@@ -28,15 +28,20 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** What the jobs of one node share. */
 record JobServices(LiveTables tables, CurrentCatalog catalog, QueryResources resources, JobZnodes znodes) {
+    /** For the end of a query that must fail rather than miss a row. */
+    static final String ALL_ROWS = " SETTINGS final = 0, fallback_to_stale_replicas_for_distributed_queries = 0, skip_unavailable_shards = 0, skip_unavailable_parts = 0";
+
     private static final Duration DDL_TIMEOUT = Duration.ofSeconds(10);
 
     StorageServices storage() {
@@ -111,18 +116,20 @@ record JobServices(LiveTables tables, CurrentCatalog catalog, QueryResources res
 
     /** Runs a query whose columns are all of the type String. */
     List<List<String>> ask(String sql, TableResolver resolver) {
+        return read(sql, resolver, rows -> rows.map(
+                row -> row.columns().stream().map(column -> ((StringColumn) Columns.full(column)).stringAt(0)).toList())
+                .toList());
+    }
+
+    /** Runs a query, and gives the reader each of its rows as a block. */
+    <T> T read(String sql, TableResolver resolver, Function<Stream<Block>, T> reader) {
         Query query = ((Statement.SelectStatement) SqlParser.parse(sql).statement()).query();
         QueryContext context = contextOf(query, Catalog.DEFAULT_DATABASE);
         try (Allowance _ = context.allowance();
                 SelectResult result = SelectExecutor.execute(query, context, resolver)) {
-            return Stream.generate(result::next)
+            return reader.apply(Stream.generate(result::next)
                     .takeWhile(Objects::nonNull)
-                    .flatMap(block -> IntStream.range(0, block.rowCount())
-                            .mapToObj(row -> block.columns()
-                                    .stream()
-                                    .map(column -> ((StringColumn) Columns.full(column)).stringAt(row))
-                                    .toList()))
-                    .toList();
+                    .flatMap(block -> IntStream.range(0, block.rowCount()).mapToObj(row -> block.slice(row, row + 1))));
         }
     }
 

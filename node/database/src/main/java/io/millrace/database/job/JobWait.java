@@ -53,7 +53,9 @@ final class JobWait {
     /** @throws UserException the job has failed or was cancelled, or the statement was */
     void run() {
         context.usage().followWrites(() -> shown.writtenRows(), () -> shown.writtenBytes());
-        Job.End end = awaitEnd();
+        Job.End end = awaitEnd().orElseThrow(() -> new UserException(ErrorCode.UNFINISHED, "The job for "
+                + job.fullName()
+                + " has ended, but system.jobs no longer tells how. Look at the result before you send the statement again"));
         logged.ddl().awaitAll(logged.timeout(context));
         if (end.outcome() == Job.Outcome.FAILED) {
             throw new UserException(DdlService.codeOf(end.errorCode()), undone() + ". " + end.error());
@@ -91,19 +93,22 @@ final class JobWait {
         };
     }
 
-    private Job.End awaitEnd() {
+    /** Empty if the znodes of later jobs have taken the place of its own. */
+    private Optional<Job.End> awaitEnd() {
         Signal changed = shared.node().threads().newSignal();
         Retry retry = Retry.doubling(Duration.ofMillis(1), PROGRESS_INTERVAL);
         try (Watch _ = shared.znodes().watch(job.id(), changed::raise)) {
             while (true) {
                 context.checkRunning();
                 long seen = changed.count();
-                Optional<Job.End> end = look();
-                if (end.isPresent() && !JobScene.isAtWorkIn(logged.catalog().catalog(), job.id())) {
-                    return end.get();
+                boolean isAtWork = JobScene.isAtWorkIn(logged.catalog().catalog(), job.id());
+                Optional<Job> now = look();
+                boolean hasEnded = now.filter(Job::isRunning).isEmpty();
+                if (hasEnded && !isAtWork) {
+                    return now.flatMap(Job::end);
                 }
                 // The catalog of this node shows the end a moment later.
-                var _ = changed.awaitBeyond(seen, end.isPresent() ? retry.nextPause() : PROGRESS_INTERVAL);
+                var _ = changed.awaitBeyond(seen, hasEnded ? retry.nextPause() : PROGRESS_INTERVAL);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -117,16 +122,16 @@ final class JobWait {
         return e.withDetail(". The job for " + job.fullName() + " goes on; system.jobs shows it, and how to cancel it");
     }
 
-    /** Empty until the job has ended. */
-    private Optional<Job.End> look() {
+    /** While ZooKeeper does not answer, the job counts as running. */
+    private Optional<Job> look() {
         shared.storage().rescue().requireOff();
         try {
             Optional<Job> now = shared.znodes().read(job.id()).map(Versioned::value);
             now.map(shared.znodes()::reportOf).ifPresent(this::show);
-            return now.flatMap(Job::end);
+            return now;
         } catch (RetriableException e) {
             LOG.debug("The job for {} cannot be read now: {}", job.fullName(), e.getMessage());
-            return Optional.empty();
+            return Optional.of(job);
         }
     }
 

@@ -120,11 +120,13 @@ record PopulateByJob(JobServices shared, LoggedDdl logged, Consumer<UUID> join,
                 Optional.empty());
         QualifiedName first = ((Job.Populate) job.subject().work()).replaces().isEmpty() ? name
                 : QualifiedName.of(job.subject().database(), "_tmp_replace_" + id);
+        JobLetters letters = new JobLetters(shared, name, proposal.source());
         shared.reach(JobFailpoints.BEFORE_START);
         logged.runAs(named(written, name, id, true),
                 view -> named((DdlStatement.CreateMaterializedView) view, first, id, true),
                 new DdlGuard((_, step) -> {
                     requireSame(proposal, written, context);
+                    letters.requireNone();
                     checkTarget(id, old, proposal.written(), step.next(), settings);
                 },
                         _ -> true,
@@ -136,6 +138,9 @@ record PopulateByJob(JobServices shared, LoggedDdl logged, Consumer<UUID> join,
                 && catalog().entry(name).filter(now -> !now.uuid().equals(id)).isPresent();
         if (settings.get(QuerySettings.WAIT_FOR_JOB) && !wasOvertaken) {
             new JobWait(shared, logged, job, context).run();
+            if (old.isPresent()) {
+                letters.warnOfNewOnes(context);
+            }
         }
         return call.done();
     }
@@ -247,8 +252,7 @@ record PopulateByJob(JobServices shared, LoggedDdl logged, Consumer<UUID> join,
         shared.tables().catchUp(table);
         return !shared
                 .ask("SELECT '' FROM " + shared.inAllShards(SqlText.name(table.name()))
-                        + " LIMIT 1 SETTINGS final = 0, fallback_to_stale_replicas_for_distributed_queries = 0, skip_unavailable_shards = 0, skip_unavailable_parts = 0",
-                        shared.tables())
+                        + " LIMIT 1" + JobServices.ALL_ROWS, shared.tables())
                 .isEmpty();
     }
 }

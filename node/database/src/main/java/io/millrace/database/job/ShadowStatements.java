@@ -110,6 +110,7 @@ record ShadowStatements(JobServices shared, LoggedDdl logged,
                                     + QuerySettings.COMPARE_BEFORE_SWAP + " = 0");
                 });
         shared.tables().inserts().planner(catalog).checkRights(view);
+        new JobLetters(shared, view.name(), proposal.source()).requireNone();
         return proposal;
     }
 

@@ -13,6 +13,8 @@ import io.millrace.coordination.table.JobMarks;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.table.distributed.TablePlacements;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
@@ -57,8 +59,12 @@ record TableSwap(JobServices shared, DdlService ddl, UUID job) {
         if (from.size() != to.size()) {
             throw new RetriableException("the shards are changing");
         }
-        boolean hasSamePartitions = Objects.equals(pair.table().storage().partitionBy(),
-                pair.shadow().storage().partitionBy()) && pair.shadow().retypedSince(pair.table()).isEmpty();
+        DdlStatement.Key key = pair.table().storage().partitionBy();
+        boolean hasSamePartitions = Objects.equals(key, pair.shadow().storage().partitionBy())
+                && pair.shadow()
+                        .retypedSince(pair.table())
+                        .stream()
+                        .noneMatch(column -> key != null && SyntaxTrees.mentions(key, column.name()));
         for (int i = 0; i < from.size(); i++) {
             new BlockWindow(shared.node().znodes(), to.get(i), BlockWindow.DEFAULT_MAX_HASHES).copyFrom(from.get(i),
                     hasSamePartitions);

@@ -1,5 +1,6 @@
 package io.millrace.database.table.insert;
 
+import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import java.util.ArrayList;
@@ -14,6 +15,12 @@ import java.util.function.Supplier;
  * @param giveUp records that, before the block is committed
  */
 record FormerTable(Supplier<RetypedColumns> types, Consumer<UserException> giveUp) {
+    /** For a block of which its table takes only the rows that were dropped. This one would take all or none. */
+    void missRepeat() {
+        giveUp.accept(
+                new UserException(ErrorCode.INCORRECT_DATA, "Rows of a dropped table partition were inserted again"));
+    }
+
     /** @param copy passes the rows on to the table */
     void feed(Block rows, Consumer<Consumer<InsertPlan.Routed>> copy, Consumer<InsertPlan.Routed> out) {
         List<InsertPlan.Routed> routed = new ArrayList<>();

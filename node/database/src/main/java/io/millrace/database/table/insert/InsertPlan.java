@@ -47,7 +47,8 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
     }
 
     boolean hasFilledView() {
-        return views.stream().anyMatch(view -> view.isFilled() || view.target().hasFilledView());
+        return views.stream()
+                .anyMatch(view -> (view.isFilled() && view.former().isEmpty()) || view.target().hasFilledView());
     }
 
     /**

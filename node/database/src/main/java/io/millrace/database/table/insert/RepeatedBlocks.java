@@ -39,11 +39,19 @@ record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<B
     private void remove(InsertPlan plan, String path, List<InsertPlan.Routed> routed) {
         TableEntry source = plan.table().entry();
         String storedPath = source.kind() == TableKind.DISTRIBUTED ? below(path, source.uuid().toString()) : path;
-        Optional<ZnodeOp> witness = plan.views().stream().noneMatch(InsertPlan.View::isFilled) ? Optional.empty()
+        List<BlockRecord.Witness> earlier = plan.views().stream().noneMatch(InsertPlan.View::isFilled) ? List.of()
                 : routed.stream()
                         .filter(rows -> rows.viewPath().equals(storedPath))
                         .findFirst()
-                        .flatMap(this::witnessOf);
+                        .map(this::witnessesOf)
+                        .orElse(List.of());
+        if (!earlier.stream().allMatch(BlockRecord.Witness::hasAllRows)) {
+            plan.views().forEach(view -> view.former().ifPresent(FormerTable::missRepeat));
+        }
+        Optional<ZnodeOp> witness = earlier.stream()
+                .filter(BlockRecord.Witness::hasAllRows)
+                .map(BlockRecord.Witness::check)
+                .findFirst();
         witness.ifPresent(check -> routed
                 .replaceAll(rows -> rows.viewPath().equals(storedPath) ? rows.witnessedBy(check) : rows));
         for (InsertPlan.View view : plan.views()) {
@@ -60,16 +68,17 @@ record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<B
         return path.isEmpty() ? view : path + "/" + view;
     }
 
-    private Optional<ZnodeOp> witnessOf(InsertPlan.Routed rows) {
+    private List<BlockRecord.Witness> witnessesOf(InsertPlan.Routed rows) {
         if (!(rows.table().write(rows.block().slice(0, 1), List.of(), 0) instanceof TableWrite.Parts write)) {
-            return Optional.empty();
+            return List.of();
         }
         List<TablePath> logs = rows.route() instanceof Route.Direct ? List.of(write.replica().path())
                 : shards.logsOf(rows.table().entry());
         return hashes.apply(rows.viewPath(), write.isDeduplicating())
+                .stream()
                 .flatMap(hash -> logs.stream()
-                        .flatMap(log -> BlockRecord.witness(shards.storage().context().znodes(), log, hash).stream())
-                        .findFirst());
+                        .flatMap(log -> BlockRecord.witness(shards.storage().context().znodes(), log, hash).stream()))
+                .toList();
     }
 
     /** Keeps the source from taking a block without those views, should it forget the hash before the commit. */

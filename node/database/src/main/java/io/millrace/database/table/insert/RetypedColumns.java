@@ -20,10 +20,13 @@ import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Finds values that the types of a table's shadow would change. Immutable; any thread. */
 public final class RetypedColumns {
+    private static final Pattern INTEGER = Pattern.compile("Nullable\\(U?Int\\d+\\)|U?Int\\d+");
+
     private final Supplier<QueryContext> contexts;
     private final List<Retyped> columns;
 
@@ -37,15 +40,23 @@ public final class RetypedColumns {
             DataType old = table.column(column.name()).orElseThrow().type();
             Expression value = Expression.Identifier.of(column.name());
             Expression next = SmallRows.cast(value, column.type());
-            // Between integers a value can wrap around, and back again. The test against itself leaves out NaN.
-            boolean areIntegers = Takes.INTEGER.test(TypeTraits.plain(old))
-                    && Takes.INTEGER.test(TypeTraits.plain(column.type()));
-            Expression isChanged = call("and", call("notEquals", areIntegers ? next : SmallRows.cast(next, old), value),
-                    call("equals", value, value));
+            Expression isChanged = call("or", call("less", call("isNull", value), call("isNull", next)),
+                    differs(value, old, next, column.type()));
             return new Retyped(column.name(), column.type(), next,
                     CompiledExpressions.compile(List.of(call("ifNull", isChanged, Literal.IntegerLiteral.of(0))),
                             List.of(NumberType.UINT64), stored, contexts));
         }).toList();
+    }
+
+    /** Between integers a value can wrap around, and back again. The test against itself leaves out NaN. */
+    private static Expression differs(Expression value, DataType from, Expression next, DataType to) {
+        if (Takes.INTEGER.test(TypeTraits.plain(from)) && Takes.INTEGER.test(TypeTraits.plain(to))) {
+            return call("notEquals", next, value);
+        }
+        if (INTEGER.matcher(from.text()).replaceAll("").equals(INTEGER.matcher(to.text()).replaceAll(""))) {
+            return call("notEquals", call("toString", next), call("toString", value)); // integers in arrays, tuples or maps
+        }
+        return call("and", call("notEquals", SmallRows.cast(next, from), value), call("equals", value, value));
     }
 
     /** @throws UserException INCORRECT_DATA (117) with the first such value, or the error of a cast */
@@ -64,7 +75,8 @@ public final class RetypedColumns {
 
     private String text(Expression value, Block row) {
         return ((StringColumn) Columns.full(CompiledExpressions
-                .compile(List.of(call("toString", value)), List.of(StringType.STRING), row.schema(), contexts)
+                .compile(List.of(call("ifNull", call("toString", value), new Literal.StringLiteral("NULL"))),
+                        List.of(StringType.STRING), row.schema(), contexts)
                 .apply(row)
                 .getFirst())).stringAt(0);
     }

@@ -2,6 +2,7 @@ package io.millrace.database.table.insert;
 
 import io.millrace.catalog.definer.ViewErrors;
 import io.millrace.catalog.definition.TableKind;
+import io.millrace.coordination.commit.BlockRecord;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.HashTakenException;
 import io.millrace.coordination.commit.StaleBlockException;
@@ -255,7 +256,7 @@ public final class TableWriter implements InsertWriter {
             if (hasMetOtherRows) {
                 return Optional.empty();
             }
-            warnOfFilledViews(outcome);
+            warnOfDroppedRows(outcome);
             insert.prepareDropped(outcome).ifPresent(dropped -> {
                 try (dropped) {
                     dropped.awaitSent(commit(dropped));
@@ -286,18 +287,29 @@ public final class TableWriter implements InsertWriter {
         }
     }
 
-    /** {@link RepeatedBlocks} cannot tell whether the job has read the dropped rows. */
-    private void warnOfFilledViews(CommitOutcome outcome) {
-        if (outcome instanceof CommitOutcome.Committed && plan.hasFilledView() && outcome.targets()
+    private void warnOfDroppedRows(CommitOutcome outcome) {
+        List<String> dropped = outcome.targets()
                 .stream()
-                .anyMatch(result -> result instanceof TargetResult.AlreadyThere there
-                        && !there.droppedPartitions().isEmpty())) {
-            String text = "A block was inserted into " + definition.fullName()
-                    + " before, and some of its rows were dropped since."
-                    + " A view that POPULATE has filled has got all of it again. REPROCESS VIEW mends that view.";
-            LOG.warn("{}", text);
-            notices.accept(text);
+                .flatMap(
+                        result -> result instanceof TargetResult.AlreadyThere there ? there.droppedPartitions().stream()
+                                : Stream.empty())
+                .toList();
+        if (dropped.contains(BlockRecord.OF_FORMER_KEY)) {
+            warnOfDroppedRows(
+                    "They are not inserted again, because REBUILD has changed the partition key. Insert them without the others.");
         }
+        // RepeatedBlocks cannot tell whether the job has read the dropped rows.
+        if (!dropped.isEmpty() && outcome instanceof CommitOutcome.Committed && plan.hasFilledView()) {
+            warnOfDroppedRows(
+                    "A view that POPULATE has filled has got all of it again. REPROCESS VIEW mends that view.");
+        }
+    }
+
+    private void warnOfDroppedRows(String consequence) {
+        String text = "A block was inserted into " + definition.fullName()
+                + " before, and some of its rows were dropped since. " + consequence;
+        LOG.warn("{}", text);
+        notices.accept(text);
     }
 
     private boolean isOfReplacedTable(UserException e) {

@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.MatchResult;
@@ -62,12 +61,6 @@ final class PopulateIT {
         one().run("CREATE TABLE " + name + " (n UInt64) ENGINE = MergeTree ORDER BY n");
     }
 
-    private static FutureTask<Long> inBackground(Callable<Long> work) {
-        FutureTask<Long> task = new FutureTask<>(work);
-        Thread.ofVirtual().start(task);
-        return task;
-    }
-
     @Test
     void eachRowReachesEachKindOfTargetOnceWhileAllNodesInsert() throws Exception {
         one().run(
@@ -78,7 +71,7 @@ final class PopulateIT {
         List<FutureTask<Long>> writers = new ArrayList<>();
         for (TestNode node : cluster.nodes()) {
             int writer = writers.size();
-            writers.add(inBackground(() -> {
+            writers.add(Traffic.inBackground(() -> {
                 long step = 0;
                 for (; !isOver.get(); step++) {
                     String rows = IntStream.range(0, 6)
@@ -153,7 +146,7 @@ final class PopulateIT {
     void noInsertFailsWhileAViewIsReplaced() throws Exception {
         createSource("swapped");
         AtomicBoolean isOver = new AtomicBoolean();
-        FutureTask<Long> writer = inBackground(() -> {
+        FutureTask<Long> writer = Traffic.inBackground(() -> {
             long count = 0;
             for (; !isOver.get(); count++) {
                 two().run("INSERT INTO swapped VALUES (" + count + ")");
@@ -235,6 +228,7 @@ final class PopulateIT {
         createSource("held");
         one().run("INSERT INTO held SELECT number FROM numbers(20000)",
                 "CREATE TABLE held_all AS held ENGINE = Distributed(default, default, held)");
+        assertThat(two().ask("BACKUP TABLE held TO File('before')")).contains("BACKUP_CREATED");
         assertThat(one().ask(SLOW,
                 "CREATE MATERIALIZED VIEW held_mv ENGINE = MergeTree ORDER BY n POPULATE AS SELECT n FROM held"))
                 .isEmpty();
@@ -250,7 +244,8 @@ final class PopulateIT {
                 "TRUNCATE TABLE held",
                 "TRUNCATE TABLE held_all ON CLUSTER default", "OPTIMIZE TABLE held FINAL", "DELETE FROM held WHERE 1",
                 "ALTER TABLE held DETACH PARTITION tuple()", "ALTER TABLE held_mv MODIFY QUERY SELECT 1 AS n FROM held",
-                "DETACH TABLE held_mv", "TRUNCATE TABLE held_mv", "BACKUP DATABASE default TO File('held')")) {
+                "DETACH TABLE held_mv", "TRUNCATE TABLE held_mv", "BACKUP DATABASE default TO File('held')",
+                "RESTORE TABLE held FROM File('before') SETTINGS replace_existing_tables = 1")) {
             assertThat(two().ask(statement)).as(statement)
                     .contains("Code: 630", "view default.held_mv is being populated");
         }
@@ -384,5 +379,13 @@ final class PopulateIT {
                 "SELECT name, sorting_key FROM system.tables WHERE database = 'default' AND name IN ('events', 'purchases') ORDER BY name",
                 "events\taction, time\npurchases\tuser_id, time");
         assertThat(ask("user_id, price", "purchases")).isEqualTo("1\t12");
+    }
+
+    @Test
+    void randConstantHasOneValueForABatchThatThreadsCouldShare() throws Exception {
+        createSource("lucky");
+        one().run("INSERT INTO lucky SELECT number FROM numbers(50000)",
+                "CREATE MATERIALIZED VIEW luck ENGINE = MergeTree ORDER BY n POPULATE AS SELECT n, randConstant() AS r FROM lucky");
+        assertThat(one().ask("SELECT count(), uniqExact(r) FROM luck")).isEqualTo("50000\t1");
     }
 }

@@ -285,4 +285,54 @@ final class RebuildTableIT {
         assertThat(one().ask("user=ann", "SELECT n FROM guarded")).isEqualTo("1");
         assertThat(one().ask("user=ann", "REBUILD TABLE guarded ROLLBACK")).contains("Code: 497");
     }
+
+    @Test
+    void aValueThatWouldBecomeNullOrWrapInsideAnArrayIsRefused() throws Exception {
+        one().run("CREATE TABLE odd (s Nullable(String), a Array(Int32)) ENGINE = MergeTree ORDER BY tuple()",
+                "INSERT INTO odd VALUES (NULL, []), ('7', [1]), ('n/a', [-1])");
+        assertThat(one().ask("REBUILD TABLE odd MODIFY COLUMN s Nullable(Int64)")).contains("Code: 117",
+                "n/a, which would become NULL");
+        assertThat(one().ask("REBUILD TABLE odd MODIFY COLUMN a Array(UInt32)")).contains("Code: 117",
+                "[-1], which would become [4294967295]");
+        one().run("DELETE FROM odd WHERE s = 'n/a'",
+                "REBUILD TABLE odd MODIFY COLUMN s Nullable(Int64), MODIFY COLUMN a Array(UInt32)");
+        assertThat(one().ask("SELECT * FROM odd ORDER BY a")).isEqualTo("\\N\t[]\n7\t[1]");
+    }
+
+    @Test
+    void oldRowsThatATtlKeepsAreCompared() throws Exception {
+        one().run("CREATE TABLE aged (day Date, a UInt8, b UInt8) ENGINE = ReplacingMergeTree ORDER BY (a, b)"
+                + " TTL day + INTERVAL 1 DAY DELETE WHERE b = 0",
+                "INSERT INTO aged VALUES ('2020-01-01', 1, 0), ('2020-01-01', 1, 1), ('2020-01-01', 1, 2)");
+        assertThat(one().ask("REBUILD TABLE aged ORDER BY a")).contains("Code: 117",
+                "the number of rows is 2, and would be 1");
+    }
+
+    @Test
+    void droppedRowsCanBeInsertedAgainWhichEndsTheRollback() throws Exception {
+        String insert = insertAndDropOnePartition("refilled");
+        one().run("REBUILD TABLE refilled MODIFY COLUMN v UInt16");
+        assertThat(one().send("", insert).headers().allValues("X-Millrace-Notice")).isEmpty();
+        assertThat(one().ask("REBUILD TABLE refilled ROLLBACK")).containsAnyOf("cannot be brought back",
+                "has no former table");
+        assertThat(one().ask("SELECT p FROM refilled ORDER BY p")).isEqualTo("1\n2");
+    }
+
+    @Test
+    void underAnotherPartitionKeyTheInsertSaysThatDroppedRowsStayAway() throws Exception {
+        String insert = insertAndDropOnePartition("regrouped");
+        one().run("REBUILD TABLE regrouped PARTITION BY v");
+        assertThat(one().send("", insert).headers().allValues("X-Millrace-Notice")).singleElement()
+                .asString()
+                .contains("are not inserted again");
+        assertThat(one().ask("SELECT p FROM regrouped")).isEqualTo("2");
+    }
+
+    /** Returns the INSERT. */
+    private static String insertAndDropOnePartition(String table) throws Exception {
+        String insert = "INSERT INTO " + table + " SETTINGS insert_deduplication_token = 'a' VALUES (1, 1), (2, 1)";
+        one().run("CREATE TABLE " + table + " (p UInt8, v UInt8) ENGINE = MergeTree PARTITION BY p ORDER BY v", insert,
+                "ALTER TABLE " + table + " DROP PARTITION 1");
+        return insert;
+    }
 }

@@ -267,4 +267,43 @@ final class ReprocessIT {
         assertThat(one().ask("SELECT warning FROM system.jobs WHERE table = 'worn_rest' AND status = 'done'"))
                 .isEqualTo("Messages that could not be read are left out: 1.");
     }
+
+    @Test
+    void rowsThatATtlHasRolledUpAreCompared() throws Exception {
+        one().run("CREATE TABLE detail " + DAYS,
+                "CREATE MATERIALIZED VIEW rolled ENGINE = MergeTree ORDER BY day TTL day + INTERVAL 1 DAY GROUP BY day SET n = sum(n) AS SELECT * FROM detail",
+                "INSERT INTO detail" + ROWS, "DELETE FROM detail WHERE n = 1");
+        assertThat(one().ask("REPROCESS VIEW rolled PARTITION ALL")).contains("Code: 117",
+                "the number of rows is 3, and would be 2");
+    }
+
+    @Test
+    void aJobIsRefusedWhileAReplayWouldStoreItsRowsAgain() throws Exception {
+        createQueue("post", ", kafka_handle_error_mode = 'dead_letter_queue'");
+        try (KafkaProducer<String, byte[]> producer = broker.producer(Map.of())) {
+            for (String message : List.of("1,1", "2,0", "3,1.5", "x,y")) {
+                var _ = producer.send(new ProducerRecord<>("post", message.getBytes(StandardCharsets.UTF_8)));
+            }
+        }
+        one().run("CREATE TABLE posted (k UInt32) ENGINE = MergeTree ORDER BY k",
+                "CREATE MATERIALIZED VIEW post_mv TO posted AS SELECT k FROM post WHERE NOT throwIf(v = 0)"
+                        + " SETTINGS materialized_view_error_mode = 'dead_letter_queue'");
+        one().await("SELECT count() FROM cluster(default, system.dead_letter_queue) WHERE table = 'post'", "3");
+        String reprocess = "REPROCESS VIEW post_mv PARTITION ALL";
+        String populate = "CREATE MATERIALIZED VIEW post_new ENGINE = MergeTree ORDER BY k POPULATE AS SELECT k FROM post";
+        String replay = "SYSTEM REPLAY DEAD LETTERS ON CLUSTER default post";
+
+        one().run("ALTER TABLE post_mv MODIFY QUERY SELECT k FROM post");
+        for (TestNode node : cluster.nodes()) {
+            assertThat(node.ask(reprocess)).contains("Code: 630", "SYSTEM REPLAY DEAD LETTERS");
+        }
+        assertThat(one().ask(replay)).doesNotStartWith("Code:");
+        two().run(reprocess, "ALTER TABLE post MODIFY COLUMN v Float64");
+        assertThat(two().ask(populate)).contains("Code: 630", "SYSTEM REPLAY DEAD LETTERS");
+        assertThat(one().ask(replay)).doesNotStartWith("Code:");
+        two().run(populate);
+        for (String table : List.of("posted", "post_new")) {
+            one().await(all("arraySort(groupArray(k))", table), "[1,2,3]");
+        }
+    }
 }

@@ -34,7 +34,7 @@ final class Traffic implements AutoCloseable {
         }
     }
 
-    private static FutureTask<Long> inBackground(Callable<Long> work) {
+    static FutureTask<Long> inBackground(Callable<Long> work) {
         FutureTask<Long> task = new FutureTask<>(work);
         Thread.ofVirtual().start(task);
         return task;
