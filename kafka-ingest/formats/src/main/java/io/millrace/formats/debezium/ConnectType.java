@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param precision digits of a decimal; 0 if they are not stated
  * @param scale     digits after the point of a decimal, or of a second
  * @param element   of an array
+ * @param mayBeDigits no schema tells whether a text without a point is Base64, or the digits of a whole number
  */
-record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType element) {
+record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType element, boolean mayBeDigits) {
     static final int MAX_DIGITS = 76;
     static final DataType WITHOUT_SCALE = new DecimalType(MAX_DIGITS, 30);
     private static final ZoneId UTC = ZoneId.of("UTC");
@@ -40,6 +41,10 @@ record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType el
         VARIABLE_DECIMAL,
         /** Days, or ticks of the scale. Each may also be ISO text. */
         DATE, TIMESTAMP, TIME, DURATION
+    }
+
+    ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType element) {
+        this(kind, precision, scale, element, false);
     }
 
     static ConnectType of(Kind kind) {
@@ -91,7 +96,8 @@ record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType el
     /** Without a schema, a column's type says how its values are sent. */
     static ConnectType impliedBy(DataType column) {
         return switch (TypeTraits.plain(column)) {
-            case DecimalType decimal -> new ConnectType(Kind.DECIMAL, decimal.precision(), decimal.scale(), null);
+            case DecimalType decimal ->
+                new ConnectType(Kind.DECIMAL, decimal.precision(), decimal.scale(), null, decimal.scale() == 0);
             case DateType _ -> of(Kind.DATE);
             case DateTime64Type time -> ticks(Kind.TIMESTAMP, unitOf(time.precision()));
             case DateTimeType _ -> ticks(Kind.TIMESTAMP, 3);

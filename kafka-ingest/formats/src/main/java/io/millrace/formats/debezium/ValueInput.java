@@ -236,13 +236,14 @@ final class ValueInput {
     }
 
     /** With decimal.handling.mode = string and no schema. Base64 has no point, and comes in fours. */
-    private static boolean isDecimalText(byte[] b, int p, int end) {
+    private boolean isDecimalText(byte[] b, int p, int end) {
         for (int q = p; q < end; q++) {
             if (b[q] == '.') {
                 return true;
             }
         }
-        if ((end - p) % 4 != 0) {
+        if ((end - p) % 4 != 0
+                || (from.mayBeDigits() && IntStream.range(p, end).allMatch(q -> JsonScan.isDigit(b[q])))) {
             throw new IllegalArgumentException(
                     "a text without a point could be Base64. Use a column of integers for it");
         }

@@ -199,6 +199,7 @@ final class DebeziumDecoderTest {
             Decimal(10, 2)   | {'scale':4,'value':'MDk='}
             Decimal(10, 2)   | {'scale':2000000000,'value':'MDk='}
             Decimal(10, 0)   | '123'
+            Decimal(10, 0)   | '1234'
             Date32           | 'soon'
             """)
     void aValueThatDoesNotFitIsNeverChanged(String type, String value) {

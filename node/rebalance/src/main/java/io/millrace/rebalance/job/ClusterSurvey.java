@@ -123,7 +123,7 @@ final class ClusterSurvey {
         }
         Optional<String> job = rules.jobOn(table);
         if (job.isPresent()) {
-            return unknown(table, job.get() + "; see system.jobs", false);
+            return unknown(table, job.get(), false);
         }
         Map<String, TableShare> shares = new HashMap<>();
         for (Shard shard : table.kind() == TableKind.NULL ? List.<Shard> of() : shards) {

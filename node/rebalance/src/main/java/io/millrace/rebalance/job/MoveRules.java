@@ -12,6 +12,7 @@ import io.millrace.database.table.distributed.DistributedRules;
 import io.millrace.database.table.distributed.KeyedTables;
 import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.database.table.distributed.ShardingKey;
+import io.millrace.database.table.mirror.MirrorTables;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.syntax.SqlText;
@@ -52,13 +53,20 @@ final class MoveRules {
                 .stream()
                 .flatMap(job -> job.uses().stream())
                 .flatMap(id -> catalog.byUuid(id).stream())
-                .forEach(table -> jobs.put(table.name(), "a REBUILD or REPROCESS uses " + table.name()));
+                .forEach(table -> jobs.put(table.name(),
+                        "a REBUILD or REPROCESS uses " + table.name() + "; see system.jobs"));
+        // Its Distributed table may still have the former key.
+        MirrorTables.all(catalog)
+                .filter(mirror -> mirror.history().isHeld())
+                .map(mirror -> mirror.local().name())
+                .forEach(table -> jobs.put(table, "its mirror is changing " + table + "; see system.mirrors"));
     }
 
     private void note(TableEntry table) {
         if (table.isFilling()) {
             FillingViews.readBy(table, catalog)
-                    .forEach(source -> jobs.put(source, "view " + table.name() + " is being populated from " + source));
+                    .forEach(source -> jobs.put(source,
+                            "view " + table.name() + " is being populated from " + source + "; see system.jobs"));
         }
         if (table.kind() == TableKind.DISTRIBUTED) {
             ShardingKey.tableBehind(catalog, table)
@@ -89,7 +97,7 @@ final class MoveRules {
         return ShardPaths.isOneLog(table);
     }
 
-    /** What a job does with the table. No rows can leave a shard until it has ended. */
+    /** What a job or a mirror does with the table. No rows can leave a shard until it has ended. */
     Optional<String> jobOn(TableEntry table) {
         return Optional.ofNullable(jobs.get(table.name()));
     }

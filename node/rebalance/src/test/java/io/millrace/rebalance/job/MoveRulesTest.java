@@ -7,6 +7,9 @@ import io.millrace.catalog.definition.Catalogs;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.database.table.insert.TableFixture;
+import io.millrace.formats.debezium.SettingJson;
+import io.millrace.formats.debezium.SourceHistory;
+import io.millrace.formats.debezium.SourceLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -140,5 +143,17 @@ final class MoveRulesTest {
         assertThat(List.of("t", "raw", "versioned"))
                 .filteredOn(name -> rules(catalog()).strayObstacle(Catalogs.table(catalog(), name)).isPresent())
                 .containsExactly("t");
+    }
+
+    @Test
+    void aMirrorThatChangesItsTableKeepsItsRowsWhereTheyAre() {
+        SourceHistory history = SourceHistory.of(new SourceLayout(List.of(), List.of("id"), true, false));
+        run(KEYED, KAFKA.replace("CSV", "Debezium"), over("t_all", "t", "id"),
+                "CREATE MATERIALIZED VIEW mv TO t_all AS SELECT id, v FROM q");
+        for (boolean isHeld : List.of(true, false)) {
+            run("ALTER TABLE q MODIFY SETTING kafka_mirror_view = 'mv', kafka_mirror_history = '"
+                    + SettingJson.text(history.held(isHeld)) + "'");
+            assertThat(rules(catalog()).jobOn(Catalogs.table(catalog(), "t")).isPresent()).isEqualTo(isHeld);
+        }
     }
 }

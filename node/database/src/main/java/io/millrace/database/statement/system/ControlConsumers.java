@@ -10,6 +10,7 @@ import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.database.table.mirror.MirrorTables;
 import io.millrace.ingest.consume.ConsumerCommand;
 import io.millrace.ingest.seek.SeekCommand;
 import io.millrace.ingest.seek.SeekTarget;
@@ -50,6 +51,11 @@ public record ControlConsumers(Supplier<Catalog> catalog, LiveTables tables,
                         .toList()
                 : List.of(require(name.inDatabase(context.currentDatabase())).entry());
         if (command.seek() != null) {
+            if (MirrorTables.isQueue(chosen.getFirst()) && command.seek().to() != SeekClause.To.EARLIEST) {
+                context.notice(
+                        "If this passes over messages, the mirror differs from its source until a snapshot that begins later."
+                                + " If one is under way, do not prune the rows that it seems to lack.");
+            }
             return answer(call, seek(chosen.getFirst().name(), order(command.seek())));
         }
         give(chosen, ConsumerCommand.valueOf(command.action().words().split(" ", 2)[0]), context);

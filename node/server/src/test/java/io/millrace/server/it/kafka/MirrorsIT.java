@@ -228,8 +228,12 @@ final class MirrorsIT {
         node().await(status("snapshot, missing_rows, answers", "again_all"),
                 "complete\t2\t['SYSTEM PRUNE MIRROR default.again_all']");
         assertThat(node().ask("SELECT count() FROM again_all")).isEqualTo("6");
-        node().run("SYSTEM PRUNE MIRROR again_all");
+        node().run("SYSTEM PRUNE MIRROR ON CLUSTER default again_all");
         node().await("SELECT count(), max(id) FROM again_all", "4\t3");
+        assertThat(node().send("", "SYSTEM SEEK again_queue TO LATEST").headers().allValues("X-Millrace-Notice"))
+                .singleElement()
+                .asString()
+                .contains("do not prune");
     }
 
     @Test
