@@ -17,6 +17,7 @@ import { SeekDialog } from './seek.js';
 /** @typedef {{pipeline: import('./pipeline.js').Pipeline, onChange: () => void}} ControlProps */
 
 const SUPPORT_IS_DISABLED = 344;
+const ACCESS_DENIED = 497;
 
 /**
  * @param {string} command
@@ -39,6 +40,22 @@ async function pause(table) {
   }
 }
 
+/**
+ * One node ends a permanent pause for all. Only a pause of single nodes needs the grant CLUSTER.
+ * @param {string} table quoted
+ */
+async function resume(table) {
+  const own = await query(`SYSTEM START ${table}`);
+  try {
+    return await onAllNodes('START', table);
+  } catch (error) {
+    if (error instanceof QueryError && error.code === ACCESS_DENIED) {
+      return own;
+    }
+    throw error;
+  }
+}
+
 /** @param {ControlProps} props */
 export function Controls({ pipeline, onChange }) {
   const [isSeeking, setSeeking] = useState(false);
@@ -47,7 +64,7 @@ export function Controls({ pipeline, onChange }) {
   const maySeek = useGrant(`SYSTEM SEEK CONSUMERS ON ${name}`);
   const isPaused = pipeline.state === 'paused';
   const { run, isBusy, error } = useAction(async () => {
-    const nodes = await (isPaused ? onAllNodes('START', name) : pause(name));
+    const nodes = await (isPaused ? resume(name) : pause(name));
     onChange();
     const missed = nodes.filter((node) => node.error);
     if (missed.length > 0) {
