@@ -4,12 +4,19 @@ import io.millrace.formats.debezium.ChangePosition;
 import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.FixedBytesColumn;
+import io.millrace.values.column.LongColumn;
+import io.millrace.values.sort.SortColumn;
+import io.millrace.values.sort.WordSort;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.RowComparator;
-import io.millrace.values.type.RowSort;
+import io.millrace.values.type.number.NumberType;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Finds for each change of a block the version whose values it has left out (step 2). Used once, by one thread. */
 final class VersionChains {
@@ -65,27 +72,37 @@ final class VersionChains {
         this.completedInOrder = new int[omitting.cardinality()];
         this.fates = new Fate[rows.rowCount()];
         Arrays.fill(fates, Fate.WHOLE);
-        link(IntStream.range(0, keyCount)
-                .mapToObj(i -> RowComparator.of(rows.schema().field(i).type(), rows.column(i), rows.column(i)))
-                .toArray(RowComparator[]::new));
+        List<SortColumn> keys = IntStream.range(0, keyCount)
+                .mapToObj(i -> new SortColumn(rows.schema().field(i).type(), rows.column(i), false))
+                .toList();
+        link(keys, sorted(keys, ColumnShapes.sequence(rows.rowCount())));
         int[] open = omitting.stream().filter(row -> row == 0 || !moving.get(row - 1)).toArray();
-        for (int i : RowSort.sort(open.length, (left, right) -> compareVersions(open[left], open[right]))) {
+        for (int i : sorted(List.of(), open)) {
             decide(open[i]);
         }
     }
 
-    private void link(RowComparator[] keys) {
-        RowComparator byKey = (left, right) -> {
-            int order = 0;
-            for (int i = 0; order == 0 && i < keys.length; i++) {
-                order = keys[i].compare(left, right);
-            }
-            return order;
-        };
-        int[] sorted = RowSort.sort(before.length, (left, right) -> {
-            int order = byKey.compare(left, right);
-            return order != 0 ? order : compareVersions(left, right);
-        });
+    /** The places of these rows in the order of the keys, and then of the versions. */
+    private int[] sorted(List<SortColumn> keys, int[] rows) {
+        Stream<SortColumn> words = IntStream
+                .of(ChangePosition.TIME_WORD, ChangePosition.PLACE_WORD, ChangePosition.OFFSET_WORD)
+                .mapToObj(word -> new SortColumn(NumberType.INT64, wordsOf(rows, word), false));
+        return Objects.requireNonNullElseGet(WordSort.sort(Stream.concat(keys.stream(), words).toList(), rows.length),
+                () -> ColumnShapes.sequence(rows.length));
+    }
+
+    /** The offset of a moving marker is of another topic partition, so it comes after the delete whatever that is. */
+    private LongColumn wordsOf(int[] rows, int word) {
+        long[] words = new long[rows.length];
+        for (int i = 0; i < rows.length; i++) {
+            words[i] = word == ChangePosition.OFFSET_WORD && moving.get(rows[i]) ? Long.MAX_VALUE
+                    : versions.wordAt(rows[i], word);
+        }
+        return new LongColumn(words, 0, rows.length);
+    }
+
+    private void link(List<SortColumn> keys, int[] sorted) {
+        RowComparator byKey = SortColumn.comparator(keys, keys);
         for (int i = sorted.length - 1; i >= 0; i--) {
             int row = sorted[i];
             before[row] = i > 0 && byKey.compare(sorted[i - 1], row) == 0 ? sorted[i - 1] : NONE;
@@ -94,22 +111,6 @@ final class VersionChains {
                 shadowed.set(before[row], row < storedCount || shadowed.get(row));
             }
         }
-    }
-
-    /** The offset of a moving marker is of another topic partition, so it comes after the delete whatever that is. */
-    private int compareVersions(int left, int right) {
-        for (int word = ChangePosition.TIME_WORD; word > ChangePosition.OFFSET_WORD; word--) {
-            int order = Long.compare(versions.wordAt(left, word), versions.wordAt(right, word));
-            if (order != 0) {
-                return order;
-            }
-        }
-        int order = Long.compare(offsetOf(left), offsetOf(right));
-        return order != 0 ? order : Integer.compare(left, right);
-    }
-
-    private long offsetOf(int row) {
-        return moving.get(row) ? Long.MAX_VALUE : versions.wordAt(row, ChangePosition.OFFSET_WORD);
     }
 
     private ChangePosition positionOf(int row) {
