@@ -1,4 +1,4 @@
-# The options that `shards`, `jobs`, `backups` and `cold` share. The caller has defined `usage`, `name` and `class`.
+# The options that `shards`, `jobs`, `repeats`, `backups` and `cold` share. The caller has defined `usage`, `name` and `class`.
 only='' seed=1 record=false list=false
 while [ $# -gt 0 ]; do
     case $1=${2:-} in

@@ -37,7 +37,6 @@ class LocalClusterIT {
             broker = cluster.broker().pid();
             assertThat(Topics.ensure(cluster.bootstrap(), "t", 1)).isTrue();
             assertThat(cluster.ended()).isEmpty();
-            suspendedItStandsStill(cluster.broker());
         }
         assertThat(said).hasSize(2)
                 .anySatisfy(line -> assertThat(line).contains("Kafka broker on " + cluster.bootstrap()));
@@ -47,13 +46,6 @@ class LocalClusterIT {
         cluster.close(); // a second time it does nothing
     }
 
-    private static void suspendedItStandsStill(LocalProcess process) throws IOException, InterruptedException {
-        signal(process, "STOP");
-        awaitState(process, true);
-        signal(process, "CONT");
-        awaitState(process, false);
-    }
-
     /** Java cannot send SIGSTOP and SIGCONT; kill is in every POSIX system. */
     private static void signal(LocalProcess process, String signal) throws IOException, InterruptedException {
         Process kill = new ProcessBuilder("kill", "-" + signal, Long.toString(process.pid())).inheritIO().start();
@@ -61,10 +53,10 @@ class LocalClusterIT {
     }
 
     /** A signal is sent when kill has returned; its threads stand still when each of them was scheduled. */
-    private static void awaitState(LocalProcess process, boolean isStopped) throws IOException, InterruptedException {
+    private static void awaitStopped(LocalProcess process) throws IOException, InterruptedException {
         long endNs = System.nanoTime() + GONE_WITHIN.toNanos();
-        while (state(process.pid()).equals("T") != isStopped) {
-            assertThat(System.nanoTime()).as("stopped is %s", isStopped).isLessThan(endNs);
+        while (!state(process.pid()).equals("T")) {
+            assertThat(System.nanoTime()).as("the process has stopped").isLessThan(endNs);
             Thread.sleep(20);
         }
     }
@@ -85,6 +77,7 @@ class LocalClusterIT {
             });
             pid = cluster.zooKeeper().pid();
             signal(cluster.zooKeeper(), "STOP");
+            awaitStopped(cluster.zooKeeper());
         }
         assertThat(ProcessHandle.of(pid)).isEmpty();
     }

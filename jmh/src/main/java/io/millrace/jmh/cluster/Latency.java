@@ -19,11 +19,9 @@ import io.millrace.jmh.measure.Teardown;
 import io.millrace.jmh.measure.Wait;
 import io.millrace.jmh.workload.Workload;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -239,24 +237,17 @@ public final class Latency {
         for (String statement : List.of(options.workload.createTarget("events"),
                 options.workload.createQueue("queue", cluster.bootstrap(), topic, options.queueSettings()),
                 Workload.createView("view", "events", "queue"))) {
-            var _ = ask(chdb, statement);
+            var _ = chdb.ask(statement);
         }
         Wait.until("ClickHouse to get the topic", Duration.ofMinutes(1), Duration.ofMillis(50),
-                () -> ask(chdb, NodeSql.ASSIGNED).equals("1"));
+                () -> chdb.ask(NodeSql.ASSIGNED).equals("1"));
         int messages = Math.multiplyExact(options.ratePerSecond, options.seconds);
         try (VisibilityProbe probe = VisibilityProbe.start("ClickHouse",
-                () -> Long.parseLong(ask(chdb, "SELECT count() FROM events")), messages, options.pollMs)) {
+                () -> Long.parseLong(chdb.ask("SELECT count() FROM events")), messages, options.pollMs)) {
             long[] sentNs = new PacedProducer(cluster.bootstrap(), topic, options.workload.events()).run(messages,
                     options.ratePerSecond);
             return Delays.of(sentNs, List.of(probe.await(CATCH_UP_MS))).firstNode();
         }
-    }
-
-    private static String ask(MeasuredProcess chdb, String statement) throws IOException {
-        chdb.tell(statement);
-        String[] answer = chdb.line("answer ").split(" ", -1);
-        return answer.length < 2 ? ""
-                : new String(Base64.getDecoder().decode(answer[1]), StandardCharsets.UTF_8).strip();
     }
 
     private double nodeCpuSeconds() throws IOException {

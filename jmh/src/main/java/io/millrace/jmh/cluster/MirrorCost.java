@@ -21,7 +21,6 @@ import io.millrace.jmh.workload.Workload;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -192,16 +191,15 @@ public final class MirrorCost {
 
     /** One JSONExtract of a tuple reads each message once. */
     private double readWithClickHouse(MeasuredProcess process, long count) throws IOException, InterruptedException {
-        ask(process,
+        process.ask(
                 "CREATE TABLE orders (id Int64, customer String, qty Int32, total Decimal(10, 2), note Nullable(String),"
                         + " placed_at DateTime64(6, 'UTC'), day Nullable(Date32), paid Bool, version UInt64, deleted UInt8)"
                         + " ENGINE = ReplacingMergeTree(version, deleted) ORDER BY id");
-        ask(process,
-                Workload.createQueue("queue", List.of("message String"), bootstrap, "orders", "clickhouse",
-                        "JSONAsString",
-                        List.of("kafka_flush_interval_ms = 1000")));
+        process.ask(Workload.createQueue("queue", List.of("message String"), bootstrap, "orders", "clickhouse",
+                "JSONAsString",
+                List.of("kafka_flush_interval_ms = 1000")));
         double before = process.usage().cpuSeconds();
-        ask(process,
+        process.ask(
                 """
                 CREATE MATERIALIZED VIEW view TO orders AS WITH JSONExtract(message, 'payload', 'Tuple(before Tuple(id Int64), \
                 after Tuple(id Int64, customer String, qty Int32, total String, note Nullable(String), placed_at String, \
@@ -211,20 +209,14 @@ public final class MirrorCost {
                 change.after.note AS note, parseDateTime64BestEffort(change.after.placed_at, 6, 'UTC') AS placed_at, \
                 toDate32(change.after.day) AS day, change.after.paid AS paid, change.source.lsn AS version, change.op = 'd' AS deleted FROM queue""");
         Wait.until("ClickHouse has all rows", DEADLINE, PAUSE,
-                () -> Long.parseLong(ask(process, "SELECT count() FROM orders")) >= count);
+                () -> Long.parseLong(process.ask("SELECT count() FROM orders")) >= count);
         double rate = count / (process.usage().cpuSeconds() - before);
         System.err.println("ClickHouse: " + Numbers.whole(rate) + " rows for each CPU second");
-        String theirs = ask(process, TOTALS + "orders");
+        String theirs = process.ask(TOTALS + "orders");
         if (!theirs.equals(sql.run(TOTALS + "orders").strip())) {
             throw new CommandException("ClickHouse has the totals " + theirs + ", and the node has others");
         }
         return rate;
-    }
-
-    private static String ask(MeasuredProcess process, String statement) throws IOException {
-        process.tell(statement);
-        return new String(Base64.getDecoder().decode(process.line("answer ").replaceFirst("^\\S+ ?", "")),
-                StandardCharsets.UTF_8).strip();
     }
 
     private void mirrorDatabase(int tableCount) throws IOException, InterruptedException {

@@ -1,17 +1,12 @@
 package io.millrace.jmh.cluster;
 
+import io.millrace.jmh.measure.TopicReading.RowCount;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Asks one server for its row count again and again, on a thread of its own, until it shows all rows or is stopped. */
 final class VisibilityProbe implements AutoCloseable {
-    /** Called by the probe's thread alone. */
-    @FunctionalInterface
-    interface RowCount {
-        long ask() throws IOException, InterruptedException;
-    }
-
     private final String name;
     private final RowCount count;
     private final long rows;

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -103,6 +104,13 @@ public final class MeasuredProcess implements AutoCloseable {
         OutputStream in = process.getOutputStream();
         in.write((line + "\n").getBytes(StandardCharsets.UTF_8));
         in.flush();
+    }
+
+    /** For a process of chDB that answers statements. */
+    public String ask(String statement) throws IOException {
+        tell(statement);
+        return new String(Base64.getDecoder().decode(line("answer ").replaceFirst("^\\S+ ?", "")),
+                StandardCharsets.UTF_8).strip();
     }
 
     /** The end of its log, indented. */

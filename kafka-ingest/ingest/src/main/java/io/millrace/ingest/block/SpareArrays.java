@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The arrays that a block was copied into, kept for the next block's copy: fresh memory costs page faults and collections, more than the
  * copy itself. Copies of one table ask for their arrays in the same order, so the n-th serves as the n-th again; it may be longer than
- * asked for, and is not cleared. Owned by the consumer's thread.
+ * asked for, and is not cleared. Owned by one thread.
  */
 public final class SpareArrays {
     /** An array this many times longer than needed is dropped, so that one giant block does not pin its memory for ever. */

@@ -25,7 +25,7 @@
  * <h2>Guarantees</h2>
  * Messages of a topic partition come in the order of their offsets, none twice, none from before the position. A response to a request from
  * before a seek is not taken. The request carries the leader's epoch and that of the last message read, so that a broker whose log was cut
- * short in between says so (brokers since 2.7; before, the epoch is only checked by a seek); it names the topic by the id it had at the
+ * short in between says so (brokers since 2.7; before, {@code EpochCheck} asks); it names the topic by the id it had at the
  * first request after the assignment (brokers since 3.1), so that messages of a topic that was created again are never taken for those of
  * the old one: the offset counts as one that is not in the log, and the caller that seeks must then know which topic it means. A leader
  * that is older than the last message read is not asked as long as that may be a delay of metadata.

@@ -90,7 +90,7 @@ public final class BackupScheduler implements AutoCloseable {
                 .holdsLease(() -> new Leases(node.znodes(), node.ephemerals()).contend(LEASE, node.fence().node()));
         boolean hasTried = isRunner && round.backUp(schedule);
         if (node.clock().millis() >= dropAtMs) {
-            dropAtMs = node.clock().millis() + DROP_RETRY.toMillis(); // this report stands if the next line fails
+            dropAtMs = node.clock().millis() + DROP_RETRY.toMillis(); // it stays if the next line fails
             round.dropExpired(schedule, isRunner);
             dropAtMs = 0;
             status.report(Optional.empty());

@@ -33,7 +33,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a node does for Iceberg tables before it logs a statement. Only this and {@link FeedChanges} wait for a lake. Any thread. */
+/** What a node does for Iceberg tables before it logs a statement. Only this, {@link FeedChanges} and POPULATE wait for a lake. Any thread. */
 record LakeStatements(LiveTables tables, TableServices services) implements DdlHook {
     /** Writes the name that the table has in a REST catalog into its definition, so that a RENAME or a copy keeps it. */
     @Override

@@ -1,6 +1,6 @@
 /**
  * Iceberg tables: what their definitions mean, and how their {@linkplain io.millrace.database.table.outbox outboxes} are sent, exactly
- * once. The package {@code lake.api} writes the files and commits.
+ * once. The packages {@code lake.data} and {@code lake.iceberg} write the files and commit.
  *
  * <h2>Terms</h2>
  * <i>lake</i>: where the Iceberg table is: a directory, a bucket or a REST catalog. Only CREATE TABLE makes a table there. A sender that

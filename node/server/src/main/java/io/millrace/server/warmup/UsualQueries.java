@@ -1,11 +1,7 @@
 package io.millrace.server.warmup;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.millrace.values.text.Utf8;
 import java.util.List;
-import java.util.Objects;
 
 /** What dashboards ask, and generated events to ask it of. The columns are chosen so that parts store them in many encodings. */
 public final class UsualQueries {
@@ -15,19 +11,14 @@ public final class UsualQueries {
 
     /** A SELECT of that many events. */
     public static String rows(int rowCount) {
-        return read("rows.sql").replace("{rows}", Integer.toString(rowCount));
+        return Utf8.resource(UsualQueries.class, "rows.sql").replace("{rows}", Integer.toString(rowCount));
     }
 
     /** @param table has the {@link #rows} */
     public static List<String> over(String table) {
-        return read("queries.sql").lines().map(query -> query.replace("{table}", table)).toList();
-    }
-
-    private static String read(String name) {
-        try (InputStream in = Objects.requireNonNull(UsualQueries.class.getResourceAsStream(name), name)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException("reading " + name, e);
-        }
+        return Utf8.resource(UsualQueries.class, "queries.sql")
+                .lines()
+                .map(query -> query.replace("{table}", table))
+                .toList();
     }
 }

@@ -10,7 +10,7 @@
  * <h2>Layout</h2>
  * <pre>
  * /cluster/id                                     ClusterRoot: the id, or that the tree is being recovered, or has moved
- * /cluster/rebuilds/{former id}                   Succession
+ * /cluster/rebuilds/{former id}                   ClusterSuccessor
  * /cluster/rebuilds/{former id}/{table}/{path}    LogOrigin
  * /probe-{random}                                 ephemeral: shows that all members reach the same ZooKeeper
  * {data directory}/zookeeper-saved/{name}.txt     SavedTree, on the leader; never deleted

@@ -9,8 +9,6 @@ import io.millrace.sql.syntax.DdlStatement.ColumnDefinition;
 import io.millrace.sql.syntax.DdlStatement.Storage;
 import io.millrace.sql.syntax.JobStatement;
 import io.millrace.sql.syntax.Setting;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -45,8 +43,7 @@ final class JobReader {
         DefinitionReader definitions = new DefinitionReader(tree);
         Storage storage = definitions.storage(null, context.storageClause());
         if (!storage.ttl().isEmpty() || definitions.comment(context.storageClause(), null) != null) {
-            throw new UserException(ErrorCode.SYNTAX_ERROR,
-                    "Syntax error: REBUILD keeps the TTL and the comment. Change them with ALTER TABLE");
+            throw SyntaxErrors.because("REBUILD keeps the TTL and the comment. Change them with ALTER TABLE");
         }
         querySettings.addAll(storage.settings());
         querySettings.addAll(definitions.querySettings());

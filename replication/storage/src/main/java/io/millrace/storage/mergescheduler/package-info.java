@@ -30,7 +30,7 @@
  * a new id and the source's rows, blocks, level and data version. So it applies no mutation, and those that were pending stay pending.
  * <ol>
  * <li>Copy the part, chunk by chunk, and record the copy as prepared. A cold copy is uploaded, and its file tail is read back.</li>
- * <li>As step 2 of a merge. For a cold copy, also check that all nodes can read cold parts.</li>
+ * <li>As step 2 of a merge.</li>
  * <li>Commit parts-replaced, as in a merge.</li>
  * <li>Wait until this replica has applied the entry.</li>
  * </ol>

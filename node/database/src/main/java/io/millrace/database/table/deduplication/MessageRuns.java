@@ -6,6 +6,7 @@ import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.StringColumn;
+import io.millrace.values.type.Bisection;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.ColumnShapes;
 import java.util.ArrayList;
@@ -92,15 +93,6 @@ final class MessageRuns {
 
     /** The first row of ascending values that is not below this one, or the row count. */
     static int firstAtOrAbove(LongColumn values, long value) {
-        int low = 0;
-        for (int high = values.rowCount(); low < high;) {
-            int middle = (low + high) >>> 1;
-            if (values.valueAt(middle) < value) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
+        return Bisection.first(0, values.rowCount(), row -> values.valueAt(row) >= value);
     }
 }

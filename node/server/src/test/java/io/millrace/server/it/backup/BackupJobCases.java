@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The cases of {@link FrozenPartsIT} about jobs, the schedule and the command line. */
+/** The cases of {@link BackupIT} about jobs, the schedule and the command line. */
 record BackupJobCases(ShardedCluster cluster) {
     private TestNode one() {
         return cluster.node("s1r1");

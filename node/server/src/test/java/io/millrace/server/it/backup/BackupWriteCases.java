@@ -13,7 +13,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /**
- * The cases of {@link FrozenPartsIT} about the files of a backup.
+ * The cases of {@link BackupIT} about the files of a backup.
  *
  * @param dir has the data directories of the nodes
  */

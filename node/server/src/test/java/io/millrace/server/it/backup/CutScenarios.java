@@ -9,7 +9,7 @@ import io.millrace.server.main.TestNode;
 import io.millrace.storage.cut.CutFailpoints;
 import java.time.Duration;
 
-/** What {@link FrozenPartsIT} shows of the instant of a backup. */
+/** What {@link BackupIT} shows of the instant of a backup. */
 record CutScenarios(ShardedCluster cluster) {
     private static final String PAUSE = CutFailpoints.AFTER_LEDGERS;
 

@@ -43,7 +43,7 @@ public final class BitFunctions implements FunctionFamily {
                 Composition.of(f -> f.call("arrayStringConcat", f.call("bitmaskToArray", f.argument(0)), f.text(","))));
     }
 
-    /** Of an argument that was checked to be an integer. */
+    /** Of an argument that was checked to be a number. */
     static NumberType type(List<Argument> a, int index) {
         return Objects.requireNonNull(NumberRules.number(a.get(index).type()));
     }
