@@ -5,28 +5,46 @@ import io.millrace.values.column.Column;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.RowComparator;
-import java.util.ArrayList;
+import io.millrace.values.type.Schema;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 /** Rows, and the values of their sorting key beside them. Immutable. */
 public record KeyedBlock(Block block, SortKey key) {
     /** A copy of the rows of all blocks, which have one schema. One block is returned as it is. */
     public static KeyedBlock concat(List<KeyedBlock> blocks) {
+        return concat(blocks, concatKeys(blocks));
+    }
+
+    static SortKey concatKeys(List<KeyedBlock> blocks) {
+        KeyedBlock first = blocks.getFirst();
+        return blocks.size() == 1 ? first.key
+                : first.keyOf(IntStream.range(0, first.key.size())
+                        .mapToObj(i -> Columns.concat(first.key.types().get(i),
+                                blocks.stream().map(b -> b.key.columns().get(i)).toList()))
+                        .toList());
+    }
+
+    /** @param keys from {@link #concatKeys}. A column that is one of them is not copied again */
+    static KeyedBlock concat(List<KeyedBlock> blocks, SortKey keys) {
         KeyedBlock first = blocks.getFirst();
         if (blocks.size() == 1) {
             return first;
         }
-        Block joined = Columns.concat(blocks.stream().map(KeyedBlock::block).toList());
-        List<Column> keys = new ArrayList<>();
-        for (int i = 0; i < first.key.size(); i++) {
-            int position = i;
-            int place = first.placeOf(i);
-            keys.add(place >= 0 && blocks.stream().allMatch(b -> b.placeOf(position) == place) ? joined.column(place)
-                    : Columns.concat(first.key.types().get(i),
-                            blocks.stream().map(b -> b.key.columns().get(position)).toList()));
-        }
-        return new KeyedBlock(joined, first.keyOf(keys));
+        Map<Integer, Column> copied = new HashMap<>();
+        IntStream.range(0, keys.size())
+                .filter(i -> blocks.stream().allMatch(b -> b.placeOf(i) == first.placeOf(i)))
+                .forEach(i -> copied.put(first.placeOf(i), keys.columns().get(i)));
+        Schema schema = first.block.schema();
+        List<Column> columns = IntStream.range(0, schema.size())
+                .mapToObj(i -> Objects.requireNonNullElseGet(copied.get(i),
+                        () -> Columns.concat(schema.field(i).type(),
+                                blocks.stream().map(b -> b.block.column(i)).toList())))
+                .toList();
+        return new KeyedBlock(new Block(schema, columns, blocks.stream().mapToInt(KeyedBlock::rowCount).sum()), keys);
     }
 
     /** Of the block's column that has the very arrays of a column of the key, so that one copy serves both; or -1. */

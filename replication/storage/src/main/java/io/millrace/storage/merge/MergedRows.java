@@ -2,11 +2,13 @@ package io.millrace.storage.merge;
 
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.RowOrder;
+import io.millrace.storage.part.SortKey;
 import io.millrace.values.type.RowComparator;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +103,7 @@ public final class MergedRows implements SortedRows {
     private final List<Head> heads = new ArrayList<>();
     private long givenCount;
 
-    private MergedRows(List<SortedRows> sources) {
+    MergedRows(List<SortedRows> sources) {
         this.unopened = new ArrayDeque<>(sources);
     }
 
@@ -118,6 +120,13 @@ public final class MergedRows implements SortedRows {
 
     @Override
     public @Nullable KeyedBlock next() {
+        Supplier<KeyedBlock> next = nextUncopied();
+        return next == null ? null : next.get();
+    }
+
+    /** Only finds the order of the next block's rows. Any thread may then have them copied. */
+    @Nullable
+    Supplier<KeyedBlock> nextUncopied() {
         for (SortedRows source = unopened.poll(); source != null; source = unopened.poll()) {
             KeyedBlock first = source.next();
             if (first != null) {
@@ -131,9 +140,7 @@ public final class MergedRows implements SortedRows {
         int wantedCount = PartLayout.GRANULE_ROWS - (int) (givenCount % PartLayout.GRANULE_ROWS);
         List<Head> sources = List.copyOf(heads);
         take(wantedCount);
-        KeyedBlock result = sorted(sources, wantedCount);
-        givenCount += result.rowCount();
-        return result;
+        return sorted(sources, wantedCount);
     }
 
     /** Takes rows that no other row can come before: a few more than are wanted, if it can. */
@@ -182,24 +189,29 @@ public final class MergedRows implements SortedRows {
     }
 
     /** The rows that are taken, in order. Those beyond the wanted ones go back to their sources, where that is possible. */
-    private static KeyedBlock sorted(List<Head> sources, int wantedCount) {
+    private Supplier<KeyedBlock> sorted(List<Head> sources, int wantedCount) {
         List<KeyedBlock> pieces = new ArrayList<>();
         int[] ends = new int[sources.size()];
         for (int i = 0; i < ends.length; i++) {
             ends[i] = (i == 0 ? 0 : ends[i - 1]) + sources.get(i).addTakenTo(pieces);
         }
-        KeyedBlock all = KeyedBlock.concat(pieces);
-        int[] order = pieces.size() == 1 ? null : RowOrder.sort(all.key(), all.rowCount());
-        int[] surplus = IntStream.range(pieces.size() == 1 ? all.rowCount() : wantedCount, all.rowCount())
+        SortKey keys = KeyedBlock.concatKeys(pieces);
+        int takenCount = ends[ends.length - 1];
+        int[] order = pieces.size() == 1 ? null : RowOrder.sort(keys, takenCount);
+        int[] surplus = IntStream.range(pieces.size() == 1 ? takenCount : wantedCount, takenCount)
                 .map(place -> order == null ? place : order[place])
                 .sorted()
                 .toArray();
         int[] givenBack = tailCounts(surplus, sources, ends);
-        int count = all.rowCount() - IntStream.of(givenBack).sum();
+        int count = takenCount - IntStream.of(givenBack).sum();
         for (int i = 0; i < givenBack.length; i++) {
             sources.get(i).endResult(givenBack[i]);
         }
-        return order == null ? all.slice(0, count) : all.gather(order, count);
+        givenCount += count;
+        return () -> {
+            KeyedBlock all = KeyedBlock.concat(pieces, keys);
+            return order == null ? all.slice(0, count) : all.gather(order, count);
+        };
     }
 
     /**

@@ -19,15 +19,13 @@ import io.millrace.values.allowance.Allowance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Makes one prepared part of several parts. Used once, by one thread, which does all the work of a merge. */
 public final class PartMerger {
     /** A piece may be a view that keeps a whole block in memory, so more than these are copied into one. */
     private static final int MAX_PIECES = 16;
-
-    /** Two threads meet after so many bytes of rows. Single granules differ too much in their times. */
-    private static final long STEP_BYTES = 8 << 20;
 
     private final MergeRecipe recipe;
     private final Allowance allowance;
@@ -83,14 +81,22 @@ public final class PartMerger {
     /**
      * Writes all these rows as a part that has no block number yet. No rule is applied. The caller ingests the preparation.
      *
-     * @param pool encodes granules while the next ones are put together
+     * @param pool shares the work
      */
     public PartFact writeNew(Preparation preparation, PartSpec spec, List<SortedRows> sources, ThreadPool pool) {
         try (StreamedPart result = preparation.stream(spec)) {
             return allowance.during(() -> {
-                appendAll(MergedRows.of(
-                        sources.stream().<SortedRows> map(rows -> new CountedRows(rows, new MergeNotes())).toList()),
-                        result, pool);
+                List<SortedRows> counted = sources.stream()
+                        .<SortedRows> map(rows -> new CountedRows(rows, new MergeNotes()))
+                        .toList();
+                if (pool.threadCount() == 0) {
+                    cut(MergedRows.of(counted), granule -> append(granule, result));
+                } else {
+                    PooledMerge merge = new PooledMerge(new MergedRows(counted), granule -> append(granule, result),
+                            pool, allowance, progress);
+                    cut(merge, merge::write);
+                    merge.flush();
+                }
                 return result.finish(PartFact.OWN_LOG_INDEX, PartFact.OWN_LOG_INDEX, this::check);
             });
         } finally {
@@ -118,7 +124,7 @@ public final class PartMerger {
         SortedRows rows = recipe.rule()
                 .apply(MergedRows
                         .of(sources.stream().map(part -> read(part, sources.size())).toList()));
-        appendAll(rows, result, ThreadPool.NONE);
+        cut(rows, granule -> append(granule, result));
         if (result.rowCount() == 0) {
             return Optional.empty();
         }
@@ -132,41 +138,10 @@ public final class PartMerger {
         return sourceCount == 1 ? rows : new OrderCheck(part, rows);
     }
 
-    private void appendAll(SortedRows rows, StreamedPart result, ThreadPool pool) {
-        if (pool.threadCount() == 0) {
-            while (gather(rows)) {
-                append(pending.getFirst(), result);
-            }
-            return;
+    private void cut(SortedRows rows, Consumer<KeyedBlock> granules) {
+        while (gather(rows)) {
+            granules.accept(pending.getFirst());
         }
-        for (List<KeyedBlock> step = gatherStep(rows); !step.isEmpty();) {
-            step = appendAndGather(step, rows, result, pool);
-        }
-    }
-
-    /** Both at once. Returns the next step. */
-    private List<KeyedBlock> appendAndGather(List<KeyedBlock> step, SortedRows rows, StreamedPart result,
-            ThreadPool pool) {
-        try (Allowance encoding = allowance.forTask()) {
-            encoding.hold(STEP_BYTES + sizeOf(step)); // also for the next step
-            return pool.<List<KeyedBlock>> map(2,
-                    piece -> piece == 1 ? allowance.during(() -> gatherStep(rows)) : encoding.during(() -> {
-                        step.forEach(granule -> append(granule, result));
-                        return List.of();
-                    })).getLast();
-        }
-    }
-
-    private List<KeyedBlock> gatherStep(SortedRows rows) {
-        List<KeyedBlock> granules = new ArrayList<>();
-        while (sizeOf(granules) < STEP_BYTES && gather(rows)) {
-            granules.add(pending.getFirst());
-        }
-        return granules;
-    }
-
-    private static long sizeOf(List<KeyedBlock> granules) {
-        return granules.stream().mapToLong(granule -> granule.block().sizeBytes()).sum();
     }
 
     private void append(KeyedBlock granule, StreamedPart result) {

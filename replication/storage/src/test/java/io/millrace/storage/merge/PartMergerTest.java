@@ -8,6 +8,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
+import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.part.ContentHash;
 import io.millrace.storage.part.PartLayout;
@@ -154,6 +155,21 @@ class PartMergerTest {
         assertThat(merged.fact().name()).isEqualTo("all_0_" + (sourceCount - 1) + "_1");
         assertThat(merged.fact().sourceRanges()).containsExactly(new SourceRange("id", "topic", 0, 0, sourceCount));
         assertThat(progress.rowsRead()).isEqualTo(progress.rowsWritten()).isEqualTo(rows.rowCount());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 40})
+    void aPoolWritesTheSamePartAsOneInsert(int sourceCount) {
+        Block rows = manyRows();
+        Recipe recipe = Recipe.of(rows);
+        List<SortedRows> sources = insertCut(recipe, rows, sourceCount).stream().map(recipe::read).toList();
+        PartFact atOnce = insert(recipe, rows).fact();
+        try (ThreadPool pool = new ThreadPool("test", 4); Preparation preparation = store.begin("copy")) {
+            PartFact copy = new PartMerger(recipe, allowance, progress, () -> {})
+                    .writeNew(preparation, new PartSpec(RESULT, new UUID(1, 1), "all", recipe.layout(), 0, List.of()),
+                            sources, pool);
+            assertThat(copy.contentChecksum()).isEqualTo(atOnce.contentChecksum());
+        }
     }
 
     private static List<List<Object>> index(PartManifest manifest) {
