@@ -17,6 +17,7 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.AbstractLegacyRecordBatch;
+import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -302,22 +303,39 @@ final class BatchRun implements BatchSlice {
         leftRecords = count;
         baseTimestamp = current.baseTimestamp();
         appendTimestamp = current.timestampType() == TimestampType.LOG_APPEND_TIME ? current.maxTimestamp() : -1;
-        if (!current.isCompressed()) {
-            ByteBuffer buffer = records.buffer();
-            if (buffer.hasArray()) {
-                int begin = buffer.arrayOffset() + buffer.position() + at;
-                record.open(buffer.array(), begin + DefaultRecordBatch.RECORD_BATCH_OVERHEAD,
-                        begin + current.sizeInBytes());
+        if (openInPlace(current, at)) {
+            return;
+        }
+        if (current.isCompressed()) {
+            if (unpacked().unpack(current)) {
+                record.open(unpacked().bytes(), 0, unpacked().length());
                 return;
             }
-        } else if (unpacked().unpack(current)) {
-            record.open(unpacked().bytes(), 0, unpacked().length());
-            return;
-        } else {
             unpacked().admitRecords(current, count);
         }
         leftRecords = 0;
         foreign = current.streamingIterator(unpacked().windows());
+    }
+
+    /** False if it takes a stream of Kafka's library. */
+    private boolean openInPlace(DefaultRecordBatch current, int at) {
+        ByteBuffer buffer = records.buffer();
+        if (!buffer.hasArray()) {
+            return false;
+        }
+        int begin = buffer.arrayOffset() + buffer.position() + at;
+        int from = begin + DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
+        int end = begin + current.sizeInBytes();
+        if (!current.isCompressed()) {
+            record.open(buffer.array(), from, end);
+            return true;
+        }
+        boolean isUnpacked = current.compressionType() == CompressionType.LZ4
+                && unpacked().tryUnpackLz4(buffer.array(), from, end);
+        if (isUnpacked) {
+            record.open(unpacked().bytes(), 0, unpacked().length());
+        }
+        return isUnpacked;
     }
 
     /** The next record of the batch; none is ready if it lies before what is wanted. */

@@ -5,7 +5,11 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.function.LongConsumer;
+import net.jpountz.lz4.LZ4Exception;
+import net.jpountz.lz4.LZ4Factory;
+import net.jpountz.lz4.LZ4SafeDecompressor;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.record.internal.AbstractLegacyRecordBatch;
@@ -24,6 +28,10 @@ final class Unpacked {
     private static final int LEAST_BYTES = 1 << 16;
     /** What a giant batch has taken is not kept. */
     private static final int MAX_KEPT_BYTES = 8 << 20;
+
+    /** How producers begin a frame of LZ4: its blocks are independent, have no checksums, and unpack to at most 64 KiB. */
+    private static final byte[] USUAL_LZ4 = HexFormat.of().parseHex("04224d18604082");
+    private static final int LZ4_BLOCK_BYTES = 1 << 16;
 
     private final BufferSupplier windows = BufferSupplier.create();
     /** Called before this many bytes are allocated; throws if they are not available. */
@@ -79,6 +87,38 @@ final class Unpacked {
                 }
             }
         }
+    }
+
+    /**
+    * As {@link #unpack}, without the copy that Kafka's stream makes. False if the frame is unusual, damaged or larger than the memory that
+    * earlier batches have left; then ask that method.
+    */
+    boolean tryUnpackLz4(byte[] source, int from, int end) {
+        if (bytes.length > MAX_KEPT_BYTES || !Arrays.equals(source, from, Math.min(end, from + USUAL_LZ4.length),
+                USUAL_LZ4, 0, USUAL_LZ4.length)) {
+            return false;
+        }
+        length = 0;
+        for (int at = from + USUAL_LZ4.length; end - at >= Integer.BYTES;) {
+            int size = ByteUtils.readUnsignedIntLE(source, at); // negative for a block that is not compressed
+            at += Integer.BYTES;
+            if (size <= 0 || size > end - at) {
+                return size == 0;
+            }
+            try {
+                length += Lz4.DECOMPRESSOR.decompress(source, at, size, bytes, length,
+                        Math.min(LZ4_BLOCK_BYTES, bytes.length - length));
+            } catch (LZ4Exception _) {
+                return false; // the stream makes room, or tells what is wrong
+            }
+            at += size;
+        }
+        return false;
+    }
+
+    /** Loads its native library at the first batch that needs it. */
+    private static final class Lz4 {
+        static final LZ4SafeDecompressor DECOMPRESSOR = LZ4Factory.fastestInstance().safeDecompressor();
     }
 
     /** Looks at the lengths of the records before Kafka's library does, which allocates each unchecked. */

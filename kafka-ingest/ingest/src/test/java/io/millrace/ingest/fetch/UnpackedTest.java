@@ -8,7 +8,9 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.zip.GZIPOutputStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -47,5 +49,33 @@ final class UnpackedTest {
                 .isInstanceOf(RecordTooLargeException.class)
                 .hasMessageContaining("MILLRACE_HEAP");
         assertThat(asked).isEmpty();
+    }
+
+    @Test
+    void theShortcutForLz4GivesWhatKafkasStreamGivesOrDeclines() throws IOException {
+        Random random = new Random(1);
+        for (int round = 0; round < 300; round++) {
+            byte[] value = new byte[1000 + random.nextInt(200_000)];
+            random.ints(value.length / 20, 0, value.length).forEach(at -> value[at] = (byte) at);
+            MemoryRecords lz4 = MemoryRecords.withRecords(Compression.lz4().build(), new SimpleRecord(value));
+            DefaultRecordBatch batch = (DefaultRecordBatch) lz4.firstBatch();
+            assertThat(unpacked.unpack(batch)).isTrue(); // makes room
+            byte[] source = lz4.buffer().array();
+            int from = DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
+            assertThat(unpacked.tryUnpackLz4(source, from, random.nextInt(from, batch.sizeInBytes()))).isFalse();
+            boolean isDamaged = round % 2 == 1;
+            if (isDamaged) {
+                source[random.nextInt(from,
+                        random.nextBoolean() ? from + 11 : batch.sizeInBytes())] ^= (byte) (1 << random.nextInt(8));
+            }
+            Arrays.fill(unpacked.bytes(), (byte) 1);
+            if (unpacked.tryUnpackLz4(source, from, batch.sizeInBytes())) {
+                byte[] quick = Arrays.copyOf(unpacked.bytes(), unpacked.length());
+                assertThat(unpacked.unpack(batch)).isTrue();
+                assertThat(quick).isEqualTo(Arrays.copyOf(unpacked.bytes(), unpacked.length()));
+            } else {
+                assertThat(isDamaged).as("round %d", round).isTrue();
+            }
+        }
     }
 }
