@@ -1,9 +1,9 @@
 package io.millrace.formats.debezium;
 
+import io.millrace.values.calendar.CivilDate;
 import io.millrace.values.text.Integers;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
-import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 
@@ -28,8 +28,11 @@ final class IsoTimes {
         if (fraction == DecimalDigits.NONE) {
             return ticks(new String(b, from, end - from, StandardCharsets.ISO_8859_1), scale);
         }
-        long day = LocalDate.of(100 * pair(b, from) + pair(b, from + 2), pair(b, from + 5), pair(b, from + 8))
-                .toEpochDay();
+        int year = 100 * pair(b, from) + pair(b, from + 2);
+        if (!CivilDate.exists(year, pair(b, from + 5), pair(b, from + 8))) {
+            throw new DateTimeException("there is no such day");
+        }
+        long day = CivilDate.epochDay(year, pair(b, from + 5), pair(b, from + 8));
         int second = LocalTime.of(pair(b, from + 11), pair(b, from + 14), pair(b, from + 17)).toSecondOfDay();
         return ticks(day * DAY_SECONDS + second, fraction, scale);
     }
