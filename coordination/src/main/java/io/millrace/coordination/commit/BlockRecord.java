@@ -33,14 +33,19 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
     }
 
     /** @param check fails once the record has changed or is gone */
-    public record Witness(ZnodeOp check, boolean hasAllRows) {}
+    public record Witness(ZnodeOp check, boolean isWholeRepeat) {}
 
     /** Empty unless the table has had the block with this hash. */
     public static Optional<Witness> witness(Znodes znodes, TablePath table, BlockHash hash) {
         String path = path(table, hash);
         return znodes.read(path)
                 .map(znode -> new Witness(new ZnodeOp.Check(path, znode.version()),
-                        decode(znode.text(), path).dropped().isEmpty()));
+                        isWholeRepeat(decode(znode.text(), path).dropped())));
+    }
+
+    /** Whether a repeat of a block with these dropped table partitions stores nothing. */
+    public static boolean isWholeRepeat(List<String> dropped) {
+        return dropped.stream().allMatch(OF_FORMER_KEY::equals);
     }
 
     BlockRecord underAnotherKey() {

@@ -13,6 +13,7 @@ import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.ingest.source.TopicIds;
 import io.millrace.sql.function.Takes;
 import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.table.TableResolver;
@@ -66,19 +67,12 @@ record Comparison(JobServices shared, JobScene scene) {
         MergeTreeSource next = shared.mergeTree(shadow);
         List<Question> questions = scene.job().terms().compares() ? questions(table, shadow, next.meaning())
                 : List.of();
-        String where = unexpired(table, shared.node().clock().instant().plus(EXPIRY_MARGIN));
+        Instant until = shared.node().clock().instant().plus(EXPIRY_MARGIN);
         try (PartSnapshot all = old.replica().storage().snapshot();
                 PartSnapshot before = all.only(part -> isReplaced.test(part.fact()));
                 PartSnapshot after = next.replica().storage().snapshot()) {
-            Function<Boolean, List<Totals.Measure>> measuring = isFinal -> {
-                List<Double> ofTable = answers(questions, old.limitedTo(before), isFinal, where);
-                List<Double> ofShadow = answers(questions, next.limitedTo(after), isFinal, where);
-                return IntStream.range(0, questions.size())
-                        .mapToObj(i -> new Totals.Measure(questions.get(i).name(), questions.get(i).kind(),
-                                ofTable.get(i),
-                                ofShadow.get(i)))
-                        .toList();
-            };
+            Function<Boolean, List<Totals.Measure>> measuring = isFinal -> measures(questions, old.limitedTo(before),
+                    next.limitedTo(after), isFinal, unexpired(table, until, false));
             // Merges change a sum only if it overflows, and an earliest time only if they drop rows of zeros.
             boolean isOfSums = scene.job().kind() == Job.Kind.REPROCESS && !questions.contains(ROWS);
             List<Totals.Measure> quick = measuring.apply(!isOfSums);
@@ -89,10 +83,37 @@ record Comparison(JobServices shared, JobScene scene) {
                 return new Totals(table.uuid(), name, measures, List.of(), List.of());
             }
             Set<String> filled = partitionsOf(after);
-            return new Totals(table.uuid(), name, Stream.concat(measures.stream(), offsets(before)).toList(),
+            List<Totals.Measure> groups = measures(questions.isEmpty() ? List.of() : aboutGroups(table),
+                    old.limitedTo(before), next.limitedTo(after), true, unexpired(table, until, true));
+            return new Totals(table.uuid(), name,
+                    Stream.of(measures.stream(), groups.stream(), offsets(before)).flatMap(each -> each).toList(),
                     partitionsOf(before).stream().filter(partition -> !filled.contains(partition)).toList(),
                     List.copyOf(filled));
         }
+    }
+
+    private List<Totals.Measure> measures(List<Question> questions, MergeTreeSource table, MergeTreeSource shadow,
+            boolean isFinal, String where) {
+        List<Double> before = answers(questions, table, isFinal, where);
+        List<Double> after = answers(questions, shadow, isFinal, where);
+        return IntStream.range(0, questions.size())
+                .mapToObj(i -> new Totals.Measure(questions.get(i).name(), questions.get(i).kind(), before.get(i),
+                        after.get(i)))
+                .toList();
+    }
+
+    /** The source of rows that a TTL rolls up is the most likely to be gone. Only the coarsest groups outlast all rules. */
+    private static List<Question> aboutGroups(TableEntry table) {
+        return table.storage()
+                .ttl()
+                .stream()
+                .map(DdlStatement.TtlElement::groupBy)
+                .filter(keys -> !keys.isEmpty())
+                .min(Comparator.comparingInt(List::size))
+                .stream()
+                .map(keys -> new Question("the number of groups of its TTL", Totals.Kind.SUM,
+                        keys.stream().map(SqlText::format).collect(Collectors.joining(", ", "uniqExact(", ")"))))
+                .toList();
     }
 
     /** A replica answers no query of the new table until it has its parts. */
@@ -166,13 +187,12 @@ record Comparison(JobServices shared, JobScene scene) {
         return questions;
     }
 
-    /** REPROCESS also compares the rows that a TTL has rolled up, since their source is the most likely to be gone. */
-    private String unexpired(TableEntry table, Instant until) {
+    /** @param withGroups whether to keep the rows that a TTL only rolls up */
+    private static String unexpired(TableEntry table, Instant until, boolean withGroups) {
         String rules = table.storage()
                 .ttl()
                 .stream()
-                .filter(rule -> rule.destination() == null
-                        && (rule.groupBy().isEmpty() || scene.job().kind() == Job.Kind.REBUILD))
+                .filter(rule -> rule.destination() == null && (rule.groupBy().isEmpty() || !withGroups))
                 .map(rule -> "((" + SqlText.format(rule.expression()) + ") > toDateTime(" + until.getEpochSecond() + ")"
                         + (rule.where() == null ? "" : " OR NOT ifNull(" + SqlText.format(rule.where()) + ", 0)") + ")")
                 .collect(Collectors.joining(" AND "));

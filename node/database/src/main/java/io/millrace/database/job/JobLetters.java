@@ -20,8 +20,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Looks for dead letters whose rows a job would store, and their replay again. Any thread. */
-record JobLetters(JobServices shared, QualifiedName view, TableEntry source) {
+/**
+ * Looks for dead letters whose rows a job would store, and their replay again. Any thread.
+ *
+ * @param isRun whether the job runs the view of this full name, which is its own or one behind it
+ */
+record JobLetters(JobServices shared, QualifiedName view, TableEntry source, Predicate<String> isRun) {
     /** @throws UserException HAVE_DEPENDENT_OBJECTS (630) */
     void requireNone() {
         if (exist()) {
@@ -54,7 +58,8 @@ record JobLetters(JobServices shared, QualifiedName view, TableEntry source) {
             Stream.of(DeadLetterTables.LETTERS, DeadLetterTables.REPLAYS)
                     .map(catalog::require)
                     .forEach(shared.tables()::catchUp);
-            return anyWaits("has(view_path, " + SqlText.string(view.toString()) + ")", _ -> true)
+            return anyWaits("has(view_path, " + SqlText.string(view.toString()) + ")",
+                    letter -> isRun.test(letter.viewPath().getLast()))
                     || (source.kind() == TableKind.KAFKA && anyCanBeParsedNow());
         } catch (RetriableException e) {
             throw JobServices.notRun(e);

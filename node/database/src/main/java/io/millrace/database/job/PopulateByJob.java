@@ -120,7 +120,7 @@ record PopulateByJob(JobServices shared, LoggedDdl logged, Consumer<UUID> join,
                 Optional.empty());
         QualifiedName first = ((Job.Populate) job.subject().work()).replaces().isEmpty() ? name
                 : QualifiedName.of(job.subject().database(), "_tmp_replace_" + id);
-        JobLetters letters = new JobLetters(shared, name, proposal.source());
+        JobLetters letters = new JobLetters(shared, name, proposal.source(), _ -> true);
         shared.reach(JobFailpoints.BEFORE_START);
         logged.runAs(named(written, name, id, true),
                 view -> named((DdlStatement.CreateMaterializedView) view, first, id, true),

@@ -110,7 +110,14 @@ record ShadowStatements(JobServices shared, LoggedDdl logged,
                                     + QuerySettings.COMPARE_BEFORE_SWAP + " = 0");
                 });
         shared.tables().inserts().planner(catalog).checkRights(view);
-        new JobLetters(shared, view.name(), proposal.source()).requireNone();
+        Set<String> used = proposal.shadows()
+                .orElseThrow()
+                .uses()
+                .stream()
+                .flatMap(each -> catalog.byUuid(each).stream())
+                .map(table -> table.name().toString())
+                .collect(Collectors.toSet());
+        new JobLetters(shared, view.name(), proposal.source(), used::contains).requireNone();
         return proposal;
     }
 

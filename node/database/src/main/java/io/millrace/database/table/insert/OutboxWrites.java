@@ -1,5 +1,6 @@
 package io.millrace.database.table.insert;
 
+import io.millrace.coordination.commit.BlockRecord;
 import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.database.table.outbox.Outbox;
@@ -72,6 +73,6 @@ final class OutboxWrites {
 
     private static boolean isDuplicate(Map<String, TargetResult> results, String viewPath) {
         return results.get(viewPath) instanceof TargetResult.AlreadyThere there
-                && there.droppedPartitions().isEmpty();
+                && BlockRecord.isWholeRepeat(there.droppedPartitions());
     }
 }

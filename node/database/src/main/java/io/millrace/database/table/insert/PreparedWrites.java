@@ -1,6 +1,7 @@
 package io.millrace.database.table.insert;
 
 import io.millrace.catalog.definition.KafkaKeyTables;
+import io.millrace.coordination.commit.BlockRecord;
 import io.millrace.coordination.commit.CommitGuard;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.GatheredHashes;
@@ -298,7 +299,8 @@ final class PreparedWrites implements PreparedInsert {
         Map<String, Set<String>> dropped = new TreeMap<>();
         if (!spread.isEmpty()) {
             parts.resultsByViewPath(outcome).forEach((viewPath, result) -> {
-                if (result instanceof TargetResult.AlreadyThere there) {
+                if (result instanceof TargetResult.AlreadyThere there
+                        && !BlockRecord.isWholeRepeat(there.droppedPartitions())) {
                     there.droppedPartitions()
                             .forEach(partition -> dropped.computeIfAbsent(partition, _ -> new HashSet<>())
                                     .add(viewPath));

@@ -45,11 +45,11 @@ record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<B
                         .findFirst()
                         .map(this::witnessesOf)
                         .orElse(List.of());
-        if (!earlier.stream().allMatch(BlockRecord.Witness::hasAllRows)) {
+        if (!earlier.stream().allMatch(BlockRecord.Witness::isWholeRepeat)) {
             plan.views().forEach(view -> view.former().ifPresent(FormerTable::missRepeat));
         }
         Optional<ZnodeOp> witness = earlier.stream()
-                .filter(BlockRecord.Witness::hasAllRows)
+                .filter(BlockRecord.Witness::isWholeRepeat)
                 .map(BlockRecord.Witness::check)
                 .findFirst();
         witness.ifPresent(check -> routed

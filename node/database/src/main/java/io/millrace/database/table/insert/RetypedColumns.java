@@ -16,17 +16,17 @@ import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.tuple.TupleType;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Finds values that the types of a table's shadow would change. Immutable; any thread. */
 public final class RetypedColumns {
-    private static final Pattern INTEGER = Pattern.compile("Nullable\\(U?Int\\d+\\)|U?Int\\d+");
-
     private final Supplier<QueryContext> contexts;
     private final List<Retyped> columns;
 
@@ -40,23 +40,42 @@ public final class RetypedColumns {
             DataType old = table.column(column.name()).orElseThrow().type();
             Expression value = Expression.Identifier.of(column.name());
             Expression next = SmallRows.cast(value, column.type());
-            Expression isChanged = call("or", call("less", call("isNull", value), call("isNull", next)),
-                    differs(value, old, next, column.type()));
             return new Retyped(column.name(), column.type(), next,
-                    CompiledExpressions.compile(List.of(call("ifNull", isChanged, Literal.IntegerLiteral.of(0))),
+                    CompiledExpressions.compile(List.of(differs(value, old, next, column.type())),
                             List.of(NumberType.UINT64), stored, contexts));
         }).toList();
     }
 
-    /** Between integers a value can wrap around, and back again. The test against itself leaves out NaN. */
+    /** Never NULL. */
     private static Expression differs(Expression value, DataType from, Expression next, DataType to) {
-        if (Takes.INTEGER.test(TypeTraits.plain(from)) && Takes.INTEGER.test(TypeTraits.plain(to))) {
-            return call("notEquals", next, value);
+        if (from instanceof ArrayType before && to instanceof ArrayType after) {
+            Expression each = differs(Expression.Identifier.of("a"), before.element(), Expression.Identifier.of("b"),
+                    after.element());
+            return call("arrayExists", new Expression.Lambda(List.of("a", "b"), each), value, next);
         }
-        if (INTEGER.matcher(from.text()).replaceAll("").equals(INTEGER.matcher(to.text()).replaceAll(""))) {
-            return call("notEquals", call("toString", next), call("toString", value)); // integers in arrays, tuples or maps
+        if (from instanceof MapType before && to instanceof MapType after) {
+            return call("or",
+                    differs(call("mapKeys", value), new ArrayType(before.key()), call("mapKeys", next),
+                            new ArrayType(after.key())),
+                    differs(call("mapValues", value), new ArrayType(before.value()), call("mapValues", next),
+                            new ArrayType(after.value())));
         }
-        return call("and", call("notEquals", SmallRows.cast(next, from), value), call("equals", value, value));
+        if (from instanceof TupleType before && to instanceof TupleType after && before.names().equals(after.names())) {
+            return IntStream.range(0, Math.min(before.elements().size(), after.elements().size()))
+                    .mapToObj(i -> differs(elementOf(value, i), before.elements().get(i), elementOf(next, i),
+                            after.elements().get(i)))
+                    .reduce(Literal.IntegerLiteral.of(0), (left, right) -> call("or", left, right));
+        }
+        // Between integers a value can wrap around, and back again. The test against itself leaves out NaN.
+        boolean areIntegers = Takes.INTEGER.test(TypeTraits.plain(from)) && Takes.INTEGER.test(TypeTraits.plain(to));
+        return call("ifNull",
+                call("and", call("notEquals", areIntegers ? next : SmallRows.cast(next, from), value),
+                        call("equals", value, value)),
+                call("notEquals", call("isNull", value), call("isNull", next)));
+    }
+
+    private static Expression elementOf(Expression tuple, int index) {
+        return call("tupleElement", tuple, Literal.IntegerLiteral.of(index + 1));
     }
 
     /** @throws UserException INCORRECT_DATA (117) with the first such value, or the error of a cast */

@@ -296,10 +296,10 @@ public final class TableWriter implements InsertWriter {
                 .toList();
         if (dropped.contains(BlockRecord.OF_FORMER_KEY)) {
             warnOfDroppedRows(
-                    "They are not inserted again, because REBUILD has changed the partition key. Insert them without the others.");
+                    "They are not inserted again, because REBUILD has changed the partition key. If they are still missing, insert them without the others.");
         }
         // RepeatedBlocks cannot tell whether the job has read the dropped rows.
-        if (!dropped.isEmpty() && outcome instanceof CommitOutcome.Committed && plan.hasFilledView()) {
+        if (!BlockRecord.isWholeRepeat(dropped) && outcome instanceof CommitOutcome.Committed && plan.hasFilledView()) {
             warnOfDroppedRows(
                     "A view that POPULATE has filled has got all of it again. REPROCESS VIEW mends that view.");
         }
@@ -319,7 +319,7 @@ public final class TableWriter implements InsertWriter {
     private static boolean isRepeat(CommitOutcome outcome, boolean staysDropped) {
         List<? extends TargetResult> targets = outcome.targets();
         return !targets.isEmpty() && targets.getFirst() instanceof TargetResult.AlreadyThere first
-                && (staysDropped || first.droppedPartitions().isEmpty());
+                && (staysDropped || BlockRecord.isWholeRepeat(first.droppedPartitions()));
     }
 
     /**

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** REBUILD TABLE on two shards. {@code JobCellsIT} kills its nodes. */
 final class RebuildTableIT {
@@ -286,17 +288,21 @@ final class RebuildTableIT {
         assertThat(one().ask("user=ann", "REBUILD TABLE guarded ROLLBACK")).contains("Code: 497");
     }
 
-    @Test
-    void aValueThatWouldBecomeNullOrWrapInsideAnArrayIsRefused() throws Exception {
-        one().run("CREATE TABLE odd (s Nullable(String), a Array(Int32)) ENGINE = MergeTree ORDER BY tuple()",
-                "INSERT INTO odd VALUES (NULL, []), ('7', [1]), ('n/a', [-1])");
-        assertThat(one().ask("REBUILD TABLE odd MODIFY COLUMN s Nullable(Int64)")).contains("Code: 117",
-                "n/a, which would become NULL");
-        assertThat(one().ask("REBUILD TABLE odd MODIFY COLUMN a Array(UInt32)")).contains("Code: 117",
-                "[-1], which would become [4294967295]");
-        one().run("DELETE FROM odd WHERE s = 'n/a'",
-                "REBUILD TABLE odd MODIFY COLUMN s Nullable(Int64), MODIFY COLUMN a Array(UInt32)");
-        assertThat(one().ask("SELECT * FROM odd ORDER BY a")).isEqualTo("\\N\t[]\n7\t[1]");
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            Nullable(String)              | Nullable(Int64)                     | NULL        | 'n/a'
+            Array(Array(Int32))           | Array(Array(UInt32))                | [[], [1]]   | [[1], [-1]]
+            Map(String, Int32)            | Map(LowCardinality(String), UInt32) | {'a': 1}    | {'a': -1}
+            Tuple(Nullable(String), Int8) | Tuple(Nullable(Int64), Int8)        | ('7', 1)    | ('n/a', 1)
+            """)
+    void aValueThatWouldBecomeNullOrChangeInsideAnotherIsRefused(String from, String to, String good, String bad)
+            throws Exception {
+        one().run("DROP TABLE IF EXISTS odd",
+                "CREATE TABLE odd (n UInt8, a " + from + ") ENGINE = MergeTree PARTITION BY n ORDER BY n",
+                "INSERT INTO odd VALUES (0, " + good + "), (1, " + bad + ")");
+        String rebuild = "REBUILD TABLE odd MODIFY COLUMN a " + to;
+        assertThat(one().ask(rebuild)).contains("Code: 117", "which would become");
+        one().run("ALTER TABLE odd DROP PARTITION 1", rebuild);
     }
 
     @Test
@@ -325,6 +331,8 @@ final class RebuildTableIT {
         assertThat(one().send("", insert).headers().allValues("X-Millrace-Notice")).singleElement()
                 .asString()
                 .contains("are not inserted again");
+        assertThat(one().ask("SELECT p FROM regrouped")).isEqualTo("2");
+        one().run("REBUILD TABLE regrouped ROLLBACK");
         assertThat(one().ask("SELECT p FROM regrouped")).isEqualTo("2");
     }
 

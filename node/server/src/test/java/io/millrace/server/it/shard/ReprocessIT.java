@@ -274,7 +274,7 @@ final class ReprocessIT {
                 "CREATE MATERIALIZED VIEW rolled ENGINE = MergeTree ORDER BY day TTL day + INTERVAL 1 DAY GROUP BY day SET n = sum(n) AS SELECT * FROM detail",
                 "INSERT INTO detail" + ROWS, "DELETE FROM detail WHERE n = 1");
         assertThat(one().ask("REPROCESS VIEW rolled PARTITION ALL")).contains("Code: 117",
-                "the number of rows is 3, and would be 2");
+                "the number of groups of its TTL is 3, and would be 2");
     }
 
     @Test
