@@ -60,6 +60,11 @@ final class PooledMerge implements SortedRows {
 
     private void step() {
         long unwrittenBytes = unwritten.stream().mapToLong(granule -> granule.block().sizeBytes()).sum();
+        long neededBytes = unwrittenBytes + 3 * Math.max(STEP_BYTES, unwrittenBytes); // the copies, and what two stages keep of the sources
+        if (unwritten.isEmpty() || 2 * neededBytes > allowance.freeBytes()) {
+            stepAlone();
+            return;
+        }
         int blockCount = Math.clamp(STEP_BYTES * unwritten.size() / (unwrittenBytes + 1), 1, MOST_BLOCKS);
         KeyedBlock[] copies = new KeyedBlock[ordered.size()];
         List<Runnable> tasks = new ArrayList<>(
@@ -71,10 +76,19 @@ final class PooledMerge implements SortedRows {
         }
         ordered.clear();
         try (Allowance stages = allowance.forTask()) {
-            stages.hold(unwrittenBytes + 3 * STEP_BYTES); // the copies, and the blocks that two stages keep of the sources
+            stages.hold(neededBytes);
             pool.forEach(tasks, Runnable::run);
         }
         Collections.addAll(copied, copies);
+    }
+
+    /** With the memory of a plain merge, while the size of granules is unknown or too large. */
+    private void stepAlone() {
+        flush();
+        order(1);
+        if (!ordered.isEmpty()) {
+            copied.add(ordered.removeFirst().get());
+        }
     }
 
     private void order(int blockCount) {
