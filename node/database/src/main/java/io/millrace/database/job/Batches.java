@@ -3,6 +3,7 @@ package io.millrace.database.job;
 import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.failure.RequestTooLargeException;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.table.JobMarks;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.table.InsertPlans;
@@ -43,10 +44,14 @@ final class Batches {
     private static final long MOST_SPARED_BYTES = 4L << 30;
     /** The last round, during which ingestion waits, is about as long as the one before. */
     private static final Duration SHORT_ROUND = Duration.ofMillis(500);
+    /** Where every commit is slow, no round is that short. So the limit follows the number of late rounds, and stays well within a freeze. */
+    private static final Duration GAIN_OF_LATE_ROUND = Duration.ofMillis(75);
+    private static final Duration LONGEST_SHORT_ROUND = JobMarks.LONGEST_FREEZE.dividedBy(2);
 
     private final JobServices shared;
     /** Until when the present round counts as short. One that another node has begun does not. */
     private Deadline shortUntil;
+    private long lateRoundCount;
     /** When the limit of the rate allows the next batch. */
     private Deadline nextBatch;
     /** Halved whenever a batch is too large for the memory or for one transaction, and then raised slowly. */
@@ -82,7 +87,9 @@ final class Batches {
     }
 
     void beginRound() {
-        shortUntil = shared.deadline(SHORT_ROUND);
+        lateRoundCount += isRoundShort() ? 0 : 1;
+        shortUntil = shared.deadline(Duration.ofMillis(Math.clamp(lateRoundCount * GAIN_OF_LATE_ROUND.toMillis(),
+                SHORT_ROUND.toMillis(), LONGEST_SHORT_ROUND.toMillis())));
     }
 
     boolean isRoundShort() {

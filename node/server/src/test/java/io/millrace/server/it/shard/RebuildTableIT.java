@@ -46,7 +46,7 @@ final class RebuildTableIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = ShardedCluster.of(dir, "", 2, 1);
+        cluster = ShardedCluster.of(dir, "test: {failpoints: true}\n", 2, 1);
     }
 
     @AfterAll
@@ -303,6 +303,20 @@ final class RebuildTableIT {
         String rebuild = "REBUILD TABLE odd MODIFY COLUMN a " + to;
         assertThat(one().ask(rebuild)).contains("Code: 117", "which would become");
         one().run("ALTER TABLE odd DROP PARTITION 1", rebuild);
+    }
+
+    @Test
+    void aJobEndsUnderInsertsAlthoughEachOfItsCommitsIsSlow() throws Exception {
+        one().run("CREATE TABLE far " + Traffic.COLUMNS + " ENGINE = MergeTree ORDER BY key");
+        assertThat(cluster.admin("s2r1", "failpoint", "arm", "job.3.before=pause:550@every").exitCode()).isZero();
+        try (Traffic traffic = new Traffic(List.of(two()), "far", "far")) {
+            two().await("SELECT count() > 0 FROM far", "1");
+            two().run("REBUILD TABLE far ORDER BY step SETTINGS wait_for_job = 0");
+            two().await(job("status", "far"), "done");
+            two().await("SELECT count() FROM far", Long.toString(6 * traffic.finish().getFirst()));
+        } finally {
+            assertThat(cluster.admin("s2r1", "failpoint", "disarm", "job.3.before").exitCode()).isZero();
+        }
     }
 
     @Test
