@@ -36,7 +36,8 @@ public record Hindrance(String text, boolean isLasting) {
         return switch (partition.phase()) {
             case BROKEN_MESSAGE -> new Hindrance("is blocked by a broken message at" + place, !skipsBroken);
             case OFFSET_LOST -> new Hindrance("misses" + place, true);
-            case DECODER_UNAVAILABLE -> new Hindrance("waits for the schema of the message at" + place, false);
+            case DECODER_UNAVAILABLE ->
+                new Hindrance("waits for a schema, or for a change or question in system.mirrors, at" + place, false);
             case ACQUIRING, FENCED, OFFSET_GAP, WAITING_FOR_SHARD, UNOWNED ->
                 new Hindrance("does not read partition " + partition.topicPartition() + " yet", false);
             case RUNNING -> state == ConsumerState.STALLED ? new Hindrance("is stalled at" + place, true)

@@ -43,6 +43,7 @@ record MirrorArrival(String status, int topicCount, NodeSession node, PrintStrea
                     throw new ClientFailure(
                             "The database is created, but has no table yet. See SELECT * FROM " + status);
                 }
+                progress.println("Tables that the connector has not reached yet will appear by themselves.");
                 return;
             }
             Thread.sleep(PAUSE);

@@ -231,8 +231,10 @@ public record MirrorProposer(PipelineRequest request) {
                 "A first query to try."));
         lines.add(Proposal.Line.note("truncate", "",
                 "The connector sends a TRUNCATE only with skipped.operations = none."));
+        lines.add(Proposal.Line.note("partitions", "",
+                "A partitioned table of PostgreSQL gets its changes only if the publication has publish_via_partition_root, and then its partitions get none."));
         lines.add(Proposal.Line.note("no_schema", "",
-                "In JSON without schemas, decimals and bytes stay Base64 texts, and dates and times stay numbers."));
+                "If the messages are JSON without schemas, decimals and bytes stay Base64 texts, and dates and times stay numbers."));
         return new Proposal(lines);
     }
 
