@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Queries one node after the other, on its own thread. An answer may be an error while a fault lasts. But it must never have a row twice,
@@ -27,7 +28,7 @@ final class Dashboards implements AutoCloseable {
     /** The offsets below which all messages are stored. */
     record Floor(List<Long> changes, List<Long> clicks) {}
 
-    private final List<Node> nodes;
+    private final Supplier<List<Node>> nodes;
     private final ChangeHistory history;
     private final Consumer<String> violations;
     private final AtomicLong answerCount = new AtomicLong();
@@ -35,7 +36,7 @@ final class Dashboards implements AutoCloseable {
     private final Thread thread;
     private volatile Floor floor;
 
-    Dashboards(List<Node> nodes, ChangeHistory history, Floor floor, Consumer<String> violations) {
+    Dashboards(Supplier<List<Node>> nodes, ChangeHistory history, Floor floor, Consumer<String> violations) {
         this.nodes = nodes;
         this.history = history;
         this.floor = floor;
@@ -59,7 +60,7 @@ final class Dashboards implements AutoCloseable {
     private void run() {
         try {
             for (int turn = 0; true; turn++) {
-                Node node = nodes.get(turn % nodes.size());
+                Node node = nodes.get().get(turn % nodes.get().size());
                 if (node.process().isAlive() && !node.process().isSuspended()) {
                     tryToRead(node);
                 }

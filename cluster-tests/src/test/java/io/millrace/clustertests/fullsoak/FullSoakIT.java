@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.clustertests.cell.RecordFile;
 import io.millrace.clustertests.fault.Weather;
-import io.millrace.clustertests.oracle.ChangeProducer;
 import io.millrace.clustertests.oracle.LakeReader;
-import io.millrace.clustertests.oracle.Topics;
-import io.millrace.clustertests.process.Await;
 import io.millrace.clustertests.process.Cluster;
 import io.millrace.clustertests.process.ClusterFixture;
 import io.millrace.clustertests.process.Node;
@@ -37,7 +34,7 @@ final class FullSoakIT {
     private static final Duration RESPITE = Duration.ofSeconds(6);
 
     @RegisterExtension
-    static final ClusterFixture FIXTURE = ClusterFixture.laidOut(Site.spec());
+    static final ClusterFixture FIXTURE = ClusterFixture.laidOut(Site.spec("full-soak"));
 
     private final Random random = new Random(SEED);
     private final List<String> violations = new CopyOnWriteArrayList<>();
@@ -53,6 +50,7 @@ final class FullSoakIT {
         try (SeaweedFs s3 = new SeaweedFs(store);
                 Site site = new Site(FIXTURE.cluster(), s3);
                 Load load = new Load(site, SEED, violations::add)) {
+            load.addMirrorAndRepeats(SEED);
             Inspection inspection = new Inspection(site, load, lake);
             try {
                 soak(site, load, inspection);
@@ -77,7 +75,7 @@ final class FullSoakIT {
         load.pauseStreams();
         load.clerk().pause();
         inspection.compareTables();
-        try (Dashboards dashboards = new Dashboards(site.nodes(), load.history(), load.ends(), violations::add)) {
+        try (Dashboards dashboards = new Dashboards(site::nodes, load.history(), load.ends(), violations::add)) {
             for (int phase = 0; phase == 0 || System.nanoTime() < endNs; phase++) {
                 long answersBefore = dashboards.answerCount();
                 load.resumeStreams();
@@ -162,24 +160,16 @@ final class FullSoakIT {
         say("all equal; " + Ceilings.check(site));
     }
 
-    /** The streams run during the backup and after it. Kafka forgets what came before, so those rows can only come from the backup. */
+    /** The streams run during the backup and after it. */
     private void restore(Site site, Load load, Inspection inspection) throws Exception {
         Dashboards.Floor stored = load.ends();
         load.resumeStreams();
-        String made = "SELECT name FROM system.backups WHERE status = 'BACKUP_CREATED' AND start_time > toDateTime("
-                + site.sql().value("SELECT toUnixTimestamp(now()) + 5") + ") ORDER BY start_time LIMIT 1 FORMAT TSVRaw";
-        Await.until("the schedule makes a backup", Site.TIMEOUT, () -> !site.sql().run(made).isEmpty());
-        String backup = site.sql().run(made).strip();
+        String backup = site.awaitScheduledBackup();
         say("restoring " + backup + " into an empty cluster");
         load.source().changeRows(2);
         site.replaceCluster();
         load.pauseStreams();
-        Topics.deleteBelow(site.cluster().bootstrap(), ChangeProducer.TOPIC, stored.changes());
-        Topics.deleteBelow(site.cluster().bootstrap(), Clicks.TOPIC, stored.clicks());
-        // The lake and the outgoing topic keep what came after the backup, and get it again.
-        site.sql()
-                .run("RESTORE ALL FROM " + backup + " SETTINGS allow_duplicates = 1, password = '"
-                        + Site.BACKUP_PASSWORD + "'");
+        site.restore(backup, stored);
         inspection.compareTables();
     }
 

@@ -34,20 +34,31 @@ final class Inspection {
 
     /** As each node shows them. */
     void compareTables() throws IOException, InterruptedException {
+        compareStreams();
+        for (Node node : site.nodes()) {
+            SqlClient sql = node.sql(Shop.NAME);
+            await(node + " has each INSERT and mutation once", () -> load.clerk().judge(sql));
+            if (load.hasRunJobs()) {
+                await(node + " has each change once in the populated view", () -> ShopJobs.judge(sql));
+            }
+            if (load.hasMirrorAndRepeats()) {
+                load.source().awaitEqual(node.sql(), "on " + node);
+                comparedRowCount += load.repeats().compare(node.sql());
+            }
+        }
+    }
+
+    /** Only the changes, the clicks and the rights on them. */
+    void compareStreams() throws InterruptedException {
         for (Node node : site.nodes()) {
             SqlClient sql = node.sql(Shop.NAME);
             await(node + " has each change once", () -> Shop.judgeStream(sql, load.history()));
-            await(node + " has each INSERT and mutation once", () -> load.clerk().judge(sql));
             await(node + " has each click once", () -> {
                 sql.run("SYSTEM DROP FILESYSTEM CACHE");
                 return Clicks.judge(sql, load.registry(), load.mutationCount());
             });
             await(node + " keeps the rights", () -> Team.judge(node, load.registry()));
-            if (load.hasRunJobs()) {
-                await(node + " has each change once in the populated view", () -> ShopJobs.judge(sql));
-            }
-            load.source().awaitEqual(node.sql(), "on " + node);
-            comparedRowCount += load.messageCount() + load.repeats().compare(node.sql());
+            comparedRowCount += load.messageCount();
         }
     }
 

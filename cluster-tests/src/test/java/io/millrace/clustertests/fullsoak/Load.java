@@ -13,6 +13,7 @@ import io.millrace.clustertests.shard.RepeatStream;
 import io.millrace.clustertests.sql.SqlClient;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -30,8 +31,8 @@ final class Load implements AutoCloseable {
     private final ChangeProducer changes;
     private final RecordingProducer clicks;
     private final Clerk clerk;
-    private final RepeatStream repeats;
-    private final RandomSource source;
+    private Optional<RepeatStream> repeats = Optional.empty();
+    private Optional<RandomSource> source = Optional.empty();
     private int mutationCount;
     private int jobTurn;
 
@@ -46,15 +47,23 @@ final class Load implements AutoCloseable {
         Shop.create(owner());
         owner().run("ALTER TABLE changes RESET SETTING kafka_flush_interval_ms");
         Clicks.create(owner());
-        source = new RandomSource(site.cluster(), MIRROR, new Random(seed));
-        owner().run("CREATE DATABASE " + MIRROR + " ENGINE = Debezium('{broker}', '" + source.topics() + "')");
-        repeats = new RepeatStream(bootstrap, site.sql(), REPEATS_PER_SECOND, seed);
         changes = new ChangeProducer(bootstrap, history, seed, violations);
         clicks = new RecordingProducer(bootstrap, Clicks.TOPIC, registry, new Random(seed), Long.MAX_VALUE,
                 CLICKS_PER_SECOND, Clicks::field);
         clicks.allow(Long.MAX_VALUE);
         clicks.start();
         clerk = new Clerk(site.nodes(), CLERK_REST);
+    }
+
+    /** These need format level 8. */
+    void addMirrorAndRepeats(long seed) throws Exception {
+        source = Optional.of(new RandomSource(site.cluster(), MIRROR, new Random(seed)));
+        owner().run("CREATE DATABASE " + MIRROR + " ENGINE = Debezium('{broker}', '" + source().topics() + "')");
+        repeats = Optional.of(new RepeatStream(site.cluster().bootstrap(), site.sql(), REPEATS_PER_SECOND, seed));
+    }
+
+    boolean hasMirrorAndRepeats() {
+        return repeats.isPresent();
     }
 
     private SqlClient owner() {
@@ -74,11 +83,11 @@ final class Load implements AutoCloseable {
     }
 
     RepeatStream repeats() {
-        return repeats;
+        return repeats.orElseThrow();
     }
 
     RandomSource source() {
-        return source;
+        return source.orElseThrow();
     }
 
     int mutationCount() {
@@ -119,21 +128,25 @@ final class Load implements AutoCloseable {
     /** Returns when the broker has all that is in the records. */
     void pauseStreams() throws InterruptedException {
         changes.pause();
-        repeats.pause();
+        if (hasMirrorAndRepeats()) {
+            repeats().pause();
+        }
         clicks.quiesce(Site.TIMEOUT);
         clicks.check();
     }
 
     void resumeStreams() {
         changes.resume();
-        repeats.resume();
+        repeats.ifPresent(RepeatStream::resume);
         clicks.resume();
     }
 
     @Override
     public void close() throws InterruptedException {
         clerk.close();
-        repeats.close();
+        if (hasMirrorAndRepeats()) {
+            repeats().close();
+        }
         clicks.close();
         changes.close();
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.clustertests.fault.NodeNetwork;
 import io.millrace.clustertests.fault.S3Proxy;
+import io.millrace.clustertests.oracle.ChangeProducer;
+import io.millrace.clustertests.oracle.Topics;
 import io.millrace.clustertests.process.Await;
 import io.millrace.clustertests.process.ChildProcess;
 import io.millrace.clustertests.process.Cluster;
@@ -42,7 +44,7 @@ final class Site implements AutoCloseable {
     private final Cluster cluster;
     private final SeaweedFs s3;
     private final Path keys;
-    private final Map<Node, S3Proxy> proxies = new LinkedHashMap<>();
+    private final Map<String, S3Proxy> proxies = new LinkedHashMap<>();
 
     /** @param cluster of {@link #spec}, not started */
     Site(Cluster cluster, SeaweedFs s3) throws Exception {
@@ -55,7 +57,7 @@ final class Site implements AutoCloseable {
         for (Node node : nodes()) {
             openssl("req -x509 -days 30 -subj /CN=%1$s -keyout %1$s.key -out %1$s.crt -CA authority.crt -CAkey authority.key"
                     .formatted(node) + " -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE");
-            proxies.put(node, new S3Proxy(s3.port()));
+            proxies.put(node.name(), new S3Proxy(s3.port()));
             String shard = shards().getFirst().contains(node) ? "01" : SECOND_SHARD;
             configure(node, yaml -> yaml.replace("http_port:", "https_port:")
                     .replace("shard: \"01\"", "shard: \"" + shard + "\"")
@@ -67,8 +69,8 @@ final class Site implements AutoCloseable {
     }
 
     /** The logs and the deduplication windows are short, so that they are full long before the end. */
-    static Cluster.Spec spec() {
-        return new Cluster.Spec("full-soak", 2 * REPLICAS, 8_000, 8_000, new Cluster.Faulty(true, 3, 0,
+    static Cluster.Spec spec(String name) {
+        return new Cluster.Spec(name, 2 * REPLICAS, 8_000, 8_000, new Cluster.Faulty(true, 3, 0,
                 "test: {kept_entries: " + KEPT_ENTRIES + ", max_hashes: " + KEPT_HASHES + "}\n"));
     }
 
@@ -137,7 +139,7 @@ final class Site implements AutoCloseable {
     }
 
     S3Proxy proxy(Node node) {
-        return proxies.get(node);
+        return proxies.get(node.name());
     }
 
     /** The administrator at the first node. */
@@ -159,6 +161,23 @@ final class Site implements AutoCloseable {
             Await.until(node + " knows all nodes", TIMEOUT,
                     () -> node.sql().number("SELECT count() FROM system.clusters") == nodes().size());
         }
+    }
+
+    /** Waits for one that begins from now on, and returns its place. */
+    String awaitScheduledBackup() throws IOException, InterruptedException {
+        String made = "SELECT name FROM system.backups WHERE status = 'BACKUP_CREATED' AND start_time > toDateTime("
+                + sql().value("SELECT toUnixTimestamp(now()) + 5") + ") ORDER BY start_time LIMIT 1 FORMAT TSVRaw";
+        Await.until("the schedule makes a backup", TIMEOUT, () -> !sql().run(made).isEmpty());
+        return sql().run(made).strip();
+    }
+
+    /** Kafka forgets the messages below {@code saved}, so their rows can only come from the backup. */
+    void restore(String backup, Dashboards.Floor saved) throws Exception {
+        Topics.deleteBelow(cluster.bootstrap(), ChangeProducer.TOPIC, saved.changes());
+        Topics.deleteBelow(cluster.bootstrap(), Clicks.TOPIC, saved.clicks());
+        // The lake and the outgoing topic keep what came after the backup, and get it again.
+        sql().run(
+                "RESTORE ALL FROM " + backup + " SETTINGS allow_duplicates = 1, password = '" + BACKUP_PASSWORD + "'");
     }
 
     /** Everything runs and passes again. */

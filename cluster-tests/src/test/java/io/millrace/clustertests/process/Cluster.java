@@ -13,6 +13,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.apache.zookeeper.ZooKeeper;
 
@@ -38,7 +39,7 @@ public final class Cluster {
     private final int brokerPort;
     private final List<ChildProcess> zooKeepers = new ArrayList<>();
     private final ChildProcess broker;
-    private final List<Node> nodes = new ArrayList<>();
+    private final List<Node> nodes = new CopyOnWriteArrayList<>();
     private final List<Node> spares = new ArrayList<>();
     private final Proxies proxies;
     private final List<ChildProcess> tools = new ArrayList<>();
