@@ -14,6 +14,7 @@ import io.millrace.jmh.measure.NodeOptions;
 import io.millrace.jmh.measure.NodeSql;
 import io.millrace.jmh.measure.Numbers;
 import io.millrace.jmh.measure.Scratch;
+import io.millrace.jmh.measure.Spread;
 import io.millrace.jmh.measure.Teardown;
 import io.millrace.jmh.measure.Verdicts;
 import io.millrace.jmh.measure.Wait;
@@ -21,10 +22,12 @@ import io.millrace.jmh.workload.Workload;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -123,8 +126,11 @@ public final class MirrorCost {
         send("orders", count / 2, 'c', number -> number, () -> "note " + random.nextInt(1000));
         var _ = read("orders", count / 2);
         send("orders", count, 'c', number -> count / 2 + number, () -> "note " + random.nextInt(1000));
-        double rate = read("orders", count);
+        // A pass takes seconds and ClickHouse takes minutes, in which the speed of a virtual machine drifts.
+        List<Double> rates = new ArrayList<>(List.of(read("orders", count), readAgain("orders")));
         double otherRate = readWithClickHouse(clickHouse, 1 + count / 2 + count);
+        rates.addAll(List.of(readAgain("orders"), readAgain("orders")));
+        double rate = Spread.of(rates).median();
         verdicts.add("rows for each CPU second", (long) rate);
         verdicts.add("the same of ClickHouse", (long) otherRate);
         verdicts.atLeast("the one by the other", rate / otherRate, 10);
@@ -165,6 +171,18 @@ public final class MirrorCost {
         sentByTopic.merge(topic, count, Long::sum);
         producer.flush();
         failure.throwIfAny(bootstrap);
+    }
+
+    /** From the start of the topic, into an empty table. */
+    private double readAgain(String topic) throws IOException, InterruptedException {
+        sql.run("TRUNCATE TABLE " + topic);
+        sql.run("SYSTEM SEEK " + topic + "_queue TO EARLIEST");
+        long count = Objects.requireNonNull(sentByTopic.get(topic));
+        double rate = read(topic, count);
+        if (sql.numbers("SELECT count() FROM " + topic).getFirst() != count) {
+            throw new CommandException(topic + " does not have its " + count + " rows again");
+        }
+        return rate;
     }
 
     /** Rows for each CPU second, until all that was sent is stored. */
