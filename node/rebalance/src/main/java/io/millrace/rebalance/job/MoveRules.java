@@ -55,9 +55,9 @@ final class MoveRules {
                 .flatMap(id -> catalog.byUuid(id).stream())
                 .forEach(table -> jobs.put(table.name(),
                         "a REBUILD or REPROCESS uses " + table.name() + "; see system.jobs"));
-        // Its Distributed table may still have the former key.
+        // Its Distributed table may still have the former key. A mirror without one may be waiting for the plan's statements.
         MirrorTables.all(catalog)
-                .filter(mirror -> mirror.history().isHeld())
+                .filter(mirror -> mirror.isSharded() && mirror.history().isHeld())
                 .map(mirror -> mirror.local().name())
                 .forEach(table -> jobs.put(table, "its mirror is changing " + table + "; see system.mirrors"));
     }
