@@ -86,7 +86,7 @@ public final class RestoredGroups {
 
     /** This cluster's collection comes first, because the backup may lack the values of its own. */
     private String written(TableEntry table) {
-        return GroupSetting.written(table, table.engine()
+        return GroupSetting.written(table.storage(), table.engine()
                 .flatMap(CollectionArguments::name)
                 .map(name -> collections.getOrDefault(name, saved.collections().get(name))));
     }

@@ -8,6 +8,7 @@ import io.millrace.catalog.namedcollection.CollectionArguments;
 import io.millrace.database.table.file.FileTable;
 import io.millrace.database.table.iceberg.IcebergArguments;
 import io.millrace.database.table.iceberg.IcebergSetting;
+import io.millrace.database.table.kafka.GroupSetting;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.DdlStatement;
@@ -81,7 +82,7 @@ public final class EngineNeeds {
         kafka(table.engine().orElseThrow(), changed, scope);
         SecretRoutes.checkChange(old, changed, scope);
         changed.stream()
-                .filter(setting -> setting.name().equals(SharedPlaces.GROUP))
+                .filter(setting -> setting.name().equals(GroupSetting.SETTING))
                 .forEach(group -> SharedPlaces.checkGroup(table, group, scope));
     }
 

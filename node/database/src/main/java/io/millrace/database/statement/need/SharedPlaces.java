@@ -6,6 +6,7 @@ import io.millrace.catalog.definition.EngineName;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.namedcollection.CollectionArguments;
+import io.millrace.database.table.kafka.GroupSetting;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
@@ -28,9 +29,7 @@ import org.jspecify.annotations.Nullable;
  * the path or group of another only if its author could do as much with that one.
  */
 final class SharedPlaces {
-    static final String GROUP = "kafka_group_name";
     private static final Pattern MACRO = Pattern.compile("\\{\\w+}");
-    private static final int GROUP_POSITION = 2;
 
     private SharedPlaces() {}
 
@@ -79,10 +78,10 @@ final class SharedPlaces {
     static void checkCollection(DdlStatement.AlterNamedCollection alter, RequestScope scope) {
         alter.set()
                 .stream()
-                .filter(entry -> entry.key().equals(GROUP))
+                .filter(entry -> entry.key().equals(GroupSetting.SETTING))
                 .forEach(group -> scope.catalog()
                         .usersOf(alter.name())
-                        .forEach(table -> checkGroup(table, new Setting(GROUP, group.value()), scope)));
+                        .forEach(table -> checkGroup(table, new Setting(GroupSetting.SETTING, group.value()), scope)));
     }
 
     /** @param group without a value if it is reset */
@@ -135,7 +134,9 @@ final class SharedPlaces {
         if (kind == TableKind.KEEPER_MAP) {
             return first.map(path -> new Place(kind, path.replaceAll("^/|/$", "")));
         }
-        Optional<String> written = kind == TableKind.KAFKA ? groupOf(engine, storage.settings(), scope)
+        Optional<String> written = kind == TableKind.KAFKA
+                ? Optional.of(GroupSetting.written(storage,
+                        CollectionArguments.name(engine).map(each -> scope.collections().get().get(each))))
                 : kind != TableKind.MERGE_TREE ? Optional.empty()
                         : EngineArguments.of(engine).replication().isEmpty() ? Optional.of("/tables/{uuid}/{shard}")
                                 : first;
@@ -147,19 +148,6 @@ final class SharedPlaces {
                             case "{uuid}" -> String.valueOf(uuid);
                             default -> macro.group();
                         }))));
-    }
-
-    private static Optional<String> groupOf(DdlStatement.Engine engine, List<Setting> settings, RequestScope scope) {
-        Optional<String> collection = CollectionArguments.name(engine);
-        if (collection.isEmpty() && engine.argumentList().size() > GROUP_POSITION) {
-            return Optional.of(text(engine.argumentList().get(GROUP_POSITION)));
-        }
-        return Stream.concat(CollectionArguments.overrides(engine).stream(), settings.stream())
-                .filter(setting -> setting.name().equals(GROUP))
-                .flatMap(setting -> Stream.ofNullable(setting.value()))
-                .reduce((_, later) -> later)
-                .map(SharedPlaces::text)
-                .or(() -> collection.map(scope.collections().get()::get).flatMap(found -> found.text(GROUP)));
     }
 
     private static String text(Expression value) {

@@ -1,6 +1,5 @@
 package io.millrace.database.table.kafka;
 
-import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.namedcollection.CollectionArguments;
 import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.sql.settings.Settings;
@@ -21,16 +20,16 @@ public final class GroupSetting {
 
     private GroupSetting() {}
 
-    /** With its macros; empty if there is none. */
-    public static String written(TableEntry table, Optional<NamedCollection> collection) {
-        DdlStatement.Engine engine = table.engine().orElseThrow();
-        boolean isPositional = isPositional(engine);
-        return Stream.concat(table.storage().settings().stream(), CollectionArguments.overrides(engine).stream())
-                .filter(setting -> setting.name().equals(SETTING))
-                .<Expression> flatMap(setting -> Stream.ofNullable(setting.value()))
-                .findFirst()
-                .or(() -> isPositional ? Optional.of(engine.argumentList().get(POSITION)) : Optional.empty())
-                .map(value -> value instanceof Expression.Identifier word ? word.joined() : Settings.text(value))
+    /** With its macros; empty if there is none. Of several settings the last counts, as for the consumers. */
+    public static String written(DdlStatement.Storage storage, Optional<NamedCollection> collection) {
+        DdlStatement.Engine engine = Objects.requireNonNull(storage.engine());
+        if (isPositional(engine)) {
+            return Settings.text(engine.argumentList().get(POSITION));
+        }
+        return Stream.concat(CollectionArguments.overrides(engine).stream(), storage.settings().stream())
+                .filter(setting -> setting.name().equals(SETTING) && setting.value() != null)
+                .reduce((_, later) -> later)
+                .map(Settings::text)
                 .or(() -> collection.flatMap(each -> each.text(SETTING)))
                 .orElse("");
     }

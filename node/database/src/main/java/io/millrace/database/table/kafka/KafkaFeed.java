@@ -41,7 +41,7 @@ public record KafkaFeed(TableEntry table, String brokers, TopicList topics, Map<
             if (settings.topics().contains(HIDDEN)) {
                 return unreadable(table, "its named collection was saved without its values");
             }
-            String written = GroupSetting.written(table, KafkaDefinition.collection(table, setup));
+            String written = GroupSetting.written(table.storage(), KafkaDefinition.collection(table, setup));
             Map<String, String> groups = new HashMap<>();
             for (String shard : settings.group().isEmpty() ? List.<String> of() : shards) {
                 groups.put(shard, written.contains("{shard}") ? macros.expand(written.replace("{shard}", shard), table)
