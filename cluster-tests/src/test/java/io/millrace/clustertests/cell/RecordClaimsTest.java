@@ -73,4 +73,13 @@ final class RecordClaimsTest {
                 "K1 has 1 violations, and the section Violations explains 0",
                 "K2 has 0 violations, and the section Violations explains 1");
     }
+
+    @Test
+    void aRowCountsOnlyTheRunsOfTheCommitThatItNames() {
+        RecordFile.Row old = RecordFile.Row.parse("| K1 | 3 | 4 | 100 | 1 | 2026-11-20 | 72da3cb |");
+        RecordFile.Row later = RecordFile.Row.parse("| K1 | 1 | 1 | 50 | 0 | 2026-11-21 | 5eac6d0 |");
+
+        assertThat(old.plus(old).line()).isEqualTo("| K1 | 6 | 8 | 200 | 2 | 2026-11-20 | 72da3cb |");
+        assertThat(old.plus(later)).isEqualTo(later);
+    }
 }

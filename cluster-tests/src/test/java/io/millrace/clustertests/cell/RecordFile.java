@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The table of runs in {@code RECORD.md}: what a run adds is summed into the row of its cell. Owned by one thread. */
+/** The table of runs in {@code RECORD.md}: a row sums the runs of its cell at one commit, the latest. Owned by one thread. */
 public final class RecordFile {
     /** How the names of the rows begin that are not of a cell. */
     public static final String SOAK = "Soak";
@@ -34,6 +34,9 @@ public final class RecordFile {
         }
 
         Row plus(Row more) {
+            if (!more.commit.equals(commit)) {
+                return more;
+            }
             return new Row(cell, runs + more.runs, faults + more.faults, records + more.records,
                     violations + more.violations, more.date, more.commit);
         }
