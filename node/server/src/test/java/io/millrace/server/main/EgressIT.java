@@ -140,7 +140,7 @@ final class EgressIT {
         assertThat(get(egress(null), "http://store.invalid")).isEqualTo(200);
         // The JDK reads once, perhaps in an earlier test, whether a tunnel may have a login.
         wantsLogin = false;
-        get(egress(authority.file("authority.crt")), URL);
+        assertThat(get(egress(authority.file("authority.crt")), URL)).isEqualTo(200);
         assertThat(requests).containsExactly("PUT false", "GET false");
     }
 

@@ -7,6 +7,7 @@ import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -70,7 +71,8 @@ class ArgumentFormsTest {
         try {
             return Optional.of(Answers.rows(sql,
                     QueryContext.builder(Principal.NODE).serverZone(ZoneId.of("Asia/Tokyo")).build()));
-        } catch (UserException _) {
+        } catch (UserException e) {
+            assertThat(e.code()).as(sql).isNotEqualTo(ErrorCode.LOGICAL_ERROR);
             return Optional.empty();
         }
     }
