@@ -107,6 +107,9 @@ final class ConsumptionChange {
                         + " at offset " + moved.getOffset()
                         + (moved.hasCommittedBefore() ? ", was at " + moved.getCommittedBefore() : ""));
             }
+            if (!answer.getWarning().isEmpty()) {
+                out.println(answer.getWarning());
+            }
         }
     }
 

@@ -125,8 +125,10 @@ record Job(UUID id, Subject subject, Terms terms, Progress progress, Optional<En
         return end.map(End::warning).orElse(String.join(" ", sentences));
     }
 
+    /** Only the rollback of a rebuild ends a job for a second time. */
     Job done(long atMs, JobCursor.Report report, long keptUntilMs) {
-        return ended(new End(Outcome.DONE, atMs, report, 0, "", keptUntilMs, warning()));
+        return ended(new End(Outcome.DONE, atMs, report, 0, "", keptUntilMs,
+                isRunning() ? warning() : "The rebuild was rolled back."));
     }
 
     Kind kind() {

@@ -21,6 +21,7 @@ import io.millrace.ingest.consume.ConsumerCommand;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.ingest.consume.KafkaTableConsumer;
 import io.millrace.ingest.seek.SeekCommand;
+import io.millrace.ingest.seek.SeekTarget;
 import io.millrace.ingest.seek.TableSeek;
 import io.millrace.server.rpc.AdminSource;
 import io.millrace.server.rpc.Answers;
@@ -111,6 +112,11 @@ record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker,
         KafkaTableConsumer consumer = consumer(table);
         topicPartition.ifPresentOrElse(p -> consumer.resume(p.topic(), p.topicPartition()),
                 () -> node.tables().consumption().give(entry(table), ConsumerCommand.START));
+    }
+
+    @Override
+    public Optional<String> seekWarning(TableRef table, SeekTarget target) {
+        return ControlConsumers.seekWarning(entry(table), target);
     }
 
     @Override

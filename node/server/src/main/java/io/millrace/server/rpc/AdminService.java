@@ -102,11 +102,12 @@ final class AdminService extends AdminGrpc.AdminImplBase {
             TableRef table = table(request.getDatabase(), request.getTable());
             SeekTarget target = SeekMessages.target(request);
             Optional<TopicPartitionRef> scope = scope(request.hasTopicPartition(), request.getTopicPartition());
+            Optional<String> warning = source.seekWarning(table, target);
             List<Assignment> here = request.hasOffset() ? assignedHere(table, scope) : List.of();
             if (here.isEmpty()) {
                 SeekCommand order = new SeekCommand(scope.map(TopicPartitionRef::topic),
                         scope.stream().mapToInt(TopicPartitionRef::topicPartition).findFirst(), target);
-                return SeekMessages.response(source.nodeName(), source.moveLedgers(table, order));
+                return SeekMessages.response(source.nodeName(), warning, source.moveLedgers(table, order));
             }
             // The owner can commit what it has read first.
             TopicPartitionRef partition = scope.orElseThrow();
@@ -116,7 +117,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
             source.seekConsumption(table, partition, request.getOffset());
             LOG.info("consumption of {} sent to another offset by the admin RPC: {} from {} to {}", table, partition,
                     committed, request.getOffset());
-            return SeekMessages.response(source.nodeName(), List.of(
+            return SeekMessages.response(source.nodeName(), warning, List.of(
                     new TableSeek.Moved(
                             partition.topic(), partition.topicPartition(), committed, request.getOffset())));
         });

@@ -6,6 +6,7 @@ import io.millrace.api.rpc.proto.QueueEntry;
 import io.millrace.api.rpc.proto.Replica;
 import io.millrace.api.rpc.proto.Table;
 import io.millrace.ingest.seek.SeekCommand;
+import io.millrace.ingest.seek.SeekTarget;
 import io.millrace.ingest.seek.TableSeek;
 import io.millrace.storage.store.PartRecord;
 import java.util.List;
@@ -49,6 +50,8 @@ public interface AdminSource {
 
     /** A seek that needs no consumer on this node. */
     List<TableSeek.Moved> moveLedgers(TableRef table, SeekCommand order);
+
+    Optional<String> seekWarning(TableRef table, SeekTarget target);
 
     /** Tables and views, detached ones included, by database and name. */
     List<Table> tables(TableFilter filter);

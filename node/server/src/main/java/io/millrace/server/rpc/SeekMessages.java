@@ -10,6 +10,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** Reads the request of a seek and writes its response. */
 final class SeekMessages {
@@ -44,8 +45,9 @@ final class SeekMessages {
         return new UserException(ErrorCode.BAD_ARGUMENTS, message);
     }
 
-    static SeekConsumptionResponse response(String node, List<TableSeek.Moved> moved) {
+    static SeekConsumptionResponse response(String node, Optional<String> warning, List<TableSeek.Moved> moved) {
         SeekConsumptionResponse.Builder out = SeekConsumptionResponse.newBuilder().setNode(node);
+        warning.ifPresent(out::setWarning);
         for (TableSeek.Moved each : moved) {
             MovedPartition.Builder one = MovedPartition.newBuilder()
                     .setTopicPartition(

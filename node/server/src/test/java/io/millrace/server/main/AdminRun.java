@@ -11,10 +11,14 @@ import java.util.stream.Stream;
 /** What {@code millrace admin} has answered, on both of its streams. */
 public record AdminRun(int status, String text) {
     public static AdminRun of(TestNode node, String... arguments) {
+        return at(node.innerPort("rpc_port"), arguments);
+    }
+
+    static AdminRun at(int port, String... arguments) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         int status = AdminCli
-                .run(Stream.concat(Stream.of(arguments), Stream.of("--port", "" + node.innerPort("rpc_port")))
+                .run(Stream.concat(Stream.of(arguments), Stream.of("--port", "" + port))
                         .toArray(String[]::new), out, out);
         return new AdminRun(status, bytes.toString(StandardCharsets.UTF_8));
     }

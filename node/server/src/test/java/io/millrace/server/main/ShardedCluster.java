@@ -1,23 +1,18 @@
 package io.millrace.server.main;
 
-import io.millrace.client.admin.AdminCli;
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.coordination.zookeeper.CuratorZnodes;
 import io.millrace.coordination.zookeeper.ZooKeeperConfig;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /**
  * Nodes of several shards in the test's process, on one ZooKeeper. After each start and stop, all running nodes have seen it. For the
@@ -30,9 +25,6 @@ public final class ShardedCluster implements AutoCloseable {
     private final CuratorZnodes znodes;
     private final Map<String, String> keysByNode = new HashMap<>();
     private final Map<String, TestNode> running = new LinkedHashMap<>();
-
-    /** What {@code millrace admin} did. The text has both of its streams. */
-    public record AdminRun(int exitCode, String text) {}
 
     /**
      * Without nodes yet.
@@ -122,13 +114,7 @@ public final class ShardedCluster implements AutoCloseable {
                 .map(node -> node.addresses().get("rpc"))
                 .findFirst()
                 .orElseThrow();
-        ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
-        int exitCode = AdminCli.run(
-                Stream.concat(Stream.of(arguments), Stream.of("--port", address.replaceFirst(".*:", "")))
-                        .toArray(String[]::new),
-                out, out);
-        return new AdminRun(exitCode, printed.toString(StandardCharsets.UTF_8));
+        return AdminRun.at(Integer.parseInt(address.replaceFirst(".*:", "")), arguments);
     }
 
     /** ZooKeeper delivers a session's events before its later answers, so one read on each node is enough. */

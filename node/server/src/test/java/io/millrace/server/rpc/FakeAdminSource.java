@@ -21,6 +21,7 @@ import io.millrace.ingest.consume.ConsumerState;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.ingest.consume.PartitionPhase;
 import io.millrace.ingest.seek.SeekCommand;
+import io.millrace.ingest.seek.SeekTarget;
 import io.millrace.ingest.seek.TableSeek;
 import io.millrace.server.failpoint.ArmedFailpoints;
 import io.millrace.server.login.Authentication;
@@ -138,6 +139,11 @@ public final class FakeAdminSource implements AdminSource {
         failIfAsked();
         requireKafka(table);
         changes.add("resume " + table + topicPartition.map(each -> " " + each).orElse(""));
+    }
+
+    @Override
+    public Optional<String> seekWarning(TableRef table, SeekTarget target) {
+        return Optional.empty();
     }
 
     @Override

@@ -51,15 +51,22 @@ public record ControlConsumers(Supplier<Catalog> catalog, LiveTables tables,
                         .toList()
                 : List.of(require(name.inDatabase(context.currentDatabase())).entry());
         if (command.seek() != null) {
-            if (MirrorTables.isQueue(chosen.getFirst()) && command.seek().to() != SeekClause.To.EARLIEST) {
-                context.notice(
-                        "If this passes over messages, the mirror differs from its source until a snapshot that begins later."
-                                + " If one is under way, do not prune the rows that it seems to lack.");
-            }
-            return answer(call, seek(chosen.getFirst().name(), order(command.seek())));
+            SeekCommand order = order(command.seek());
+            seekWarning(chosen.getFirst(), order.target()).ifPresent(context::notice);
+            return answer(call, seek(chosen.getFirst().name(), order));
         }
         give(chosen, ConsumerCommand.valueOf(command.action().words().split(" ", 2)[0]), context);
         return call.done();
+    }
+
+    /** A mirror cannot notice every seek. Pure. */
+    public static Optional<String> seekWarning(TableEntry table, SeekTarget target) {
+        if (!MirrorTables.isQueue(table) || target.equals(SeekTarget.Edge.EARLIEST)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "If this passes over messages, the mirror differs from its source until a snapshot that begins later."
+                        + " If one is under way, do not prune the rows that it seems to lack.");
     }
 
     /** Moves the table's positions for the whole cluster. */

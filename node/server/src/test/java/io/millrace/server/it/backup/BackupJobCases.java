@@ -2,6 +2,7 @@ package io.millrace.server.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.server.main.AdminRun;
 import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
 import java.nio.file.Files;
@@ -63,9 +64,9 @@ record BackupJobCases(ShardedCluster cluster) {
     }
 
     private String admin(String node, int exitCode, String... arguments) {
-        ShardedCluster.AdminRun run = cluster.admin(node,
+        AdminRun run = cluster.admin(node,
                 Stream.concat(Stream.of("backup"), Stream.of(arguments)).toArray(String[]::new));
-        assertThat(run.exitCode()).as(run.text()).isEqualTo(exitCode);
+        assertThat(run.status()).as(run.text()).isEqualTo(exitCode);
         return run.text();
     }
 

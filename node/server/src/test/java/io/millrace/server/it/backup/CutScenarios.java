@@ -20,7 +20,7 @@ record CutScenarios(ShardedCluster cluster) {
                 "CREATE TABLE instant.all (k UInt8, v String) ENGINE = Distributed(default, instant, t, k)",
                 "CREATE TABLE instant.shared (k UInt8) ENGINE = ReplicatedMergeTree('/instant/shared', '{replica}') ORDER BY k",
                 "INSERT INTO instant.shared VALUES (7)");
-        assertThat(cluster.admin("s1r1", "failpoint", "arm", PAUSE + "=pause:60000").exitCode()).isZero();
+        assertThat(cluster.admin("s1r1", "failpoint", "arm", PAUSE + "=pause:60000").status()).isZero();
         assertThat(node.ask("BACKUP DATABASE instant TO File('instant') SETTINGS id = 'instant' ASYNC"))
                 .endsWith("CREATING_BACKUP");
         Deadline deadline = Deadline.after(Ticker.SYSTEM, Duration.ofMinutes(1));
@@ -29,7 +29,7 @@ record CutScenarios(ShardedCluster cluster) {
         }
 
         node.run("ALTER TABLE instant.t ADD COLUMN v String", "INSERT INTO instant.all VALUES (1, 'a'), (2, 'b')");
-        assertThat(cluster.admin("s1r1", "failpoint", "disarm", PAUSE).exitCode()).isZero();
+        assertThat(cluster.admin("s1r1", "failpoint", "disarm", PAUSE).status()).isZero();
 
         node.await("SELECT status FROM system.backups WHERE id = 'instant'", "BACKUP_CREATED");
         assertThat(node.ask("RESTORE DATABASE instant AS instant2 FROM File('instant')")).endsWith("RESTORED");

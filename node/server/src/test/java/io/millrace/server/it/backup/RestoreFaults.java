@@ -30,7 +30,7 @@ record RestoreFaults(ShardedCluster cluster) {
     private void failpoint(String... arguments) {
         assertThat(cluster
                 .admin("s1r1", Stream.concat(Stream.of("failpoint"), Stream.of(arguments)).toArray(String[]::new))
-                .exitCode()).isZero();
+                .status()).isZero();
     }
 
     void failAtEachStep() throws Exception {

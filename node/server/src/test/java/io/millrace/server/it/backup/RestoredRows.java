@@ -131,9 +131,9 @@ record RestoredRows(ShardedCluster cluster) {
         String rows = "SELECT arraySort(groupArray(v)) FROM cut.t";
         String partitions = "TABLE cut.t PARTITIONS 1, 2";
 
-        assertThat(cluster.admin("s2r1", "failpoint", "arm", "load.6.before=error").exitCode()).isZero();
+        assertThat(cluster.admin("s2r1", "failpoint", "arm", "load.6.before=error").status()).isZero();
         assertThat(restore(partitions, "cut", "replace_existing_tables = 1")).contains("Code: 236", "s2r1");
-        assertThat(cluster.admin("s2r1", "failpoint", "disarm", "load.6.before").exitCode()).isZero();
+        assertThat(cluster.admin("s2r1", "failpoint", "disarm", "load.6.before").status()).isZero();
         assertThat(List.of(first().ask(rows), other().ask(rows))).containsExactly("[1,2,3,4,6,7]", "[5,8,9]");
 
         assertThat(restore(partitions, "cut", "replace_existing_tables = 1")).contains("RESTORED");

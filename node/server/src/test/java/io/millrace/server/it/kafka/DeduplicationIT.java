@@ -90,7 +90,7 @@ final class DeduplicationIT {
                 var _ = cluster.admin(name, "drain"); // it warns that the shard has no other replica
                 cluster.node(name).await("SELECT count() FROM system.kafka_consumers", "0");
                 sendAndAwait(events, 1500, "moving");
-                assertThat(cluster.admin(name, "drain", "--undo").exitCode()).isZero();
+                assertThat(cluster.admin(name, "drain", "--undo").status()).isZero();
                 sendAndAwait(events, 500, "moving");
             }
             node.run("OPTIMIZE TABLE moving.`.inner_keys.q` FINAL");
@@ -240,7 +240,7 @@ final class DeduplicationIT {
             RepeatedEvents events = pipeline(pair.node("s1r1"), database, ", kafka_max_block_size = 500");
             events.send(500);
             events.awaitIn(pair.node("s1r2"), database + ".t", 1);
-            assertThat(pair.admin("s1r2", "drain").exitCode()).isZero();
+            assertThat(pair.admin("s1r2", "drain").status()).isZero();
             pair.stop("s1r2");
             pair.node("s1r1").run("SYSTEM STOP MERGES");
             events.send(1500);

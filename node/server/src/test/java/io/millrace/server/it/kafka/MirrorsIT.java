@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.ingest.consume.EmbeddedBroker;
+import io.millrace.server.main.AdminRun;
 import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
 import java.nio.file.Path;
@@ -234,6 +235,7 @@ final class MirrorsIT {
                 .singleElement()
                 .asString()
                 .contains("do not prune");
+        AdminRun.of(node(), "seek", "default.again_queue", "latest").expect(0, "do not prune");
     }
 
     @Test
@@ -392,7 +394,7 @@ final class MirrorsIT {
             assertThat(alone.ask("BACKUP DATABASE default TO File('halfway')")).contains("is changing its columns");
             String copy = "`" + alone.ask("SELECT name FROM system.tables WHERE endsWith(name, '_copy')") + "`";
             alone.run("CREATE TABLE other AS " + copy, "EXCHANGE TABLES other AND " + copy);
-            assertThat(one.admin("s1r1", "failpoint", "disarm", "mirror.4.after").exitCode()).isZero();
+            assertThat(one.admin("s1r1", "failpoint", "disarm", "mirror.4.after").status()).isZero();
             alone.await("SELECT max(k) FROM copied", "9");
             assertThat(alone.ask("SELECT count() FROM copied")).isEqualTo("10");
         }

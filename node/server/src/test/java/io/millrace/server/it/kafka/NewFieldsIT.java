@@ -89,7 +89,7 @@ final class NewFieldsIT {
     private static void failpoint(String node, String... arguments) {
         assertThat(
                 cluster.admin(node, Stream.concat(Stream.of("failpoint"), Stream.of(arguments)).toArray(String[]::new))
-                        .exitCode())
+                        .status())
                 .isZero();
     }
 

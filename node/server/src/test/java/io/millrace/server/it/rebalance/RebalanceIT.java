@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Placements;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.server.main.AdminRun;
 import io.millrace.server.main.ShardedCluster;
-import io.millrace.server.main.ShardedCluster.AdminRun;
 import io.millrace.server.main.TestNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +53,7 @@ final class RebalanceIT {
 
     private String admin(int exitCode, String line) {
         AdminRun run = cluster.admin("s2r1", line.split(" "));
-        assertThat(run.exitCode()).as(run.text()).isEqualTo(exitCode);
+        assertThat(run.status()).as(run.text()).isEqualTo(exitCode);
         return run.text();
     }
 

@@ -2,6 +2,7 @@ package io.millrace.server.it.rebalance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.server.main.AdminRun;
 import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
 import java.io.IOException;
@@ -103,9 +104,9 @@ final class TableMovesIT {
     }
 
     private static void rebalance(ShardedCluster cluster, String... options) {
-        ShardedCluster.AdminRun run = cluster.admin("s1r1",
+        AdminRun run = cluster.admin("s1r1",
                 Stream.concat(Stream.of("rebalance", "start"), Stream.of(options)).toArray(String[]::new));
-        assertThat(run.exitCode()).as(run.text()).isZero();
+        assertThat(run.status()).as(run.text()).isZero();
     }
 
     /** For each table that is there, a checksum of its rows in these nodes. */

@@ -2,6 +2,7 @@ package io.millrace.server.it.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.server.main.AdminRun;
 import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
 import java.net.InetAddress;
@@ -136,10 +137,10 @@ final class OnClusterIT {
     void aChangeThatIsInterruptedAfterItsCommitIsNotMadeAgain() throws Exception {
         create("e");
         create("e2");
-        assertThat(cluster.admin("s2r1", "failpoint", "arm", "mutate.1.after=error").exitCode()).isZero();
+        assertThat(cluster.admin("s2r1", "failpoint", "arm", "mutate.1.after=error").status()).isZero();
         inBothShards("ALTER TABLE e ON CLUSTER default UPDATE x = x + 1 WHERE 1 SETTINGS mutations_sync = 1");
         // The first is the check's.
-        assertThat(cluster.admin("s2r1", "failpoint", "arm", "order.3.after=error@2").exitCode()).isZero();
+        assertThat(cluster.admin("s2r1", "failpoint", "arm", "order.3.after=error@2").status()).isZero();
         inBothShards("ALTER TABLE e ON CLUSTER default ATTACH PARTITION 0 FROM e2, ATTACH PARTITION 1 FROM e2");
         assertThat(ofBoth("k * 10 + x", "e")).isEqualTo("[10,11,20,21][30,31,40,41]");
     }
@@ -220,8 +221,8 @@ final class OnClusterIT {
         TestNode late = cluster.node("s1r2");
         late.run("SYSTEM SYNC REPLICA lagging");
         try {
-            ShardedCluster.AdminRun armed = cluster.admin("s1r2", "failpoint", "arm", "follow.2.before=pause:60000");
-            assertThat(armed.exitCode()).as(armed.text()).isZero();
+            AdminRun armed = cluster.admin("s1r2", "failpoint", "arm", "follow.2.before=pause:60000");
+            assertThat(armed.status()).as(armed.text()).isZero();
             one().run("INSERT INTO lagging VALUES (5, 0)");
             FutureTask<String> answer = new FutureTask<>(
                     () -> late.ask("query_id=sync", "SYSTEM SYNC REPLICA lagging"));

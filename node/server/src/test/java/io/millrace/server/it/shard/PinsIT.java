@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.admin.AdminCli;
 import io.millrace.ingest.consume.EmbeddedBroker;
+import io.millrace.server.main.AdminRun;
 import io.millrace.server.main.DoctorRun;
 import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
@@ -143,14 +144,14 @@ final class PinsIT {
         a.run(kafka("drained"), "CREATE TABLE rows (k UInt32) ENGINE = MergeTree ORDER BY k",
                 "CREATE MATERIALIZED VIEW handed TO rows AS SELECT k FROM drained");
         replica.await("SELECT sum(length(assignments.topic)) > 0 FROM system.kafka_consumers", "1");
-        assertThat(cluster.admin("s1r2", "drain").exitCode()).as("a read-only user").isEqualTo(1);
+        assertThat(cluster.admin("s1r2", "drain").status()).as("a read-only user").isEqualTo(1);
         assertThat(a.ask(
                 "async_insert=1&wait_for_async_insert=0&async_insert_use_adaptive_busy_timeout=0&async_insert_busy_timeout_ms=60000",
                 "INSERT INTO rows VALUES (7)")).isEmpty();
 
-        ShardedCluster.AdminRun first = cluster.admin("s1r1", "drain");
+        AdminRun first = cluster.admin("s1r1", "drain");
         assertThat(first.text()).contains("Done: Another replica has each of its parts", "safe to stop");
-        assertThat(first.exitCode()).isZero();
+        assertThat(first.status()).isZero();
         assertThat(replica.ask("SELECT k FROM rows")).isEqualTo("7");
         assertThat(ready(a)).contains("drained");
         assertThat(a.ask("SELECT count() FROM system.kafka_consumers")).isEqualTo("0");
@@ -191,15 +192,15 @@ final class PinsIT {
                         HttpResponse.BodyHandlers.discarding());
         b.await("SELECT count() FROM system.processes WHERE query_id = 'slow'", "1");
 
-        ShardedCluster.AdminRun run = cluster.admin("s2r1", "drain", "--timeout", "1");
+        AdminRun run = cluster.admin("s2r1", "drain", "--timeout", "1");
         b.ask("KILL QUERY WHERE query_id = 'slow'");
         running.handle((_, _) -> true).get();
 
-        assertThat(run.exitCode()).as(run.text()).isEqualTo(3);
+        assertThat(run.status()).as(run.text()).isEqualTo(3);
         assertThat(run.text()).contains("It waits for");
         assertThat(cluster.admin("s2r1", "drain").text()).contains("last live replica of shard 02",
                 "topic partitions wait");
-        assertThat(cluster.admin("s2r1", "drain", "--undo").exitCode()).isZero();
+        assertThat(cluster.admin("s2r1", "drain", "--undo").status()).isZero();
     }
 
     private static String ready(TestNode node) throws Exception {

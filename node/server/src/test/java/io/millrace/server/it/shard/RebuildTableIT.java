@@ -128,6 +128,8 @@ final class RebuildTableIT {
         one().run("INSERT INTO kept (k, v, s) VALUES (20, 1, 'new')");
         assertThat(keyOf("kept")).isEqualTo("k");
         assertThat(one().ask("SELECT s FROM kept WHERE k = 20")).isEqualTo("new");
+        assertThat(two().ask("SELECT warning FROM system.jobs WHERE table = 'kept' AND warning != ''"))
+                .isEqualTo("The rebuild was rolled back.");
         assertThat(one().ask("REBUILD TABLE kept ROLLBACK")).contains("has no former table");
         assertThat(one().ask("REBUILD TABLE kept MODIFY COLUMN k UInt64")).contains("Code: 36", "are placed by k");
     }
@@ -308,14 +310,14 @@ final class RebuildTableIT {
     @Test
     void aJobEndsUnderInsertsAlthoughEachOfItsCommitsIsSlow() throws Exception {
         one().run("CREATE TABLE far " + Traffic.COLUMNS + " ENGINE = MergeTree ORDER BY key");
-        assertThat(cluster.admin("s2r1", "failpoint", "arm", "job.3.before=pause:550@every").exitCode()).isZero();
+        assertThat(cluster.admin("s2r1", "failpoint", "arm", "job.3.before=pause:550@every").status()).isZero();
         try (Traffic traffic = new Traffic(List.of(two()), "far", "far")) {
             two().await("SELECT count() > 0 FROM far", "1");
             two().run("REBUILD TABLE far ORDER BY step SETTINGS wait_for_job = 0");
             two().await(job("status", "far"), "done");
             two().await("SELECT count() FROM far", Long.toString(6 * traffic.finish().getFirst()));
         } finally {
-            assertThat(cluster.admin("s2r1", "failpoint", "disarm", "job.3.before").exitCode()).isZero();
+            assertThat(cluster.admin("s2r1", "failpoint", "disarm", "job.3.before").status()).isZero();
         }
     }
 

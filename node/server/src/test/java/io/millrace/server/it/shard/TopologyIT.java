@@ -126,7 +126,7 @@ final class TopologyIT {
         assertThat(a.ask("SELECT * FROM whole")).contains("Code: 279", "shard 5", "f is stopped");
         assertThat(cluster.admin("a", "members", "--all"))
                 .satisfies(run -> assertThat(run.text()).containsPattern("(?m) f +no .*shard=5"),
-                        run -> assertThat(run.exitCode()).as("stopped nodes are no failure").isZero());
+                        run -> assertThat(run.status()).as("stopped nodes are no failure").isZero());
         assertThat(a.ask("SYSTEM DROP REPLICA 'typo'")).contains("Code: 251", "typo", "[f]");
         assertThat(notices("drop", "SYSTEM DROP REPLICA 'f'")).singleElement()
                 .asString()
