@@ -175,6 +175,15 @@ final class ArchitectureTest {
                         .matches("java.lang.Thread.(<init>|start|of).*|java.util.*[.]parallel.*"))));
     }
 
+    /** The JDK's compiler can break the loops of these methods; {@code ArrayBytes} says how. */
+    @Test
+    void memorySegmentsAreCopiedOnlyWithLayouts() {
+        check(noClasses().should()
+                .accessTargetWhere(describe("a segment is written in a loop", access -> access.getTarget()
+                        .getFullName()
+                        .matches("java.lang.foreign.MemorySegment.(copy|copyFrom|fill)\\((?!.*ValueLayout).*"))));
+    }
+
     @Test
     void packagesAreNamedAfterTheirModule() {
         folders().forEach(folder -> assertThat(sources(folder)).isNotEmpty()

@@ -1,5 +1,6 @@
 package io.millrace.storage.part;
 
+import io.millrace.values.column.ArrayBytes;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -44,7 +45,7 @@ final class BitUnpacker {
                 add(words, wordCount, repeated(base & lowest(laneBits), laneBits),
                         repeated(1L << (laneBits - 1), laneBits));
             }
-            MemorySegment.copy(MemorySegment.ofArray(words), 0, out, done, length);
+            ArrayBytes.copy(MemorySegment.ofArray(words), 0, out, done, length);
         }
     }
 

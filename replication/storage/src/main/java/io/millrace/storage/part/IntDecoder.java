@@ -3,6 +3,7 @@ package io.millrace.storage.part;
 import static io.millrace.storage.part.IntCodec.require;
 
 import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.values.column.ArrayBytes;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
@@ -86,7 +87,9 @@ final class IntDecoder {
         if (encoding == IntCodec.PLAIN || encoding == IntCodec.PACKED) {
             copied(in.u8(), in, count, width, out);
         } else {
-            out.copyFrom(width == 4 ? MemorySegment.ofArray(ints(in, count)) : MemorySegment.ofArray(longs(in, count)));
+            MemorySegment bits = width == 4 ? MemorySegment.ofArray(ints(in, count))
+                    : MemorySegment.ofArray(longs(in, count));
+            ArrayBytes.copy(bits, 0, out, 0, bits.byteSize());
         }
     }
 
@@ -94,7 +97,7 @@ final class IntDecoder {
     private boolean copied(int encoding, ByteReader in, int count, int width, MemorySegment out) {
         if (encoding == IntCodec.PLAIN) {
             long sizeBytes = (long) count * width;
-            MemorySegment.copy(MemorySegment.ofArray(in.bytes()), in.skip(sizeBytes), out, 0, sizeBytes);
+            ArrayBytes.copy(MemorySegment.ofArray(in.bytes()), in.skip(sizeBytes), out, 0, sizeBytes);
         } else if (encoding == IntCodec.PACKED) {
             unpack(in, count, width, out);
         }

@@ -2,6 +2,7 @@ package io.millrace.sql.aggregate.state;
 
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Append;
+import io.millrace.values.column.ArrayBytes;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.DoubleColumn;
@@ -51,7 +52,7 @@ public final class OrderedLongs {
     public long[] keysOf(Column column, int rowCount) {
         long[] keys = new long[Allowance.arrayLength(rowCount, Long.BYTES)];
         if (column instanceof DoubleColumn doubles) {
-            MemorySegment.copy(MemorySegment.ofArray(doubles.values()), (long) Double.BYTES * doubles.offset(),
+            ArrayBytes.copy(MemorySegment.ofArray(doubles.values()), (long) Double.BYTES * doubles.offset(),
                     MemorySegment.ofArray(keys), 0, (long) Double.BYTES * rowCount);
             orderBits(keys);
         } else if (isFloating) {
