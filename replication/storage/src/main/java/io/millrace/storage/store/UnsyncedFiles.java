@@ -185,11 +185,14 @@ final class UnsyncedFiles {
     private void rewrite(PartId part, byte[] bytes) {
         Medium medium = store.medium();
         medium.delete(PartDirectory.TMP, part); // what a failed try has left would be appended to
-        try (IncomingFile file = medium.receive(part)) {
-            file.append(bytes, 0, bytes.length);
+        try {
+            try (IncomingFile file = medium.receive(part)) {
+                file.append(bytes, 0, bytes.length);
+            }
+            medium.addName(part, PartDirectory.TMP, PartDirectory.PARTS);
+        } finally {
+            medium.delete(PartDirectory.TMP, part);
         }
-        medium.addName(part, PartDirectory.TMP, PartDirectory.PARTS);
-        medium.delete(PartDirectory.TMP, part);
         LOG.debug("Part {}: its file was never synced, and is written again from its copy", part);
     }
 

@@ -199,6 +199,7 @@ final class PendingPartsIT {
         for (String step : List.of("sync", "addName")) {
             failing = step;
             assertThatThrownBy(() -> stored(part).syncedFile()).isInstanceOf(RetriableException.class);
+            assertThat(directory.resolve("tmp")).isEmptyDirectory();
         }
         failing = "";
         var _ = stored(part).syncedFile();
