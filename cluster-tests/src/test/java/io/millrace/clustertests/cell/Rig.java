@@ -253,6 +253,8 @@ public final class Rig implements AutoCloseable {
         never.removeIf(name -> name.startsWith("columns.")); // only kafka_new_fields = 'add' reaches them
         never.removeIf(name -> name.matches("(cut|backup|erase)[.].*")); // only BACKUP and DROP BACKUP reach them
         never.removeIf(name -> name.matches("(relocate|upload|tail|sweep)[.].*")); // only cold parts reach them
+        never.removeIf(name -> name.startsWith("job.")); // only the cells on jobs reach them
+        never.removeIf(name -> name.startsWith("mirror.")); // only a mirror reaches them, as in MirrorsIT
         return never;
     }
 
