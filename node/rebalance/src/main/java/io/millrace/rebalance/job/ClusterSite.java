@@ -35,6 +35,8 @@ final class ClusterSite implements RebalanceSite {
     /** Whole parts move in commits of about this size, so that a stop loses little. */
     private static final long PARTS_PER_MOVE_BYTES = 4L << 30;
     private static final long EVERYTHING_BYTES = Long.MAX_VALUE / 4;
+    /** A view adds parts until its source has left too, which may come later in the plan. So the next plan gets the rest. */
+    private static final int MOST_EMPTYING_MOVES = 20;
 
     private final TableServices services;
     private final Supplier<Catalog> catalog;
@@ -182,7 +184,8 @@ final class ClusterSite implements RebalanceSite {
         boolean isAll = step.kind() == RebalanceStep.Kind.ALL_PARTS;
         long movedBytes = 0;
         // A move takes a limited number of parts, so even a small step may need several.
-        while (isAll || movedBytes < step.sizeBytes() - step.sizeBytes() / 10) {
+        long enoughBytes = Math.max(1, step.sizeBytes() - (isAll ? 0 : step.sizeBytes() / 10));
+        for (int moves = 0; movedBytes < enoughBytes && (!isAll || moves < MOST_EMPTYING_MOVES); moves++) {
             long leftBytes = step.sizeBytes() - movedBytes;
             long bytes = leftBytes > 2 * PARTS_PER_MOVE_BYTES
                     ? move(step, new MoveRequest.WholeParts(PARTS_PER_MOVE_BYTES), watch)

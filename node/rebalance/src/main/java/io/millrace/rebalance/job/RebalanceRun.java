@@ -46,6 +46,8 @@ final class RebalanceRun {
     private final Retry retry = Retry.doubling(Duration.ofMillis(100), Duration.ofSeconds(5));
     /** Tables that all planned steps were taken for. Their parts are not evened out again, or ingestion might never let the run end. */
     private final Set<UUID> evened = new HashSet<>();
+    /** The size of the last step that was to take all parts of a table off a shard. */
+    private final Map<TableOnShard, Long> emptiedBytes = new HashMap<>();
     private final Map<UUID, Integer> mendings = new HashMap<>();
     private final Map<UUID, String> lastRefusal = new HashMap<>();
     private final Map<UUID, RefusedTable> givenUp = new LinkedHashMap<>();
@@ -62,6 +64,8 @@ final class RebalanceRun {
     /** Bytes sent for which the rate limit has not waited yet. */
     private double owedBytes;
     private long paidUpToNs;
+
+    private record TableOnShard(UUID table, String shard) {}
 
     /** The job was stopped, or this node is not its runner any more. */
     private static final class Dismissed extends RuntimeException {
@@ -104,10 +108,13 @@ final class RebalanceRun {
     private boolean round() {
         activity = "planning";
         RebalancePlan plan = site.plan(job.tables(), this::pace); // step 2
+        boolean canAllLeave = job.tables().isEmpty() && plan.refusals().isEmpty() && plan.waits().isEmpty()
+                && givenUp.isEmpty();
         Map<UUID, List<RebalanceStep>> due = plan.steps()
                 .stream()
                 .filter(step -> !givenUp.containsKey(step.table()))
                 .filter(step -> step.kind() != Kind.PARTS || !evened.contains(step.table()))
+                .filter(step -> canAllLeave || !isRefilled(step))
                 .collect(Collectors.groupingBy(RebalanceStep::table, LinkedHashMap::new, Collectors.toList()));
         plannedBytes = due.values().stream().flatMap(List::stream).mapToLong(RebalanceStep::sizeBytes).sum();
         if (!due.isEmpty()) {
@@ -126,6 +133,13 @@ final class RebalanceRun {
         }
         finish(plan);
         return true;
+    }
+
+    /** A table that has to stay for now may fill others through its views, and they would be moved without an end. */
+    private boolean isRefilled(RebalanceStep step) {
+        return step.kind() == Kind.ALL_PARTS
+                && step.sizeBytes() >= emptiedBytes.getOrDefault(new TableOnShard(step.table(), step.from()),
+                        Long.MAX_VALUE);
     }
 
     /** @return why not all were taken */
@@ -168,6 +182,9 @@ final class RebalanceRun {
             plannedBytes -= step.sizeBytes();
         } finally {
             sentBytes = 0;
+        }
+        if (step.kind() == Kind.ALL_PARTS) {
+            emptiedBytes.put(new TableOnShard(step.table(), step.from()), step.sizeBytes());
         }
         waitingFor = "";
         lastRefusal.remove(step.table());

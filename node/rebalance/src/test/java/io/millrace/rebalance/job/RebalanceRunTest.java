@@ -164,6 +164,27 @@ final class RebalanceRunTest {
     }
 
     @Test
+    void aTableThatARefusedOneKeepsFillingLetsTheRunEnd() {
+        shards.set(1, RebalancePlannerTest.shard("2", 1, true));
+        add("source", "2", 1000);
+        add("sums", "2", 1000);
+        int[] moves = {0};
+        midMove = step -> {
+            if (step.tableName().equals("source")) {
+                throw new UserException(ErrorCode.LIMIT_EXCEEDED, "Too many partitions");
+            }
+            add("sums", "2", 10);
+            assertThat(++moves[0]).isLessThan(10);
+        };
+
+        RebalanceJob job = run(0);
+
+        assertThat(job.state()).isEqualTo(State.INCOMPLETE);
+        assertThat(job.progress().refusals()).extracting(RefusedTable::table).containsExactly("source");
+        assertThat(bytes.get("sums")).containsEntry("2", 10L);
+    }
+
+    @Test
     void rowsThatWereUnderWayMoveBeforeTheShardIsRemoved() {
         shards.set(1, RebalancePlannerTest.shard("2", 1, true));
         add("a", "2", 1000);

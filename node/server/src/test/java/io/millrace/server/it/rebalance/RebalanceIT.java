@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Placements;
+import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.server.main.AdminRun;
 import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +50,29 @@ final class RebalanceIT {
             mergesMakeStrays();
             aStoppedShardKeepsItsRowsForALake();
             aShardIsRemovedOnceNothingIsLeft();
+        }
+    }
+
+    /** The roll-up comes first in the plan, and gets rows until the slots of its source have moved. */
+    @Test
+    void aShardIsRemovedWhileAViewFillsATableThere() throws Exception {
+        try (ShardedCluster started = ShardedCluster.of(directory,
+                "test: {failpoints: true, arm: ['move.6.after=pause:500@every']}\n", 1, 1)) {
+            TestNode staying = started.node("s1r1");
+            staying.run("CREATE TABLE source (n UInt64) ENGINE = MergeTree ORDER BY n",
+                    "CREATE TABLE source_all AS source ENGINE = Distributed(default, default, source, n)",
+                    "CREATE MATERIALIZED VIEW sums ENGINE = SummingMergeTree ORDER BY k AS SELECT n % 3 AS k, count() AS c FROM source GROUP BY k",
+                    "INSERT INTO source_all SELECT number FROM numbers(10)",
+                    "SYSTEM START SHARD REBALANCE REMOVE SHARD '02'");
+            Deadline deadline = Deadline.after(Ticker.SYSTEM, Duration.ofMinutes(2));
+            int rowCount = 10;
+            for (; staying.ask("SELECT state FROM system.rebalance").equals("RUNNING")
+                    && !deadline.isPassed(); rowCount += 10) {
+                staying.run("INSERT INTO source_all SELECT number FROM numbers(" + rowCount + ", 10)");
+            }
+
+            assertThat(staying.ask("SELECT state, length(removed_shards) FROM system.rebalance")).isEqualTo("DONE\t1");
+            staying.await("SELECT sum(c), (SELECT count() FROM source) FROM sums", rowCount + "\t" + rowCount);
         }
     }
 
