@@ -34,7 +34,7 @@ public final class DamageReports {
         return tableNames.apply(tableId).orElseGet(tableId::toString);
     }
 
-    /** From now on the listener learns of damaged parts of the table, each once. One listener per table. */
+    /** From now on the listener learns of damaged parts of the table. One listener per table. */
     public void listen(UUID tableId, Listener listener) {
         listeners.put(tableId, listener);
     }
@@ -49,7 +49,12 @@ public final class DamageReports {
         UUID table = part.tableId();
         LOG.error("Part {} ({}) of table {} is damaged here; it is quarantined and fetched again: {}",
                 part.fact().name(), part.partId(), nameOf(table), cause.getMessage());
-        Listener listener = listeners.get(table);
+        tellTable(part);
+    }
+
+    /** Also for a part that has joined the part set since its report, which the table has then ignored. */
+    public void tellTable(StoredPart part) {
+        Listener listener = listeners.get(part.tableId());
         if (listener != null) {
             listener.damaged(part);
         }

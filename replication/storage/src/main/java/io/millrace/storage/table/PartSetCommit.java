@@ -56,6 +56,7 @@ final class PartSetCommit {
         swappedUpTo.ifPresent(table.swap()::begin);
         lost.forEach(part -> table.index().addHole(part.fact()));
         show(differences);
+        came.values().stream().filter(StoredPart::isDamaged).forEach(store.damageReports()::tellTable);
         cleanUp(table.damaged()::forgetFilledHoles);
         gone.forEach(StoredPart::doom);
         cleanUp(table.swap()::settle);

@@ -181,6 +181,21 @@ final class PendingPartsIT {
     }
 
     @Test
+    void aPartThatWasFoundDamagedBeforeItsCommitIsFetchedAfterIt() throws IOException {
+        List<StoredPart> reported = new ArrayList<>();
+        store.damageReports().listen(TABLE, reported::add);
+        PartFact fact = table.prepare("token", TableFixture.rows(TableFixture.block(5, random))).getFirst();
+        Files.delete(file(fact.partId()));
+        store.pending().ingestDue(Duration.ZERO);
+        table.change().lose(reported.removeFirst()).commit();
+
+        table.change().add(fact.at(0), "replica").commit();
+        reported.forEach(part -> table.change().lose(part).commit());
+
+        assertThat(table.knownPartCount()).isEqualTo(1);
+    }
+
+    @Test
     void aDownloadThatCannotBeSyncedBeginsAgain() {
         PartId part = new PartId(3, 4);
         IncomingFile first = store.receive(part);
