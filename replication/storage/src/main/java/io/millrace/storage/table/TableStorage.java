@@ -342,6 +342,11 @@ public final class TableStorage implements AutoCloseable {
         return index.knownPartCount();
     }
 
+    /** Whether each part of the set with rows up to this block is local. */
+    public boolean hasAllUpTo(long lastBlock) {
+        return index.missing().stream().allMatch(part -> part.minBlock() > lastBlock);
+    }
+
     /** Rows that queries see; empty while parts are {@linkplain PartSnapshot#absent absent}. */
     public Optional<Long> wholeRowCount() {
         return swap.wholeRowCount();

@@ -46,7 +46,15 @@ public record SyncReplica(CatalogHolder catalog, Replicas replicas,
             throw new UserException(ErrorCode.KEEPER_EXCEPTION,
                     "The log of " + table.name() + " cannot be read: " + e.getMessage(), e);
         }
-        if (!Retry.every(SYNC_PAUSE).await(deadline, () -> replica.view().queueSize() == 0, context::checkRunning)) {
+        // Under steady inserts some newer part may always be on its way.
+        long lastBlock = replica.storage()
+                .partSet()
+                .stream()
+                .mapToLong(part -> part.fact().maxBlock())
+                .max()
+                .orElse(-1);
+        if (!Retry.every(SYNC_PAUSE)
+                .await(deadline, () -> replica.storage().hasAllUpTo(lastBlock), context::checkRunning)) {
             throw timeout(table,
                     replica.view().queueSize() + " parts are still to be fetched: " + replica.view().lastError());
         }

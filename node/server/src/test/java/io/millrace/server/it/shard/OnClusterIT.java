@@ -8,6 +8,7 @@ import io.millrace.server.main.TestNode;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
@@ -232,6 +233,29 @@ final class OnClusterIT {
             assertThat(answer.get(20, TimeUnit.SECONDS)).contains("Code: 394");
         } finally {
             cluster.admin("s1r2", "failpoint", "disarm", "follow.2.before");
+        }
+    }
+
+    @Test
+    void aSyncDoesNotWaitForPartsThatComeAfterIt() throws Exception {
+        one().run(
+                "CREATE TABLE flowing (n UInt32) ENGINE = MergeTree ORDER BY n SETTINGS max_bytes_to_merge_at_max_space_in_pool = 0");
+        TestNode late = cluster.node("s1r2");
+        cluster.admin("s1r2", "failpoint", "arm", "follow.3.before=pause:2000@every").expect(0);
+        try {
+            one().run("INSERT INTO flowing VALUES (0)");
+            FutureTask<Long> sync = Traffic.inBackground(() -> {
+                late.run("SYSTEM SYNC REPLICA flowing");
+                return Long.parseLong(late.ask("SELECT count() FROM flowing WHERE n = 0"));
+            });
+            for (int n = 1; n < 200 && !sync.isDone(); n++) {
+                one().run("INSERT INTO flowing VALUES (" + n + ")");
+                Thread.sleep(300); // a new part comes during each fetch
+            }
+
+            assertThat(sync).succeedsWithin(Duration.ZERO).isEqualTo(1L);
+        } finally {
+            cluster.admin("s1r2", "failpoint", "disarm", "follow.3.before").expect(0);
         }
     }
 
