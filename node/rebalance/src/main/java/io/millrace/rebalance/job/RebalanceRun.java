@@ -46,13 +46,15 @@ final class RebalanceRun {
     private final Retry retry = Retry.doubling(Duration.ofMillis(100), Duration.ofSeconds(5));
     /** Tables that all planned steps were taken for. Their parts are not evened out again, or ingestion might never let the run end. */
     private final Set<UUID> evened = new HashSet<>();
-    /** The size of the last step that was to take all parts of a table off a shard. */
+    /** What a table had on a leaving shard before the last step that was to take all its parts. */
     private final Map<TableOnShard, Long> emptiedBytes = new HashMap<>();
     private final Map<UUID, Integer> mendings = new HashMap<>();
     private final Map<UUID, String> lastRefusal = new HashMap<>();
     private final Map<UUID, RefusedTable> givenUp = new LinkedHashMap<>();
     private final Set<String> sealed = new HashSet<>();
     private final List<RemovedShard> removed;
+    /** By the last plan, to all targets together. */
+    private Map<TableOnShard, Long> leavingBytes = Map.of();
     private RebalanceJob job;
     private int moveCount;
     private long movedBytes;
@@ -65,7 +67,11 @@ final class RebalanceRun {
     private double owedBytes;
     private long paidUpToNs;
 
-    private record TableOnShard(UUID table, String shard) {}
+    private record TableOnShard(UUID table, String shard) {
+        static TableOnShard sourceOf(RebalanceStep step) {
+            return new TableOnShard(step.table(), step.from());
+        }
+    }
 
     /** The job was stopped, or this node is not its runner any more. */
     private static final class Dismissed extends RuntimeException {
@@ -108,6 +114,9 @@ final class RebalanceRun {
     private boolean round() {
         activity = "planning";
         RebalancePlan plan = site.plan(job.tables(), this::pace); // step 2
+        leavingBytes = plan.steps()
+                .stream()
+                .collect(Collectors.toMap(TableOnShard::sourceOf, RebalanceStep::sizeBytes, Long::sum));
         boolean canAllLeave = job.tables().isEmpty() && plan.refusals().isEmpty() && plan.waits().isEmpty()
                 && givenUp.isEmpty();
         Map<UUID, List<RebalanceStep>> due = plan.steps()
@@ -137,9 +146,9 @@ final class RebalanceRun {
 
     /** A table that has to stay for now may fill others through its views, and they would be moved without an end. */
     private boolean isRefilled(RebalanceStep step) {
+        TableOnShard source = TableOnShard.sourceOf(step);
         return step.kind() == Kind.ALL_PARTS
-                && step.sizeBytes() >= emptiedBytes.getOrDefault(new TableOnShard(step.table(), step.from()),
-                        Long.MAX_VALUE);
+                && leavingBytes.getOrDefault(source, 0L) >= emptiedBytes.getOrDefault(source, Long.MAX_VALUE);
     }
 
     /** @return why not all were taken */
@@ -184,7 +193,8 @@ final class RebalanceRun {
             sentBytes = 0;
         }
         if (step.kind() == Kind.ALL_PARTS) {
-            emptiedBytes.put(new TableOnShard(step.table(), step.from()), step.sizeBytes());
+            TableOnShard source = TableOnShard.sourceOf(step);
+            emptiedBytes.put(source, leavingBytes.getOrDefault(source, 0L));
         }
         waitingFor = "";
         lastRefusal.remove(step.table());
@@ -206,6 +216,12 @@ final class RebalanceRun {
     }
 
     private void finish(RebalancePlan plan) {
+        plan.steps()
+                .stream()
+                .filter(this::isRefilled)
+                .forEach(step -> givenUp.putIfAbsent(step.table(), new RefusedTable(step.tableName(),
+                        "Rows keep arriving on shard " + step.from()
+                                + ". Move the tables whose views write to it, too")));
         List<RefusedTable> all = Stream.concat(plan.refusals().stream(), givenUp.values().stream()).toList();
         all.forEach(refusal -> LOG.warn("The rebalance leaves {} where it is: {}", refusal.table(), refusal.reason()));
         activity = "";

@@ -180,7 +180,7 @@ final class RebalanceRunTest {
         RebalanceJob job = run(0);
 
         assertThat(job.state()).isEqualTo(State.INCOMPLETE);
-        assertThat(job.progress().refusals()).extracting(RefusedTable::table).containsExactly("source");
+        assertThat(job.progress().refusals()).extracting(RefusedTable::table).containsExactly("source", "sums");
         assertThat(bytes.get("sums")).containsEntry("2", 10L);
     }
 
