@@ -49,6 +49,14 @@ final class SimulationIT {
     }
 
     @Test
+    void noRowShowsTwiceWhileTheOnlyCopyOfAReprocessedPartIsAway() throws InterruptedException {
+        Batch batch = new Batch(35_358_478, 1, Plan.Size.JOBS, () -> false, false, System.out::println);
+        batch.run(1);
+
+        assertThat(batch.failures()).extracting(Batch::describe).isEmpty();
+    }
+
+    @Test
     void theSameSeedGivesTheSameJobs() {
         World.Outcome first = new World(12, Plan.Size.JOBS, false).run();
 

@@ -247,6 +247,15 @@ public final class PartIndex {
         return PartCover.isWhole(part, cover) ? List.copyOf(cover) : List.of();
     }
 
+    /** Whether queries see rows that a missing part has overwritten. It cannot tell once that part has been merged. */
+    public synchronized boolean showsOverwrittenRows() {
+        return missing.keySet()
+                .stream()
+                .flatMap(id -> find(id).stream())
+                .anyMatch(part -> part.lineage() == PartRecord.lineageOf(part.partId())
+                        && !PartPosition.within(standIns, part.fact()).isEmpty());
+    }
+
     /** Whether a part of the set or a stand-in is cold. */
     public synchronized boolean hasColdParts() {
         return !coldPartsByPartition.isEmpty();

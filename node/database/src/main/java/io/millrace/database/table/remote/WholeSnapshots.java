@@ -73,7 +73,7 @@ final class WholeSnapshots implements AutoCloseable {
         if (!await(table.replica().firstFill()::isReadable)) {
             throw new RetriableException("it is still copying table " + name);
         }
-        if (storage.rescue().isOn() || !storage.context().znodes().sessionState().isConnected()) {
+        if (isCutOff()) {
             return despite(new Stale("has no connection to ZooKeeper" + UNCERTAIN, Long.MAX_VALUE), table);
         }
         if (!await(() -> backlog.get().isEmpty())) {
@@ -105,7 +105,7 @@ final class WholeSnapshots implements AutoCloseable {
                 return despite(new Stale("is behind in the log of " + table.definition().fullName() + UNCERTAIN,
                         Long.MAX_VALUE), table);
             }
-            Optional<Stale> lack = awaitParts(table, end);
+            Optional<Stale> lack = awaitParts(table, end, before.moves() > 0);
             MergeTreeSource fixed = lack.isPresent() ? despite(lack.get(), table) : table.fixed(context);
             try {
                 if (markOf(replica).moves() == before.moves()) {
@@ -128,7 +128,7 @@ final class WholeSnapshots implements AutoCloseable {
     }
 
     /** Empty if all blocks up to this one are here. */
-    private Optional<Stale> awaitParts(MergeTreeSource table, long lastBlock) {
+    private Optional<Stale> awaitParts(MergeTreeSource table, long lastBlock, boolean haveRowsMoved) {
         TableReplica replica = table.replica();
         if (replica.storage().index().holds(Long.MIN_VALUE, lastBlock) && !replica.storage().swap().isPending()) {
             return Optional.empty();
@@ -148,7 +148,8 @@ final class WholeSnapshots implements AutoCloseable {
         }
         long rows = missing.stream().mapToLong(part -> part.fact().rowCount()).sum();
         return Optional.of(new Stale("lacks up to " + rows + " rows of " + name + ", in " + missing.size()
-                + " parts from the replicas " + missing.stream().map(PartRecord::origin).distinct().sorted().toList(),
+                + " parts from the replicas " + missing.stream().map(PartRecord::origin).distinct().sorted().toList()
+                + (haveRowsMoved ? ", and may have rows that have just moved to another shard" : ""),
                 rows));
     }
 
@@ -171,9 +172,27 @@ final class WholeSnapshots implements AutoCloseable {
         if (!request.acceptsStale()) {
             throw new StaleReplicaException(stale);
         }
+        if (table.replica().storage().index().showsOverwrittenRows() && mayHaveChangedShards(table.replica())) {
+            throw new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE,
+                    "This node lacks the parts that replace some rows of "
+                            + table.definition().fullName()
+                            + ". Those rows may be in another shard now, and would count twice. Try again later");
+        }
         context.notice("The answer may be incomplete: node " + storage.nodeName() + " of shard "
                 + storage.macros().shard() + " " + stale.reason());
         return table.fixed(context);
+    }
+
+    /** Without an enforced key, REPROCESS may put a row into another shard. It counts that as a move. */
+    private boolean mayHaveChangedShards(TableReplica replica) {
+        return isCutOff() || storage.placements()
+                .read(replica.tableId())
+                .filter(found -> found.value().moves() > 0 && !found.value().isEnforced())
+                .isPresent();
+    }
+
+    private boolean isCutOff() {
+        return storage.rescue().isOn() || !storage.context().znodes().sessionState().isConnected();
     }
 
     private boolean await(BooleanSupplier condition) {
