@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 final class OldBrokersIT extends BrokerFixture {
     /** Topics have no ids. */
     private static final Map<ApiKeys, Integer> BEFORE_2_8 = Map.of(ApiKeys.METADATA, 9, ApiKeys.FETCH, 11,
-            ApiKeys.DESCRIBE_TOPIC_PARTITIONS, -1);
+            ApiKeys.DESCRIBE_TOPIC_PARTITIONS, -1, ApiKeys.PRODUCE, 8);
     /** And members of groups no names. */
     private static final Map<ApiKeys, Integer> BEFORE_2_3 = Map.of(ApiKeys.METADATA, 7, ApiKeys.FETCH, 10,
             ApiKeys.DESCRIBE_TOPIC_PARTITIONS, -1, ApiKeys.JOIN_GROUP, 4, ApiKeys.SYNC_GROUP, 2, ApiKeys.HEARTBEAT, 2,
-            ApiKeys.LEAVE_GROUP, 2, ApiKeys.OFFSET_COMMIT, 6);
+            ApiKeys.LEAVE_GROUP, 2, ApiKeys.OFFSET_COMMIT, 6, ApiKeys.PRODUCE, 7);
 
     private static OldBroker old;
 
