@@ -17,7 +17,8 @@
  * <li>Any node marks the shards that are to go as leaving, and writes the job.
  * <li>The runner surveys the nodes and plans.
  * <li>It has the moves made one after the other, each by a replica of its source shard. The mover asks before it sends more, which limits
- * the rate, and gives up when the call breaks. Then again from step 2, until the plan is empty.
+ * the rate, and gives up when the call breaks. Then again from step 2, until the plan is empty. If a table has to stay
+ * on a leaving shard, the run also ends without the tables that keep getting rows there.
  * <li>To enforce a placement, it puts it on trial, counts the strays of all shards, and enforces it if nobody has written it meanwhile.
  * <li>To remove a shard, it has each of its nodes read the topology and raise its fence, so that no earlier commit can still succeed. If a
  * further survey finds nothing there, it removes the shard from the topology.
