@@ -18,7 +18,6 @@ public final class ReplicaMeters {
     final Counter fetchedBytes;
     final Counter failedFetches;
     final Counter lost;
-    final Counter damaged;
 
     public ReplicaMeters(Meters meters) {
         write = BlockStage.WRITE.in(meters);
@@ -38,7 +37,5 @@ public final class ReplicaMeters {
                 "Failed attempts to fetch a part. Each is retried.");
         lost = meters.counter("ClickHouseProfileEvents_ReplicatedDataLoss",
                 "Parts found to have no good copy on any node.");
-        damaged = meters.counter("millrace_damaged_parts_total",
-                "Parts found damaged on this node, including those repaired since.");
     }
 }

@@ -97,7 +97,6 @@ public final class TableReplica {
         this.comparison = new LogComparison(spec, context.znodes(), state);
         this.standing = new LogReachability(spec, context, comparison, () -> phase);
         context.store().damageReports().listen(spec.tableId(), part -> {
-            context.meters().damaged.increment();
             inbox.damaged(part);
             wake();
         });

@@ -133,6 +133,8 @@ public final class PartStore implements AutoCloseable {
                 manifests::loadCount);
         meters.gauge("millrace_part_manifest_cache_bytes", "Heap that the cached manifests of parts take.",
                 manifests::heldBytes);
+        meters.gauge("millrace_damaged_parts_total",
+                "Parts found damaged on this node, including those repaired since.", damage::partCount);
         medium.showIn(meters, question -> () -> {
             try {
                 enter();

@@ -193,6 +193,7 @@ final class PendingPartsIT {
         reported.forEach(part -> table.change().lose(part).commit());
 
         assertThat(table.knownPartCount()).isEqualTo(1);
+        assertThat(store.damageReports().partCount()).isEqualTo(1);
     }
 
     @Test
