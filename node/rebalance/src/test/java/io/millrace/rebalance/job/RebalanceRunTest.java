@@ -185,6 +185,22 @@ final class RebalanceRunTest {
     }
 
     @Test
+    void aChosenTableThatShrinksIsMovedAgainAlthoughOneTargetGetsMoreThanBefore() {
+        shards.add(RebalancePlannerTest.shard("3", 1, true));
+        add("a", "3", 1000);
+        midMove = _ -> {
+            add("a", "1", 600);
+            add("a", "3", 600);
+            midMove = _ -> {};
+        };
+        List<UUID> chosen = List.of(new UUID(0, "a".hashCode()));
+        znode.update(_ -> Optional.of(new RebalanceJob("id", State.RUNNING, 0, 0, chosen, Progress.NONE)));
+
+        assertThat(runOn("n1").state()).isEqualTo(State.DONE);
+        assertThat(bytes.get("a")).isEqualTo(Map.of("1", 1100L, "2", 1100L, "3", 0L));
+    }
+
+    @Test
     void rowsThatWereUnderWayMoveBeforeTheShardIsRemoved() {
         shards.set(1, RebalancePlannerTest.shard("2", 1, true));
         add("a", "2", 1000);
