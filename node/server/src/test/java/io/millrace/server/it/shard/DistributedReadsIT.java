@@ -269,6 +269,25 @@ final class DistributedReadsIT {
         assertThat(second().ask("SELECT count() FROM all_late")).isEqualTo("3");
     }
 
+    @Test
+    void aStaleReplicaDoesNotShowARowThatReprocessHasPutIntoAnotherShard() throws Exception {
+        first().run("CREATE TABLE raw ENGINE = MergeTree ORDER BY n AS SELECT 1 AS n", "CREATE TABLE clean AS raw",
+                "INSERT INTO clean VALUES (1), (2)");
+        second().run("INSERT INTO raw VALUES (2)", "CREATE MATERIALIZED VIEW clean_mv TO clean AS SELECT n FROM raw");
+        cluster.node("s1r2").await("SELECT count() FROM clean", "2");
+        cluster.stop("s1r2");
+        first().run("REPROCESS VIEW clean_mv PARTITION ALL");
+        String rows = "SELECT n, _shard_num FROM cluster(default, default.clean) ORDER BY n";
+
+        cluster.stop("s1r1");
+        cluster.start("s1r2");
+        String withoutNewPart = second().ask("max_replica_delay_for_distributed_queries=1", rows);
+        cluster.start("s1r1");
+
+        assertThat(withoutNewPart).contains("Code: 369", "would count twice");
+        second().await(rows, "1\t1\n2\t2");
+    }
+
     private static void assertNotice(HttpResponse<String> response, String answer, String notice) {
         assertThat(response.body().strip()).isEqualTo(answer);
         assertThat(response.headers().allValues("X-Millrace-Notice")).anyMatch(text -> text.contains(notice));
