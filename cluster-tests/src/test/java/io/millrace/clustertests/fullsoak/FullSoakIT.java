@@ -149,6 +149,7 @@ final class FullSoakIT {
     }
 
     private void check(Site site, Load load, Inspection inspection) throws Exception {
+        site.cluster().awaitBroker();
         load.clerk().awaitWork();
         load.clerk().pause();
         load.pauseStreams();

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -169,8 +170,8 @@ public final class ChildProcess {
         }
     }
 
-    /** Whether a line that begins like that was printed since the last start. */
-    boolean hasPrinted(String beginning) throws IOException {
+    /** Whether such a line was printed soon after the last start. */
+    boolean hasPrinted(Predicate<String> isWanted) throws IOException {
         long from;
         synchronized (this) {
             from = outputAtStart;
@@ -183,7 +184,7 @@ public final class ChildProcess {
             byte[] text = new byte[(int) Math.min(4 << 20, Math.max(0, in.length() - from))];
             in.seek(from);
             in.readFully(text);
-            return new String(text, StandardCharsets.UTF_8).lines().anyMatch(line -> line.startsWith(beginning));
+            return new String(text, StandardCharsets.UTF_8).lines().anyMatch(isWanted);
         }
     }
 

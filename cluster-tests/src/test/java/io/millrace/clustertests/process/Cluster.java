@@ -23,6 +23,7 @@ import org.apache.zookeeper.ZooKeeper;
 public final class Cluster {
     static final String HOST = "127.0.0.1";
     public static final Duration START_TIMEOUT = Duration.ofMinutes(4);
+    private static final String BROKER_READY = "broker: ready on ";
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
     private static final int KILLED = 137;
     private static final int CLIENT_SESSION_MS = 60_000;
@@ -284,8 +285,18 @@ public final class Cluster {
         }
     }
 
-    public void awaitBroker() throws InterruptedException {
-        awaitPrinted(broker, "broker: ready on ");
+    /**
+     * Also restarts a broker whose group coordinator is broken. After a kill, Kafka 4.3.2 can load the groups twice, and take the end of the
+     * first load for that of the second. Some groups may then have no coordinator until the next start.
+     */
+    public void awaitBroker() throws IOException, InterruptedException {
+        awaitPrinted(broker, BROKER_READY);
+        if (broker.hasPrinted(line -> line.contains("is out of sync with the underlying log"))) {
+            System.out.println("Kafka's group coordinator is out of sync with its log; restarting the broker");
+            broker.stop(START_TIMEOUT);
+            broker.start();
+            awaitPrinted(broker, BROKER_READY);
+        }
     }
 
     private static void awaitPrinted(ChildProcess process, String beginning) throws InterruptedException {
@@ -293,7 +304,7 @@ public final class Cluster {
             if (!process.isAlive()) {
                 throw new AssertionError(process + " ended while starting; the end of its log:\n" + process.tail(30));
             }
-            return process.hasPrinted(beginning);
+            return process.hasPrinted(line -> line.startsWith(beginning));
         }, () -> "the end of its log:\n" + process.tail(30));
     }
 
