@@ -75,7 +75,7 @@ record RowChoice(TableEntry table, MergeTreeSource source, LiveTables tables, Su
             return false;
         }
         CompiledMutation program = new CompiledMutation(command, context.dictionaries());
-        return columns.stream().anyMatch(column -> program.uses(column.id()));
+        return columns.stream().anyMatch(column -> program.assigns(column.id()));
     }
 
     /** A value that is not stored could change with a later ALTER, and the DELETE would then take other rows than were copied. */

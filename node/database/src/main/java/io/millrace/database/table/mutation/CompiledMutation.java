@@ -112,6 +112,14 @@ public final class CompiledMutation {
                 || steps.stream().anyMatch(step -> !step.written().isDelete() && step.stages().isEmpty());
     }
 
+    /** Also true for a MATERIALIZED column that it computes again. */
+    public boolean assigns(int columnId) {
+        return steps.stream()
+                .flatMap(step -> step.stages().stream())
+                .flatMap(stage -> stage.targets().stream())
+                .anyMatch(column -> column.id() == columnId);
+    }
+
     /** Compiles nothing. */
     public static boolean hasUpdates(MutationCommand command) {
         return hasUpdates(MutationProgram.decode(command.program()));

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Rows of several engines go to a new shard and back. The source's merges are stopped, so its parts keep the rows that have left. */
@@ -89,6 +90,26 @@ final class TableMovesIT {
             source.await("SELECT count() FROM system.mutations WHERE NOT is_done", "0");
             assertThat(answers(List.of(source))).isEqualTo(kept);
             assertThat(target.ask("SELECT count() FROM replacing")).isEqualTo("0");
+        }
+    }
+
+    @Test
+    @Timeout(120)
+    void anUpdateThatOnlyReadsTheKeyDoesNotDelayTheMove(@TempDir Path directory)
+            throws IOException, InterruptedException {
+        try (ShardedCluster cluster = ShardedCluster.of(directory, "", 1)) {
+            TestNode source = cluster.node("s1r1");
+            fill(source, new Table("updated", "", "MergeTree ORDER BY tuple()"));
+            String expected = source.ask("SELECT count(), sum(cityHash64(k, if(k % 7 = 0, v + k, v))) FROM updated");
+            source.run("ALTER TABLE updated UPDATE v = v + k WHERE k % 7 = 0");
+            TestNode target = cluster.add("s2r1", "02");
+
+            rebalance(cluster);
+
+            assertThat(Long.parseLong(target.ask("SELECT count() FROM updated"))).isPositive();
+            source.run("SYSTEM START MERGES");
+            source.await("SELECT count() FROM system.mutations WHERE NOT is_done", "0");
+            assertThat(source.ask("SELECT count(), sum(cityHash64(k, v)) FROM updated_all")).isEqualTo(expected);
         }
     }
 
