@@ -22,6 +22,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.util.ThreadPools;
 
 /** Checks, creates and opens tables. Each failure is a {@link UserException}. */
 public final class IcebergTables {
@@ -31,6 +32,14 @@ public final class IcebergTables {
             TableProperties.METADATA_PREVIOUS_VERSIONS_MAX, "100");
 
     private IcebergTables() {}
+
+    /**
+     * Lets the library add the shutdown hooks of its thread pools, which stay unused. Otherwise its first commit adds them, and that fails
+     * in a node that is stopping.
+     */
+    public static void initializeLibrary() {
+        var _ = ThreadPools.getWorkerPool();
+    }
 
     /** Without I/O: whether Iceberg has such columns and partitions. */
     public static void check(LakeDescription description) {

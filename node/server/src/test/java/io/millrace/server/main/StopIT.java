@@ -37,6 +37,19 @@ final class StopIT {
     }
 
     @Test
+    void makesItsFirstCommitToIcebergWhileItStops() throws Exception {
+        try (NodeProcess node = new NodeProcess(dir, 256, "shutdown_handover: 3600\n")) {
+            assertThat(node.ask("CREATE TABLE lake (id Int64) ENGINE = IcebergLocal('lake')")).isEmpty();
+
+            node.process().destroy();
+            node.awaitLogged("shutdown_handover");
+            assertThat(node.ask("INSERT INTO lake VALUES (1)")).isEmpty();
+            assertThat(node.ask("SYSTEM FLUSH OUTBOX lake")).isEmpty();
+            assertThat(node.log()).content().doesNotContain("<ERROR>");
+        }
+    }
+
+    @Test
     void hasNobodyToServeWhenItCannotRun() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Files.writeString(Files.createDirectory(dir.resolve("conf.d")).resolve("port.yaml"),
