@@ -55,6 +55,7 @@ final class FullSoakIT {
             try {
                 soak(site, load, inspection);
                 restore(site, load, inspection);
+                checkLogs(site);
             } catch (Exception | AssertionError failed) {
                 record(inspection, 1);
                 throw new AssertionError(
@@ -172,6 +173,15 @@ final class FullSoakIT {
         load.pauseStreams();
         site.restore(backup, stored);
         inspection.compareTables();
+    }
+
+    /** The exit status does not show a bug that only ended a thread, or that a node met while it was stopping. */
+    private static void checkLogs(Site site) throws IOException {
+        for (Node node : site.nodes()) {
+            assertThat(node.logText().lines().filter(line -> line.contains("failed unexpectedly")))
+                    .as("bugs in " + node.log())
+                    .isEmpty();
+        }
     }
 
     private void record(Inspection inspection, int violationCount) throws IOException, InterruptedException {
