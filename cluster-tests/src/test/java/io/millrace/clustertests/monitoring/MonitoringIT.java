@@ -34,16 +34,24 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class MonitoringIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    /** So that there is an end of it to be watched. */
     private static final Path CERTIFICATE = Path.of(System.getProperty("basedir", ""))
             .toAbsolutePath()
             .resolve("target/monitoring.pem");
 
+    /** Some metrics exist only with a certificate, a schedule or a cold disk. The disk need not answer. */
+    private static final String NODE_YAML = """
+            https_port: 0
+            openSSL: {server: {certificateFile: '%1$s', privateKeyFile: '%1$s'}}
+            backups: {schedule: {to: "File('auto')", every: 20s}}
+            storage_configuration:
+              disks:
+                s3: {type: s3, endpoint: 'http://127.0.0.1:1/bucket/cold/', access_key_id: key, secret_access_key: secret}
+            """
+            .formatted(CERTIFICATE);
+
     @RegisterExtension
-    static final ClusterFixture FIXTURE = ClusterFixture.laidOut(new Cluster.Spec("monitoring", 1, 10_000, 10_000,
-            new Cluster.Faulty(false, 1, 0, "https_port: 0\nopenSSL: {server: {certificateFile: '" + CERTIFICATE
-                    + "', privateKeyFile: '" + CERTIFICATE
-                    + "'}}\nbackups: {schedule: {to: \"File('auto')\", every: 20s}}\n")));
+    static final ClusterFixture FIXTURE = ClusterFixture
+            .laidOut(new Cluster.Spec("monitoring", 1, 10_000, 10_000, new Cluster.Faulty(false, 1, 0, NODE_YAML)));
 
     private final Cluster cluster = FIXTURE.cluster();
     private final Node node = cluster.nodes().getFirst();
