@@ -35,6 +35,8 @@ public final class ColdCost {
     /** Two runs of one build differ by some per cent. */
     private static final double MOST_LOCAL_TIME = 1.05;
     private static final String ONE_COLUMN = "SELECT sum(amount) FROM ";
+    /** As much as decoded blocks of cold parts get. The default cache is too large for a scan of this table to displace its blocks. */
+    private static final String BLOCK_CACHE_YAML = "block_cache_size: " + (64 << 20) + "\n";
 
     private ColdCost() {}
 
@@ -73,7 +75,7 @@ public final class ColdCost {
             System.err.println("starting SeaweedFS and " + REPLICAS + " nodes");
             LocalBucket bucket = LocalBucket.start(scratch.sub("s3"), teardown);
             List<FreshNode> nodes = FreshNode.startReplicas(REPLICAS, options.node.fresh(),
-                    bucket.storageYaml(), scratch.sub("nodes"), teardown);
+                    BLOCK_CACHE_YAML + bucket.storageYaml(), scratch.sub("nodes"), teardown);
             List<NodeSql> replicas = new ArrayList<>();
             for (FreshNode node : nodes) {
                 node.awaitReady();
@@ -191,7 +193,7 @@ public final class ColdCost {
             throws IOException, InterruptedException {
         System.err.println("filling the table in the earlier build");
         FreshNode node = FreshNode.start(new FreshNode.Options(build, options.node.heap(), options.node.jvmOptions),
-                scratch.sub("earlier"), teardown);
+                BLOCK_CACHE_YAML, scratch.sub("earlier"), teardown);
         node.awaitReady();
         NodeSql sql = teardown.add(new NodeSql(node.http()));
         fill(List.of(sql), options.rowCount);
