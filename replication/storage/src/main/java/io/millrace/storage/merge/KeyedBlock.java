@@ -16,24 +16,12 @@ import java.util.stream.IntStream;
 public record KeyedBlock(Block block, SortKey key) {
     /** A copy of the rows of all blocks, which have one schema. One block is returned as it is. */
     public static KeyedBlock concat(List<KeyedBlock> blocks) {
-        return concat(blocks, concatKeys(blocks));
-    }
-
-    static SortKey concatKeys(List<KeyedBlock> blocks) {
-        KeyedBlock first = blocks.getFirst();
-        return blocks.size() == 1 ? first.key
-                : first.keyOf(IntStream.range(0, first.key.size())
-                        .mapToObj(i -> Columns.concat(first.key.types().get(i),
-                                blocks.stream().map(b -> b.key.columns().get(i)).toList()))
-                        .toList());
-    }
-
-    /** @param keys from {@link #concatKeys}. A column that is one of them is not copied again */
-    static KeyedBlock concat(List<KeyedBlock> blocks, SortKey keys) {
         KeyedBlock first = blocks.getFirst();
         if (blocks.size() == 1) {
             return first;
         }
+        // A column that is one of the key's is not copied again.
+        SortKey keys = concatKeys(blocks);
         Map<Integer, Column> copied = new HashMap<>();
         IntStream.range(0, keys.size())
                 .filter(i -> blocks.stream().allMatch(b -> b.placeOf(i) == first.placeOf(i)))
@@ -45,6 +33,15 @@ public record KeyedBlock(Block block, SortKey key) {
                                 blocks.stream().map(b -> b.block.column(i)).toList())))
                 .toList();
         return new KeyedBlock(new Block(schema, columns, blocks.stream().mapToInt(KeyedBlock::rowCount).sum()), keys);
+    }
+
+    static SortKey concatKeys(List<KeyedBlock> blocks) {
+        KeyedBlock first = blocks.getFirst();
+        return blocks.size() == 1 ? first.key
+                : first.keyOf(IntStream.range(0, first.key.size())
+                        .mapToObj(i -> Columns.concat(first.key.types().get(i),
+                                blocks.stream().map(b -> b.key.columns().get(i)).toList()))
+                        .toList());
     }
 
     /** Of the block's column that has the very arrays of a column of the key, so that one copy serves both; or -1. */

@@ -2,10 +2,10 @@ package io.millrace.storage.merge;
 
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.RowOrder;
-import io.millrace.storage.part.SortKey;
 import io.millrace.values.type.RowComparator;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Supplier;
@@ -47,7 +47,7 @@ public final class MergedRows implements SortedRows {
             while (fromRow == block.rowCount()) {
                 if (takenFromRow < fromRow) {
                     takenBefore.add(block.slice(takenFromRow, fromRow));
-                    takenFromRow = fromRow; // also at the end of the source, which cannot take rows back
+                    takenFromRow = fromRow;
                 }
                 KeyedBlock next = source.next();
                 if (next == null) {
@@ -60,24 +60,12 @@ public final class MergedRows implements SortedRows {
             return true;
         }
 
-        /** The number of rows that are taken from its present block. */
-        int lastPieceRows() {
-            return fromRow - takenFromRow;
-        }
-
-        /** Returns how many rows it has added. */
-        int addTakenTo(List<KeyedBlock> pieces) {
+        void moveTakenTo(List<KeyedBlock> pieces) {
             pieces.addAll(takenBefore);
-            if (lastPieceRows() > 0) {
+            if (takenFromRow < fromRow) {
                 pieces.add(block.slice(takenFromRow, fromRow));
             }
-            return takenBefore.stream().mapToInt(KeyedBlock::rowCount).sum() + lastPieceRows();
-        }
-
-        /** The rows that are taken are in a result now, but for the last few, which will be taken again. */
-        void endResult(int givenBackCount) {
             takenBefore.clear();
-            fromRow -= givenBackCount;
             takenFromRow = fromRow;
         }
 
@@ -124,7 +112,7 @@ public final class MergedRows implements SortedRows {
         return next == null ? null : next.get();
     }
 
-    /** Only finds the order of the next block's rows. Any thread may then have them copied. */
+    /** Only finds which rows the next block has. Any thread may then have them sorted and copied. */
     @Nullable
     Supplier<KeyedBlock> nextUncopied() {
         for (SortedRows source = unopened.poll(); source != null; source = unopened.poll()) {
@@ -140,10 +128,13 @@ public final class MergedRows implements SortedRows {
         int wantedCount = PartLayout.GRANULE_ROWS - (int) (givenCount % PartLayout.GRANULE_ROWS);
         List<Head> sources = List.copyOf(heads);
         take(wantedCount);
-        return sorted(sources, wantedCount);
+        List<KeyedBlock> pieces = new ArrayList<>();
+        sources.forEach(head -> head.moveTakenTo(pieces));
+        givenCount += pieces.stream().mapToInt(KeyedBlock::rowCount).sum();
+        return () -> sorted(pieces);
     }
 
-    /** Takes rows that no other row can come before: a few more than are wanted, if it can. */
+    /** Takes rows that no other row can come before. Where sources overlap, they are as many as are wanted, if it can. */
     private void take(int wantedCount) {
         int[] ends = ends(Integer.MAX_VALUE);
         int sourceCount = (int) IntStream.range(0, ends.length).filter(i -> ends[i] > heads.get(i).fromRow).count();
@@ -168,11 +159,31 @@ public final class MergedRows implements SortedRows {
 
     /** @param sourceCount how many sources are likely to give rows. More may join in */
     private int[] stepEnds(int missingCount, int sourceCount) {
-        // Only the source that ends the step gives its whole share.
-        int sharedCount = missingCount + missingCount / 4;
-        int[] ends = ends(MIN_STEP_ROWS + sharedCount / sourceCount);
-        return countUpTo(ends) <= sharedCount + (long) MIN_STEP_ROWS * heads.size() ? ends
-                : ends(MIN_STEP_ROWS + sharedCount / heads.size());
+        int[] ends = ends(Math.max(MIN_STEP_ROWS, missingCount / sourceCount));
+        if (countUpTo(ends) > missingCount && sourceCount != heads.size()) {
+            ends = ends(Math.max(MIN_STEP_ROWS, missingCount / heads.size()));
+        }
+        return countUpTo(ends) <= missingCount ? ends : endsOfLeast(missingCount, ends);
+    }
+
+    /** Cuts a step down to its least rows. It has to be sorted for that, but only the smallest steps can be too long. */
+    private int[] endsOfLeast(int rowCount, int[] ends) {
+        List<KeyedBlock> pieces = new ArrayList<>();
+        int[] sourceOfRow = new int[(int) countUpTo(ends)];
+        for (int i = 0, at = 0; i < ends.length; i++) {
+            Head head = heads.get(i);
+            if (head.fromRow < ends[i]) {
+                pieces.add(head.block.slice(head.fromRow, ends[i]));
+                Arrays.fill(sourceOfRow, at, at + pieces.getLast().rowCount(), i);
+                at += pieces.getLast().rowCount();
+            }
+        }
+        int[] order = RowOrder.sort(KeyedBlock.concatKeys(pieces), sourceOfRow.length);
+        int[] least = heads.stream().mapToInt(head -> head.fromRow).toArray();
+        for (int place = 0; place < rowCount; place++) {
+            least[sourceOfRow[order == null ? place : order[place]]]++;
+        }
+        return least;
     }
 
     private long countUpTo(int[] ends) {
@@ -188,48 +199,10 @@ public final class MergedRows implements SortedRows {
         return rowCount;
     }
 
-    /** The rows that are taken, in order. Those beyond the wanted ones go back to their sources, where that is possible. */
-    private Supplier<KeyedBlock> sorted(List<Head> sources, int wantedCount) {
-        List<KeyedBlock> pieces = new ArrayList<>();
-        int[] ends = new int[sources.size()];
-        for (int i = 0; i < ends.length; i++) {
-            ends[i] = (i == 0 ? 0 : ends[i - 1]) + sources.get(i).addTakenTo(pieces);
-        }
-        SortKey keys = KeyedBlock.concatKeys(pieces);
-        int takenCount = ends[ends.length - 1];
-        int[] order = pieces.size() == 1 ? null : RowOrder.sort(keys, takenCount);
-        int[] surplus = IntStream.range(pieces.size() == 1 ? takenCount : wantedCount, takenCount)
-                .map(place -> order == null ? place : order[place])
-                .sorted()
-                .toArray();
-        int[] givenBack = tailCounts(surplus, sources, ends);
-        int count = takenCount - IntStream.of(givenBack).sum();
-        for (int i = 0; i < givenBack.length; i++) {
-            sources.get(i).endResult(givenBack[i]);
-        }
-        givenCount += count;
-        return () -> {
-            KeyedBlock all = KeyedBlock.concat(pieces, keys);
-            return order == null ? all.slice(0, count) : all.gather(order, count);
-        };
-    }
-
-    /**
-     * For each source, how many of these rows it has. All zeros unless they are the last ones of their sources, which need not hold for a
-     * source that is out of order.
-     *
-     * @param rows ascending
-     * @param ends of each source's rows
-     */
-    private static int[] tailCounts(int[] rows, List<Head> sources, int[] ends) {
-        int[] counts = new int[ends.length];
-        int at = rows.length - 1;
-        for (int i = ends.length - 1; i >= 0; i--) {
-            for (; at >= 0 && rows[at] == ends[i] - 1 - counts[i] && counts[i] < sources.get(i).lastPieceRows(); at--) {
-                counts[i]++;
-            }
-        }
-        return at < 0 ? counts : new int[ends.length];
+    private static KeyedBlock sorted(List<KeyedBlock> pieces) {
+        KeyedBlock all = KeyedBlock.concat(pieces);
+        int[] order = pieces.size() == 1 ? null : RowOrder.sort(all.key(), all.rowCount());
+        return order == null ? all : all.gather(order, all.rowCount());
     }
 
     /** Where the next step ends in each source, if none gives more than {@code maxRows}: at the least of their last keys. */

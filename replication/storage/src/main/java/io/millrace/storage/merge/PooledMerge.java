@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the stages of one merge side by side. In each step, one thread writes granules, one reads and orders the rows of a later step, and
- * all that are free copy the rows between these two into their order. Owned by one thread.
+ * Runs the stages of one merge side by side. In each step, one thread writes granules, one reads and chooses the rows of a later step, and
+ * all that are free sort and copy the rows between these two. Owned by one thread.
  */
 final class PooledMerge implements SortedRows {
     /** Of the rows in each stage. Single granules differ too much in their times. */
@@ -25,10 +25,10 @@ final class PooledMerge implements SortedRows {
     private final ThreadPool pool;
     private final Allowance allowance;
     private final MergeProgress progress;
-    private final List<Supplier<KeyedBlock>> ordered = new ArrayList<>();
+    private final List<Supplier<KeyedBlock>> chosen = new ArrayList<>();
     private final Queue<KeyedBlock> copied = new ArrayDeque<>();
     private final List<KeyedBlock> unwritten = new ArrayList<>();
-    private boolean isAllOrdered;
+    private boolean isAllChosen;
 
     /** @param progress counts what {@code rows} reads */
     PooledMerge(MergedRows rows, Consumer<KeyedBlock> writer, ThreadPool pool, Allowance allowance,
@@ -42,7 +42,7 @@ final class PooledMerge implements SortedRows {
 
     @Override
     public @Nullable KeyedBlock next() {
-        while (copied.isEmpty() && !(isAllOrdered && ordered.isEmpty())) {
+        while (copied.isEmpty() && !(isAllChosen && chosen.isEmpty())) {
             step();
         }
         return copied.poll();
@@ -66,15 +66,15 @@ final class PooledMerge implements SortedRows {
             return;
         }
         int blockCount = Math.clamp(STEP_BYTES * unwritten.size() / (unwrittenBytes + 1), 1, MOST_BLOCKS);
-        KeyedBlock[] copies = new KeyedBlock[ordered.size()];
+        KeyedBlock[] copies = new KeyedBlock[chosen.size()];
         List<Runnable> tasks = new ArrayList<>(
-                List.of(() -> runAsTask(this::flush), () -> run(allowance, () -> order(blockCount))));
+                List.of(() -> runAsTask(this::flush), () -> run(allowance, () -> choose(blockCount))));
         for (int i = 0; i < copies.length; i++) {
             int place = i;
-            Supplier<KeyedBlock> block = ordered.get(i);
+            Supplier<KeyedBlock> block = chosen.get(i);
             tasks.add(() -> runAsTask(() -> copies[place] = block.get()));
         }
-        ordered.clear();
+        chosen.clear();
         try (Allowance stages = allowance.forTask()) {
             stages.hold(neededBytes);
             pool.forEach(tasks, Runnable::run);
@@ -85,20 +85,20 @@ final class PooledMerge implements SortedRows {
     /** With the memory of a plain merge, while the size of granules is unknown or too large. */
     private void stepAlone() {
         flush();
-        order(1);
-        if (!ordered.isEmpty()) {
-            copied.add(ordered.removeFirst().get());
+        choose(1);
+        if (!chosen.isEmpty()) {
+            copied.add(chosen.removeFirst().get());
         }
     }
 
-    private void order(int blockCount) {
+    private void choose(int blockCount) {
         long mostReadBytes = progress.bytesRead() + STEP_BYTES;
-        while (!isAllOrdered && ordered.size() < blockCount && progress.bytesRead() < mostReadBytes) {
+        while (!isAllChosen && chosen.size() < blockCount && progress.bytesRead() < mostReadBytes) {
             Supplier<KeyedBlock> next = rows.nextUncopied();
             if (next == null) {
-                isAllOrdered = true;
+                isAllChosen = true;
             } else {
-                ordered.add(next);
+                chosen.add(next);
             }
         }
     }

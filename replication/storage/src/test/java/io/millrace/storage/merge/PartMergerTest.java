@@ -229,6 +229,30 @@ class PartMergerTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 7, 100})
+    void blocksEndWithGranulesHoweverUnevenTheSourcesAre(int sourceCount) {
+        Schema schema = rows(NumberType.UINT64, 1, ColumnFixtures.Draw.WILD).schema();
+        for (int spread : new int[] {300, 1 << 30}) {
+            List<Block> sources = IntStream.range(0, sourceCount).mapToObj(source -> {
+                int rowCount = PartLayout.GRANULE_ROWS / (source % 3 == 2 ? 50 : 1) - random.nextInt(100);
+                return new Block(schema,
+                        List.of(new LongColumn(random.longs(rowCount, 0, spread).sorted().toArray(), 0, rowCount),
+                                new LongColumn(random.longs(rowCount).toArray(), 0, rowCount)),
+                        rowCount);
+            }).toList();
+            Block all = Columns.concat(sources);
+
+            List<Block> blocks = blocksOf(MergedRows.of(sources.stream().map(PartMergerTest::inGranules).toList()));
+
+            assertThat(ContentHash.of(Columns.concat(blocks))).isEqualTo(ContentHash.of(sorted(Recipe.of(all), all)));
+            // Where the sources end, the blocks are shorter.
+            assertThat(blocks.subList(0, all.rowCount() / PartLayout.GRANULE_ROWS * 3 / 4 + 1))
+                    .extracting(Block::rowCount)
+                    .containsOnly(PartLayout.GRANULE_ROWS);
+        }
+    }
+
     /** Keys are computed again, and a part is out of order after a change of the time zone. FINAL and moves between shards do not check. */
     @Test
     void sourcesThatAreOutOfOrderStillGiveEachRowOnce() {
