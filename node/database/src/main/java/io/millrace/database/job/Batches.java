@@ -60,13 +60,13 @@ final class Batches {
     /**
      * The next rows of a round.
      *
-     * @param rows     joins them. Any thread may ask, once
+     * @param rows     gives them, joined unless the writer takes pieces. Any thread may ask, once
      * @param readRows how many count for the rate
      * @param heldBytes what the reader holds for them of the allowance
      * @param advance  the operation that moves the cursor past them; empty once it is no longer before them
      * @param next     empty at the end of the round
      */
-    record Batch(Supplier<Block> rows, long readRows, long heldBytes,
+    record Batch(Supplier<List<Block>> rows, long readRows, long heldBytes,
             Function<HistoryWriter.Written, Optional<ZnodeOp>> advance,
             Optional<Reader> next) {}
 
@@ -77,7 +77,7 @@ final class Batches {
 
     @FunctionalInterface
     interface Reader {
-        Batch read(List<String> columns, Limits limits, QueryContext context);
+        Batch read(HistoryWriter writer, Limits limits, QueryContext context);
     }
 
     Batches(JobServices shared) {
@@ -158,7 +158,7 @@ final class Batches {
             if (reader == null) {
                 return null;
             }
-            Batch batch = Allowance.leaving(_ -> 0, () -> reader.read(writer.sourceColumns(), limits, context));
+            Batch batch = Allowance.leaving(_ -> 0, () -> reader.read(writer, limits, context));
             batch.next().filter(_ -> !stepEnd.isPassed()).ifPresent(unread::add);
             return () -> write(scene, batch, writer, unclosed);
         };
@@ -179,12 +179,12 @@ final class Batches {
     /** Any thread. */
     private WrittenBatch write(JobScene scene, Batch batch, HistoryWriter writer,
             Set<HistoryWriter.Prepared> unclosed) {
-        Block rows = batch.rows().get();
+        List<Block> rows = batch.rows().get();
         if (scene.job().kind() == Job.Kind.REBUILD && scene.job().terms().compares()) {
-            requireSameValues(scene, rows);
+            rows.forEach(each -> requireSameValues(scene, each));
         }
         Optional<HistoryWriter.Prepared> parts = Optional.of(rows)
-                .filter(_ -> rows.rowCount() > 0)
+                .filter(_ -> rows.stream().anyMatch(each -> each.rowCount() > 0))
                 .map(writer::prepare);
         parts.ifPresent(unclosed::add);
         return new WrittenBatch(batch, parts);

@@ -12,6 +12,7 @@ import io.millrace.database.table.insert.HistoryWriter;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.sql.settings.QuerySettings;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -91,12 +92,13 @@ record LogReading(JobServices shared, Batches batches, String job) {
     }
 
     private Batches.Reader readerAt(JobScene scene, TablePath log, JobCursor cursor) {
-        return (columns, limits, context) -> {
+        return (writer, limits, context) -> {
             // The parts of a round are not rewritten, so mutations that were sent before are applied here.
             JobBatch batch = JobBatch.read(shared.mergeTree(scene.source()), scene.source().schemaVersion(), cursor,
-                    columns, limits,
+                    writer.sourceColumns(), limits,
                     context.withSettings(context.settings().with(QuerySettings.APPLY_MUTATIONS_ON_FLY, "1")));
-            return new Batches.Batch(batch.rows()::take, batch.storedRows(), batch.rows().sizeBytes(),
+            return new Batches.Batch(writer.takesPieces() ? batch.rows()::pieces : () -> List.of(batch.rows().take()),
+                    batch.storedRows(), batch.rows().sizeBytes(),
                     written -> advance(log, cursor, batch, written),
                     batch.next().map(place -> readerAt(scene, log, cursor.at(place))));
         };

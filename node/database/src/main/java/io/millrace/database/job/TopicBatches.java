@@ -196,12 +196,12 @@ final class TopicBatches implements AutoCloseable {
                 .map(Deduplicator::table);
         boolean mayOmit = MirrorTables.isQueue(scene.source())
                 && scene.source().column(ChangeColumns.OMITTED).isPresent();
-        return (columns, limits, context) -> {
+        return (writer, limits, context) -> {
             List<SourceRange> holdings = topics.holdings();
             List<TopicShare.Cursor> cursors = new ArrayList<>(
                     share.cursors().stream().map(cursor -> cursor.within(holdings)).toList());
             List<TopicShare.Cursor> open = cursors.stream().filter(cursor -> cursor.next() < cursor.upTo()).toList();
-            Set<String> wanted = new HashSet<>(columns);
+            Set<String> wanted = new HashSet<>(writer.sourceColumns());
             keys.ifPresent(_ -> wanted.addAll(KeyTableReader.placeColumns()));
             if (mayOmit) {
                 wanted.add(ChangeColumns.OMITTED);
@@ -223,7 +223,7 @@ final class TopicBatches implements AutoCloseable {
             }
             long heldBytes = passed.sizeBytes();
             context.allowance().hold(heldBytes);
-            return new Batches.Batch(() -> passed, batch.rows().rowCount(), heldBytes,
+            return new Batches.Batch(() -> List.of(passed), batch.rows().rowCount(), heldBytes,
                     written -> advance(scene.job().id(), share, cursors, batch.skippedCount(), written),
                     Optional.of(share.with(cursors))
                             .filter(rest -> !rest.isBetweenRounds())

@@ -6,18 +6,24 @@ import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.type.Block;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A view's source table, standing for nothing but one block. */
+/** A view's source table, standing for nothing but one block, which may be in pieces. */
 final class BlockInFlight implements TableSource {
     private final TableDefinition definition;
-    private final Block block;
+    private final List<Block> pieces;
     private final Set<String> read = ConcurrentHashMap.newKeySet();
 
     BlockInFlight(TableDefinition definition, Block block) {
+        this(definition, List.of(block));
+    }
+
+    /** @param pieces at least one, all of one schema */
+    BlockInFlight(TableDefinition definition, List<Block> pieces) {
         this.definition = definition;
-        this.block = block;
+        this.pieces = pieces;
     }
 
     /** Names of the columns that were asked for. */
@@ -39,11 +45,11 @@ final class BlockInFlight implements TableSource {
     public BlockStream scan(ScanRequest request, QueryContext context) {
         for (String name : request.columns()) {
             read.add(name);
-            if (block.schema().indexOf(name) < 0) {
+            if (pieces.getFirst().schema().indexOf(name) < 0) {
                 throw new IllegalStateException(
                         "block in flight of " + definition.fullName() + " lacks column " + name);
             }
         }
-        return BlockStream.scanning(block, request, context);
+        return BlockStream.scanning(pieces, request, context);
     }
 }

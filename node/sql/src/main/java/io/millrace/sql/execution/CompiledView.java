@@ -8,12 +8,14 @@ import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.operator.Operator;
 import io.millrace.sql.operator.Run;
+import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.plan.SettingsNode;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Query;
@@ -22,6 +24,8 @@ import io.millrace.sql.table.ClusterTables;
 import io.millrace.sql.table.FileCall;
 import io.millrace.sql.table.FileTables;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ReadLimits;
+import io.millrace.sql.table.SizeLimit;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
@@ -83,6 +87,7 @@ public final class CompiledView {
     private final Map<Integer, String> picked;
     /** Whether the query over a block is the query over its slices, one after another. */
     private final boolean isRowByRow;
+    private final boolean takesPieces;
 
     private CompiledView(Query query, TableDefinition source, TableResolver resolver, Supplier<QueryContext> contexts) {
         this.query = query;
@@ -102,7 +107,11 @@ public final class CompiledView {
         });
         this.required = Set.copyOf(names);
         this.picked = picks(planned);
-        this.isRowByRow = !looksAside && withoutErrorMode(planned.node()).steps().allMatch(CompiledView::isRowByRow)
+        List<PlanNode> steps = withoutErrorMode(planned.node()).steps().toList();
+        this.takesPieces = !looksAside && steps.stream().anyMatch(AggregateNode.class::isInstance)
+                && steps.stream()
+                        .allMatch(step -> isRowByRow(step) || (step instanceof AggregateNode && isStable(step)));
+        this.isRowByRow = !looksAside && steps.stream().allMatch(CompiledView::isRowByRow)
                 && !SyntaxTrees.any(query,
                         node -> node instanceof Expression.FunctionCall call && call.name().equals("randConstant"));
     }
@@ -188,7 +197,31 @@ public final class CompiledView {
         LongConsumer growth = GROWTH.orElse(_ -> {});
         int sliceCount = Math.min(MOST_SLICES, block.rowCount() / LEAST_SLICE_ROWS);
         return isRowByRow && sliceCount > 1 && POOL.isBound() ? applyInSlices(block, sliceCount, POOL.get(), growth)
-                : run(block, contexts.get(), growth);
+                : run(List.of(block), contexts.get(), growth);
+    }
+
+    /** Whether the query aggregates, and cannot tell a block from its pieces. */
+    public boolean takesPieces() {
+        return takesPieces;
+    }
+
+    /**
+     * As {@link #apply} for the block that these pieces make together. They need not be joined, and each one's small dictionaries make
+     * its groups cheap to find.
+     *
+     * @param pieces at least one
+     */
+    public Block applyToPieces(List<Block> pieces) {
+        QueryContext context = contexts.get();
+        // Limits are checked between blocks, so they could leave out pieces.
+        if (!takesPieces || new ReadLimits(context).mayEndScans()
+                || SizeLimit.of(SizeLimit.Kind.GROUP_BY, context).isSet()) {
+            return apply(Columns.concat(pieces));
+        }
+        // One table of groups takes the rows in their order, as it does for one block.
+        return run(pieces,
+                context.withSettings(context.settings().with(QuerySettings.GROUP_BY_TWO_LEVEL_THRESHOLD, "0")),
+                GROWTH.orElse(_ -> {}));
     }
 
     private Column pick(Block block, int position) {
@@ -203,7 +236,7 @@ public final class CompiledView {
         List<Block> results = pool.map(sliceCount, slice -> {
             Block rows = block.slice(slice * rowsEach, Math.min(block.rowCount(), (slice + 1) * rowsEach));
             try (Allowance heap = Allowance.unlimited()) {
-                return heap.during(() -> run(rows, ofSlices.get(slice), bytes -> {
+                return heap.during(() -> run(List.of(rows), ofSlices.get(slice), bytes -> {
                     synchronized (sizeBytes) {
                         sizeBytes[slice] = bytes;
                         growth.accept(Arrays.stream(sizeBytes).sum());
@@ -216,8 +249,8 @@ public final class CompiledView {
                 results.stream().mapToInt(Block::rowCount).sum());
     }
 
-    private Block run(Block block, QueryContext context, LongConsumer growth) {
-        Analyzer analyzer = analyzer(context, new BlockInFlight(source, block), _ -> {});
+    private Block run(List<Block> pieces, QueryContext context, LongConsumer growth) {
+        Analyzer analyzer = analyzer(context, new BlockInFlight(source, pieces), _ -> {});
         PlannedQuery planned = analyzer.planMaterializedView(query);
         // Optimizer rules pay off where tables are read. A view that reads only its block is planned too often for them.
         PlanNode node = looksAside ? analyzer.optimize(planned.node()).plan() : planned.node();
@@ -335,11 +368,15 @@ public final class CompiledView {
         return new Block(new Schema(fields), columns, 0);
     }
 
-    /** A function that looks at other rows or at the block counts as volatile. */
     private static boolean isRowByRow(PlanNode step) {
         return (step instanceof ScanNode || step instanceof ProjectNode || step instanceof FilterNode
                 || step instanceof ArrayJoinNode)
-                && step.expressions().stream().noneMatch(Bound::isVolatile);
+                && isStable(step);
+    }
+
+    /** A function that looks at other rows or at the block counts as volatile. */
+    private static boolean isStable(PlanNode step) {
+        return step.expressions().stream().noneMatch(Bound::isVolatile);
     }
 
     /** Empty unless the plan is a projection over the scan. */

@@ -1,6 +1,5 @@
 package io.millrace.sql.table;
 
-import io.millrace.values.column.Column;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
 import java.util.Iterator;
@@ -49,12 +48,13 @@ public interface BlockStream extends AutoCloseable {
         };
     }
 
-    /** A scan of a table whose rows are one block. */
-    static BlockStream scanning(Block rows, ScanRequest request, QueryContext context) {
-        Schema all = rows.schema();
+    /** A scan of a table whose rows are these blocks. There is at least one, and all have one schema. */
+    static BlockStream scanning(List<Block> blocks, ScanRequest request, QueryContext context) {
+        Schema all = blocks.getFirst().schema();
         Schema schema = new Schema(request.columns().stream().map(all::field).toList());
-        List<Column> columns = request.columns().stream().map(rows::column).toList();
-        context.addRead(rows.rowCount(), rows.sizeBytes());
-        return of(schema, List.of(new Block(schema, columns, rows.rowCount())));
+        blocks.forEach(rows -> context.addRead(rows.rowCount(), rows.sizeBytes()));
+        return of(schema, blocks.stream()
+                .map(rows -> new Block(schema, request.columns().stream().map(rows::column).toList(), rows.rowCount()))
+                .toList());
     }
 }

@@ -46,6 +46,11 @@ public final class ReadLimits {
         return size.isSet() || leafSize.isSet();
     }
 
+    /** Whether a scan may end before its last block without an error. */
+    public boolean mayEndScans() {
+        return limitsSize() || breaksAtLeafTime;
+    }
+
     /**
      * @return false when the query shall go on with the rows that it has
      * @throws UserException when it shall fail

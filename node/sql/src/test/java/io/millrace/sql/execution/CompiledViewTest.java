@@ -13,13 +13,17 @@ import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.string.StringType;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CompiledViewTest {
     private static final Block BLOCK = Blocks
@@ -99,6 +103,46 @@ class CompiledViewTest {
                 .apply(BLOCK);
         assertThat(Blocks.text(out)).containsExactly("fork|2|4", "push|2|2");
         assertThat(out.column("event")).isInstanceOf(DictionaryColumn.class);
+    }
+
+    /** Each has dictionaries of its own, as granules do. Together they are more than one task of an aggregation reads. */
+    private static List<Block> pieces() {
+        return IntStream.range(0, 20)
+                .mapToObj(piece -> Blocks.of("SELECT number AS id,"
+                        + " toLowCardinality(toString(intHash32(number) % 3000)) AS event, [toString(number % 7), 'x'] AS labels"
+                        + " FROM numbers(" + piece * 5000 + ", 5000)"))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            true  | SELECT event, count(), sum(1 / (1 + id)), any(id), anyLast(id), groupArray(id) FROM queue GROUP BY event
+            true  | SELECT label, id % 3 AS rest, uniqExact(event) AS n FROM queue ARRAY JOIN labels AS label WHERE id % 5 > 0 GROUP BY label, rest HAVING n > 0
+            true  | SELECT count(), argMax(id, event) FROM queue
+            true  | SELECT event, count() FROM queue WHERE id > 1000000 GROUP BY event
+            false | SELECT event, max(rowNumberInBlock()) FROM queue GROUP BY event
+            false | SELECT blockSize() AS size, count() FROM queue GROUP BY size
+            false | SELECT event, count() FROM queue WHERE id IN (SELECT max(id) FROM queue) GROUP BY event
+            false | SELECT id + 1, event FROM queue WHERE id % 100 = 0
+            """)
+    void piecesGiveTheRowsOfTheirBlock(boolean takesPieces, String sql) {
+        CompiledView view = view(sql);
+        List<Block> pieces = pieces();
+
+        assertThat(view.takesPieces()).isEqualTo(takesPieces);
+        assertThat(Blocks.text(view.applyToPieces(pieces)))
+                .containsExactlyInAnyOrderElementsOf(Blocks.text(view.apply(Columns.concat(pieces))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"max_rows_to_read, read_overflow_mode, break", "max_rows_to_group_by, group_by_overflow_mode, any"})
+    void aLimitOfTheServerLeavesOutNoPiece(String limit, String mode, String overflow) {
+        QueryContext server = QueryContext.builder(Principal.NODE).build();
+        CompiledView view = CompiledView.compile(Blocks.query("SELECT id, count() FROM queue GROUP BY id"), QUEUE,
+                tables,
+                () -> server.withSettings(server.settings().with(limit, "10").with(mode, overflow)));
+
+        assertThat(view.applyToPieces(pieces()).rowCount()).isEqualTo(100_000);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Small blocks put together, counted while they are held. Owned by one insert. */
 public final class BlockGatherer {
@@ -52,6 +53,15 @@ public final class BlockGatherer {
             pieces.clear();
         }
         return new Block(schema, joined, rowCount);
+    }
+
+    /** The same without a copy: the blocks that were added. */
+    public List<Block> pieces() {
+        return columns.isEmpty() ? List.of(take())
+                : IntStream.range(0, columns.getFirst().size())
+                        .mapToObj(piece -> columns.stream().map(column -> column.get(piece)).toList())
+                        .map(piece -> new Block(schema, piece, piece.getFirst().rowCount()))
+                        .toList();
     }
 
     void clear() {

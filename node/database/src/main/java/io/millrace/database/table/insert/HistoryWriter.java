@@ -43,6 +43,11 @@ public record HistoryWriter(String job, InsertPlan plan, Map<UUID, Redirect> red
         return List.copyOf(plan.columnsOfViews());
     }
 
+    /** Whether it is better not to join the rows of a batch. */
+    public boolean takesPieces() {
+        return plan.views().stream().allMatch(view -> view.program().takesPieces());
+    }
+
     /** Whether the same rows would fail again. */
     public static boolean isOfValue(UserException e) {
         return ViewFailure.isOfValue(e);
@@ -81,13 +86,14 @@ public record HistoryWriter(String job, InsertPlan plan, Map<UUID, Redirect> red
         }
     }
 
-    /** Runs the views, and writes the parts. */
-    public Prepared prepare(Block rows) {
+    /** Runs the views over the block that these pieces make together, and writes the parts. */
+    public Prepared prepare(List<Block> pieces) {
         List<InsertPlan.Routed> routed = new ArrayList<>();
         ThreadPool pool = shards.storage().context().store().pool();
-        Supplier<Block> pass = () -> {
-            shards.route(plan, ShardChoice.BY_KEY_OR_OWN).pass(rows, each -> redirected(each).ifPresent(routed::add));
-            return rows;
+        Supplier<List<Block>> pass = () -> {
+            shards.route(plan, ShardChoice.BY_KEY_OR_OWN)
+                    .passPieces(pieces, each -> redirected(each).ifPresent(routed::add));
+            return pieces;
         };
         var _ = pool.threadCount() == 0 ? pass.get() : CompiledView.sharing(pool::map, pass);
         List<Block> own = routed.stream()

@@ -228,6 +228,20 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
         pass(block, List.of(), new Route.Direct(), out, null);
     }
 
+    /** The same for the pieces of a stored block. Its views are not the ways to a Distributed or a former table. */
+    void passPieces(List<Block> pieces, Consumer<Routed> out) {
+        for (View view : views) {
+            try {
+                Block result = view.program().applyToPieces(pieces);
+                if (result.rowCount() > 0) {
+                    view.target().insert(result, null, List.of(view), new Route.Direct(), out, null);
+                }
+            } catch (RuntimeException | StackOverflowError | OutOfMemoryError thrown) {
+                throw view.named(ViewFailure.errorOf(thrown));
+            }
+        }
+    }
+
     void pass(Block block, Consumer<Routed> out, List<ViewFailure> failures) {
         pass(block, List.of(), new Route.Direct(), out, failures);
     }

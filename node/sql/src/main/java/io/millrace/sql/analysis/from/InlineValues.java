@@ -99,7 +99,7 @@ final class InlineValues {
 
         @Override
         public BlockStream scan(ScanRequest request, QueryContext context) {
-            return BlockStream.scanning(block, request, context);
+            return BlockStream.scanning(List.of(block), request, context);
         }
     }
 }
