@@ -99,11 +99,13 @@ public final class JobCost {
         var _ = ingest("history", false);
         for (Shape shape : List.of(ROLL_UP, COPY)) {
             String insert = "CREATE TABLE filled ENGINE = " + shape.engine() + " AS " + shape.of("history");
-            double inserted = bestSeconds(List.of(), insert);
-            verdicts.add(shape.title() + ": seconds of INSERT SELECT", inserted);
-            verdicts.atMost(shape.title() + ": time of POPULATE by that",
-                    bestSeconds(List.of(), populate(shape, "history")) / inserted, 1.3);
+            double insertedFirst = bestSeconds(List.of(), insert);
+            double populated = bestSeconds(List.of(), populate(shape, "history"));
             double reprocessed = bestSeconds(List.of(populate(shape, "history").replace("POPULATE", "")), REPROCESS);
+            // The jobs run code that the query has warmed up, so the query runs again after them.
+            double inserted = Math.min(insertedFirst, bestSeconds(List.of(), insert));
+            verdicts.add(shape.title() + ": seconds of INSERT SELECT", inserted);
+            verdicts.atMost(shape.title() + ": time of POPULATE by that", populated / inserted, 1.3);
             verdicts.atMost(shape.title() + ": time of REPROCESS by that", reprocessed / inserted, 1.3);
             // REPROCESS leaves one part in each table partition, where the INSERT leaves its merges for later.
             verdicts.add(shape.title() + ": time of REPROCESS by INSERT SELECT and OPTIMIZE FINAL",
