@@ -17,7 +17,12 @@ import io.millrace.jmh.measure.Wait;
 import io.millrace.jmh.workload.Workload;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.ToDoubleFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,8 +33,9 @@ public final class JobCost {
     private static final String TOPIC = "events";
     private static final Duration DEADLINE = Duration.ofMinutes(15);
     private static final int LEAST_ROUNDS = 2;
-    /** A short statement is repeated for so long, until its code is compiled. */
-    private static final double LEAST_SECONDS = 8;
+    /** Short statements are repeated for so long, until their code is compiled. */
+    private static final double LEAST_SECONDS = 60;
+    private static final int INGESTION_TURNS = 3;
     /** A short job is repeated until it has given as many. */
     private static final int HEAP_SAMPLES = 20;
     private static final String NO_WAIT = " SETTINGS wait_for_job = 0";
@@ -44,6 +50,9 @@ public final class JobCost {
             return query.replace("$source", source);
         }
     }
+
+    /** One way to fill the table {@code filled}. */
+    private record Fill(List<String> before, List<String> timed) {}
 
     private static final Shape ROLL_UP = new Shape("roll-up", "SummingMergeTree ORDER BY (day, repo_name)",
             "SELECT toDate(created_at) AS day, repo_name, count() AS events FROM $source GROUP BY day, repo_name");
@@ -97,30 +106,13 @@ public final class JobCost {
     private int measure() throws IOException, InterruptedException {
         Verdicts verdicts = new Verdicts();
         var _ = ingest("history", false);
-        for (Shape shape : List.of(ROLL_UP, COPY)) {
-            String insert = "CREATE TABLE filled ENGINE = " + shape.engine() + " AS " + shape.of("history");
-            double insertedFirst = bestSeconds(List.of(), insert);
-            double populated = bestSeconds(List.of(), populate(shape, "history"));
-            double reprocessed = bestSeconds(List.of(populate(shape, "history").replace("POPULATE", "")), REPROCESS);
-            // The jobs run code that the query has warmed up, so the query runs again after them.
-            double inserted = Math.min(insertedFirst, bestSeconds(List.of(), insert));
-            verdicts.add(shape.title() + ": seconds of INSERT SELECT", inserted);
-            verdicts.atMost(shape.title() + ": time of POPULATE by that", populated / inserted, 1.3);
-            verdicts.atMost(shape.title() + ": time of REPROCESS by that", reprocessed / inserted, 1.3);
-            // REPROCESS leaves one part in each table partition, where the INSERT leaves its merges for later.
-            verdicts.add(shape.title() + ": time of REPROCESS by INSERT SELECT and OPTIMIZE FINAL",
-                    reprocessed / bestSeconds(List.of(), insert, "OPTIMIZE TABLE filled FINAL"));
-            if (shape.equals(COPY)) {
-                verdicts.atMost(shape.title() + ": time of REBUILD by that",
-                        bestSeconds(COPY_OF_HISTORY, REBUILD.replace("$table", "filled")) / inserted, 1.3);
-            }
-        }
+        compareTimes(ROLL_UP, verdicts);
+        compareTimes(COPY, verdicts);
         sql.run("CREATE TABLE tenth AS history");
         sql.run("INSERT INTO tenth SELECT * FROM history LIMIT " + rowCount / 10);
         verdicts.atMost("memory of a job, by that with a tenth of the rows",
                 (double) peakBytes("history") / peakBytes("tenth"), 1.3);
-        double alone = ingest("alone", false);
-        verdicts.atLeast("rate of ingestion beside a job, by that alone", ingest("beside", true) / alone, 0.7);
+        verdicts.atLeast("rate of ingestion beside a job, by that alone", keptShareOfIngestion(), 0.7);
         sql.run("ALTER TABLE history RESET SETTING max_bytes_to_merge_at_max_space_in_pool");
         for (String job : List.of(populate(ROLL_UP, "history"), REPROCESS, REBUILD.replace("$table", "history"))) {
             verdicts.atMost(
@@ -135,25 +127,67 @@ public final class JobCost {
         return "CREATE MATERIALIZED VIEW filled ENGINE = " + shape.engine() + " POPULATE AS " + shape.of(source);
     }
 
-    /** @param before are not timed */
-    private double bestSeconds(List<String> before, String... fill) throws IOException, InterruptedException {
-        double best = Double.MAX_VALUE;
+    private void compareTimes(Shape shape, Verdicts verdicts) throws IOException, InterruptedException {
+        String query = "CREATE TABLE filled ENGINE = " + shape.engine() + " AS " + shape.of("history");
+        Fill insert = new Fill(List.of(), List.of(query));
+        Fill populate = new Fill(List.of(), List.of(populate(shape, "history")));
+        Fill reprocess = new Fill(List.of(populate(shape, "history").replace("POPULATE", "")), List.of(REPROCESS));
+        // REPROCESS leaves one part in each table partition, where the INSERT leaves its merges for later.
+        Fill optimize = new Fill(List.of(), List.of(query, "OPTIMIZE TABLE filled FINAL"));
+        Fill rebuild = new Fill(COPY_OF_HISTORY, List.of(REBUILD.replace("$table", "filled")));
+        Map<Fill, Double> seconds = bestSeconds(
+                shape.equals(COPY) ? List.of(insert, populate, reprocess, optimize, rebuild)
+                        : List.of(insert, populate, reprocess, optimize));
+        ToDoubleFunction<Fill> best = fill -> Objects.requireNonNull(seconds.get(fill));
+        double inserted = best.applyAsDouble(insert);
+        verdicts.add(shape.title() + ": seconds of INSERT SELECT", inserted);
+        verdicts.atMost(shape.title() + ": time of POPULATE by that", best.applyAsDouble(populate) / inserted, 1.3);
+        verdicts.atMost(shape.title() + ": time of REPROCESS by that", best.applyAsDouble(reprocess) / inserted, 1.3);
+        verdicts.add(shape.title() + ": time of REPROCESS by INSERT SELECT and OPTIMIZE FINAL",
+                best.applyAsDouble(reprocess) / best.applyAsDouble(optimize));
+        if (shape.equals(COPY)) {
+            verdicts.atMost(shape.title() + ": time of REBUILD by that", best.applyAsDouble(rebuild) / inserted, 1.3);
+        }
+    }
+
+    /** They take turns, because the node gets warmer and the machine's speed drifts. */
+    private Map<Fill, Double> bestSeconds(List<Fill> fills) throws IOException, InterruptedException {
+        Map<Fill, Double> best = new HashMap<>();
         double total = 0;
         for (int round = 0; round < LEAST_ROUNDS || total < LEAST_SECONDS; round++) {
-            for (String statement : before) {
-                sql.run(statement);
+            for (Fill fill : fills) {
+                double seconds = secondsOf(fill);
+                best.merge(fill, seconds, Math::min);
+                total += seconds;
             }
-            long startNs = System.nanoTime();
-            for (String statement : fill) {
-                sql.run(statement);
-            }
-            double seconds = (System.nanoTime() - startNs) / 1e9;
-            System.err.println(Numbers.decimal(seconds) + " s: " + String.join("; ", fill));
-            sql.run("DROP TABLE filled SYNC");
-            best = Math.min(best, seconds);
-            total += seconds;
         }
         return best;
+    }
+
+    private double secondsOf(Fill fill) throws IOException, InterruptedException {
+        for (String statement : fill.before()) {
+            sql.run(statement);
+        }
+        long startNs = System.nanoTime();
+        for (String statement : fill.timed()) {
+            sql.run(statement);
+        }
+        double seconds = (System.nanoTime() - startNs) / 1e9;
+        System.err.println(Numbers.decimal(seconds) + " s: " + String.join("; ", fill.timed()));
+        sql.run("DROP TABLE filled SYNC");
+        return seconds;
+    }
+
+    /** The median of several turns. */
+    private double keptShareOfIngestion() throws IOException, InterruptedException {
+        double[] shares = new double[INGESTION_TURNS];
+        for (int turn = 0; turn < shares.length; turn++) {
+            double alone = ingest("alone" + turn, false);
+            shares[turn] = ingest("beside" + turn, true) / alone;
+            sql.run("DROP TABLE alone" + turn + ", beside" + turn + " SYNC");
+        }
+        Arrays.sort(shares);
+        return shares[shares.length / 2];
     }
 
     /** The most heap that outlasts a full collection while a job copies the table, without merges. */
