@@ -207,7 +207,7 @@ public final class CompiledView {
 
     /**
      * As {@link #apply} for the block that these pieces make together. They need not be joined, and each one's small dictionaries make
-     * its groups cheap to find.
+     * its groups cheap to find. The groups may come in another order.
      *
      * @param pieces at least one
      */

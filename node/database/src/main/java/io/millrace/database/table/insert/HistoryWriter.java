@@ -43,7 +43,7 @@ public record HistoryWriter(String job, InsertPlan plan, Map<UUID, Redirect> red
         return List.copyOf(plan.columnsOfViews());
     }
 
-    /** Whether it is better not to join the rows of a batch. */
+    /** Whether the views aggregate, and so are faster with the granules of a batch than with one joined block. */
     public boolean takesPieces() {
         return plan.views().stream().allMatch(view -> view.program().takesPieces());
     }

@@ -228,7 +228,7 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
         pass(block, List.of(), new Route.Direct(), out, null);
     }
 
-    /** The same for the pieces of a stored block. Its views are not the ways to a Distributed or a former table. */
+    /** The same for a block in pieces. Only for the plan of a job, whose first views neither split rows by shard nor feed a former table. */
     void passPieces(List<Block> pieces, Consumer<Routed> out) {
         for (View view : views) {
             try {
