@@ -170,6 +170,8 @@ final class JobWork {
         Set<List<Long>> own = shownBy(target, node);
         // REPROCESS may put the other rows into another shard.
         Set<List<Long>> owed = isOfAllShards ? settled(target) : new HashSet<>(target.isOrdered() ? own : Set.of());
+        // Until a node has applied the cut, its rows may be of a cancelled job, which takes them back.
+        boolean isFilled = target.source().isEmpty() || (node.isUp() && node.running().sql().hasFilled(target.view()));
         clients.send(node, "SELECT key, step FROM " + table).ifPresent(rows -> {
             Set<List<Long>> distinct = new HashSet<>(rows);
             owed.removeAll(distinct);
@@ -179,7 +181,7 @@ final class JobWork {
             } else if (!owed.isEmpty()) {
                 world.report(
                         new Violation(Violation.Kind.LOST_WRITE, node + " no longer shows " + owed + " in " + table));
-            } else if (!isOfAllShards) {
+            } else if (!isOfAllShards && isFilled) {
                 own.addAll(distinct);
             }
         });

@@ -65,6 +65,7 @@ import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.call.NodeCalls;
@@ -116,6 +117,8 @@ final class SqlProcess implements AutoCloseable {
     private final Jobs jobs;
     private @Nullable StatementRunner statements;
     private long statementCount;
+    /** The last catalog whose tables are open. */
+    private Catalog followed = Catalog.EMPTY;
 
     /** Opens no table yet, so it may be repeated after a failure. */
     SqlProcess(World world, NodeProcess process, ReplicaContext node, BlockInserter inserter, NodeCalls calls,
@@ -197,6 +200,7 @@ final class SqlProcess implements AutoCloseable {
         TableLifecycle lifecycle = new TableLifecycle(tables, changed -> {
             topologies.tablesChanged();
             jobs.follow(changed);
+            followed = changed;
         });
         kept.push(lifecycle);
         DdlApplier applier = new DdlApplier(process.node(), log, progress, catalog, stored, lifecycle, position,
@@ -256,6 +260,13 @@ final class SqlProcess implements AutoCloseable {
             }
         }
         return answer;
+    }
+
+    /** Whether queries on this node no longer count the target of this view as incomplete. */
+    boolean hasFilled(String view) {
+        return followed.entry(QualifiedName.of(Catalog.DEFAULT_DATABASE, view))
+                .filter(each -> !each.isFilling())
+                .isPresent();
     }
 
     Catalog catalog() {

@@ -31,10 +31,12 @@
  * the logs whose heads still name it as their only writer.
  *
  * <p>A node may apply a swap long after it was rolled back. So its queries read the swapped table only once it has reached the end of the
- * DDL log, and has the parts that the table's log has then. A query that waits for this fails if the table is hidden again.
+ * DDL log, and has the parts that the table's log has then. A query that waits for this fails if the table is hidden again. The targets of a
+ * POPULATE wait in the same way when it has ended, since a replica may lack the history, or still have that of a cancelled job.
  *
- * <p>The view of REPROCESS is live, so its cut comes first: freeze the targets, read where they and the source end, and give each a cursor
- * there. One round fills the shadows. All shards compare, and one transaction <i>seals</i> the job. Then copies of the shadows' table
+ * <p>The view of REPROCESS is live, so its cut comes first: freeze the targets and reserve block numbers in them, read where they and the
+ * source end, and give each a cursor there.
+ * One round fills the shadows. All shards compare, and one transaction <i>seals</i> the job. Then copies of the shadows' table
  * partitions replace the parts up to the cursors, in all shards at once.
  *
  * <h2>Guarantees</h2>

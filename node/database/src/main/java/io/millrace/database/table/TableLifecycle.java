@@ -28,7 +28,6 @@ import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.TypeName;
 import io.millrace.storage.mergescheduler.Merges;
 import io.millrace.storage.mergescheduler.TableMerges;
-import io.millrace.storage.replica.FirstFill;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -36,7 +35,7 @@ import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -62,8 +61,10 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
     private final Consumption consumption;
     private final Consumer<Catalog> listener;
     /** Shown to queries since the end of the DDL log was last reached. */
-    private final Set<FirstFill> unconfirmed = new HashSet<>();
+    private final Set<TableReplica> unconfirmed = new LinkedHashSet<>();
     private Set<UUID> staged = Set.of();
+    /** The tables that a POPULATE is filling. */
+    private List<UUID> populated = List.of();
 
     public TableLifecycle(LiveTables tables) {
         this(tables, _ -> {});
@@ -97,7 +98,8 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
         }
         byParts.getOrDefault(false, List.of()).forEach(this::openAtStart);
         followStaged(initial);
-        initial.tables().forEach(table -> fillOf(table).ifPresent(this::show));
+        followPopulations(initial);
+        initial.tables().map(TableEntry::uuid).filter(id -> !populated.contains(id)).forEach(this::show);
         followSwaps(initial);
         hideShadows(initial);
         KafkaEngine.startOutboxes(tables.catalog(), engines);
@@ -172,6 +174,7 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
                     failure = e;
                 }
             }
+            followPopulations(step.next());
             followSwaps(step.next());
             tables.follow(step.next());
         } finally {
@@ -218,28 +221,47 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
     /** Before queries and inserts find the tables that have taken the place of others. */
     private void followSwaps(Catalog next) {
         next.jobs().stream().filter(ShadowJob::isSwapped).flatMap(job -> job.shadows().stream()).forEach(former -> {
-            next.byUuid(former.of()).flatMap(this::fillOf).ifPresent(this::show);
+            show(former.of());
             tables.inserts().noteSwap(former.table().uuid(), former.of());
         });
     }
 
-    private void show(FirstFill fill) {
-        fill.show();
-        unconfirmed.add(fill);
+    /** Before queries lose the notice that a table is incomplete. Its replica may lack the history, or have that of a cancelled job. */
+    private void followPopulations(Catalog next) {
+        List<UUID> before = populated;
+        populated = next.tables()
+                .filter(TableEntry::isFilling)
+                .flatMap(view -> next.reachedFrom(view).stream())
+                .map(TableEntry::uuid)
+                .toList();
+        before.stream().filter(id -> !populated.contains(id)).forEach(this::show);
+        populated.forEach(id -> replicaOf(id).ifPresent(replica -> replica.firstFill().beginPopulation()));
+    }
+
+    private void show(UUID table) {
+        replicaOf(table).ifPresent(replica -> {
+            replica.firstFill().show();
+            if (replica.firstFill().awaitsStatements()) {
+                unconfirmed.add(replica);
+            }
+        });
     }
 
     @Override
     public void reachedEnd() {
-        unconfirmed.forEach(FirstFill::confirmShown);
+        for (TableReplica replica : unconfirmed) {
+            replica.firstFill().confirmShown();
+            replica.lookSoon();
+        }
         unconfirmed.clear();
     }
 
     private void hideShadows(Catalog next) {
-        next.shadows().forEach(shadow -> fillOf(shadow).ifPresent(FirstFill::hide));
+        next.shadows().forEach(shadow -> replicaOf(shadow.uuid()).ifPresent(replica -> replica.firstFill().hide()));
     }
 
-    private Optional<FirstFill> fillOf(TableEntry table) {
-        return services.storage().replicas().find(table.uuid()).map(TableReplica::firstFill);
+    private Optional<TableReplica> replicaOf(UUID table) {
+        return services.storage().replicas().find(table);
     }
 
     /** A staged table has no merges, and so no TTL, until it is published. */

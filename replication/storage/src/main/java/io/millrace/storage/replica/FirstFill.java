@@ -18,7 +18,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * Whether a new replica has got the parts that the table had when the replica joined. The same for a hidden table that
- * is shown to queries. It survives restarts. The replica's owner thread changes it; any thread asks, hides and shows.
+ * is shown to queries, and for a target at the end of its POPULATE. It survives restarts.
+ * The replica's owner thread changes it; any thread asks, hides and shows.
  */
 public final class FirstFill {
     static final String SPACE = "first-fill";
@@ -64,7 +65,11 @@ public final class FirstFill {
     private final Lock showing = new ReentrantLock();
     private volatile Stage stage;
     private long joinedAtIndex;
+    /** It was complete, and only waits for the parts of a job. The stored index has one more byte then. */
+    private volatile boolean isCatchingUp;
     private volatile Visibility visibility;
+    /** Guarded by {@link #showing}. */
+    private boolean isBeingPopulated;
     /** The missing part that should arrive last. Until it has, the others need no check. */
     private Optional<PartId> awaited = Optional.empty();
 
@@ -77,6 +82,7 @@ public final class FirstFill {
         byte[] stored = space.get(key);
         if (stored != null) {
             joinedAtIndex = ByteBuffer.wrap(stored).getLong();
+            isCatchingUp = stored.length > Long.BYTES;
             stage = Stage.FILLING;
         } else {
             stage = appliedIndex == TableLog.START ? Stage.UNKNOWN : Stage.COMPLETE;
@@ -108,6 +114,11 @@ public final class FirstFill {
         return !now.isBeingShown() && stage.compareTo(Stage.READABLE) >= 0;
     }
 
+    /** Whether queries wait for nothing but the parts that the table had at the end of a job. */
+    public boolean awaitsOnlyPartsOfJob() {
+        return isCatchingUp && visibility == Visibility.SHOWN && storage.swap().isReadable();
+    }
+
     /** Whether it waits for this node to apply the rest of the DDL log. */
     public boolean awaitsStatements() {
         return visibility == Visibility.UNCONFIRMED;
@@ -134,8 +145,13 @@ public final class FirstFill {
 
     /** The disk is an older copy: it has had the parts up to this index, and needs them again like a new one. */
     void refill(long publishedIndex) {
-        joinedAtIndex = Math.max(joinedAtIndex, publishedIndex);
-        space.put(key, ByteBuffer.allocate(Long.BYTES).putLong(joinedAtIndex).array());
+        fillUpTo(publishedIndex, false);
+    }
+
+    private void fillUpTo(long logIndex, boolean wasComplete) {
+        joinedAtIndex = Math.max(joinedAtIndex, logIndex);
+        space.put(key, ByteBuffer.allocate(Long.BYTES + (wasComplete ? 1 : 0)).putLong(joinedAtIndex).array());
+        isCatchingUp = wasComplete;
         stage = Stage.FILLING;
     }
 
@@ -161,9 +177,20 @@ public final class FirstFill {
         });
     }
 
+    /** Queries go on, and are told that rows are missing. {@link #show} ends that as it does for a hidden table. */
+    public void beginPopulation() {
+        change(now -> {
+            isBeingPopulated = true;
+            return now == Visibility.SHOWN ? Visibility.HIDDEN : now;
+        });
+    }
+
     /** If the table was hidden, queries wait for {@link #confirmShown}, and until this replica has all that the log has then. */
     public void show() {
-        change(now -> now == Visibility.SHOWN ? now : Visibility.UNCONFIRMED);
+        change(now -> {
+            isBeingPopulated = false;
+            return now == Visibility.SHOWN ? now : Visibility.UNCONFIRMED;
+        });
     }
 
     /** The node has applied all statements since {@link #show}. */
@@ -176,8 +203,8 @@ public final class FirstFill {
             if (now != Visibility.CONFIRMED) {
                 return now;
             }
-            refill(endOfLog);
-            return Visibility.SHOWN;
+            fillUpTo(endOfLog, isComplete() || isCatchingUp);
+            return isBeingPopulated ? Visibility.HIDDEN : Visibility.SHOWN;
         });
     }
 
@@ -212,7 +239,7 @@ public final class FirstFill {
                 .filter(this::mayCome)
                 .max(Comparator.comparingLong(part -> part.fact().maxBlock()))
                 .map(PartRecord::partId);
-        if (missing.isEmpty()) {
+        if (missing.isEmpty() || (isCatchingUp && awaited.isEmpty())) { // a complete replica repairs lost parts
             delete();
             stage = Stage.COMPLETE;
         } else if (awaited.isEmpty()) {

@@ -60,6 +60,35 @@ final class HiddenReplicaTest {
     }
 
     @Test
+    void aPopulationThatBeginsMeanwhileMakesItWaitAgainAtItsEnd() {
+        fill.beginPopulation();
+        assertThat(fill.isReadable()).isFalse();
+        fill.confirmShown();
+        catchUp();
+        assertThat(fill.isReadable()).isTrue();
+
+        writer.insert(8);
+        writer.follow();
+        fill.show();
+        fill.confirmShown();
+        lagging.follow();
+        assertThat(fill.isReadable()).isFalse();
+        catchUp();
+        assertThat(fill.isReadable()).isTrue();
+    }
+
+    @Test
+    void afterAReopeningItKnowsThatItIsNoNewReplica() {
+        fill.confirmShown();
+        lagging.follow();
+
+        FirstFill reopened = lagging.reopen().firstFill();
+
+        assertThat(reopened.isReadable()).isFalse();
+        assertThat(reopened.awaitsOnlyPartsOfJob()).isTrue();
+    }
+
+    @Test
     void aDropInZooKeeperDoesNotOpenIt() {
         fill.noteGone();
 

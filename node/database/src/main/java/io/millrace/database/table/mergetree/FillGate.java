@@ -34,6 +34,11 @@ final class FillGate {
         FirstFill fill = table.replica().firstFill();
         FirstFill.Access access = fill.access();
         for (; access == FirstFill.Access.FILLING; access = fill.access()) {
+            if (context.settings().get(QuerySettings.SKIP_UNAVAILABLE_PARTS) && fill.awaitsOnlyPartsOfJob()) {
+                context.notice("The answer may be incomplete: this node is still copying table "
+                        + table.definition().fullName());
+                break;
+            }
             context.checkRunning();
             if (!retry.pause(deadline)) {
                 throw stillCopying(table);
@@ -85,7 +90,7 @@ final class FillGate {
     private static UserException stillCopying(MergeTreeSource table) {
         if (table.replica().firstFill().awaitsStatements()) {
             return new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE, "Table " + table.definition().fullName()
-                    + " was rebuilt, and this node has not applied the statements since then. Send the query to another node,"
+                    + " was rebuilt or populated, and this node has not applied the statements since then. Send the query to another node,"
                     + " or try again later");
         }
         ReplicaSummary view = table.replica().view();

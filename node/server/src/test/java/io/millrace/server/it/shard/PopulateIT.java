@@ -265,6 +265,28 @@ final class PopulateIT {
     }
 
     @Test
+    void aReplicaThatLacksTheHistoryDoesNotAnswerAsIfItHadIt() throws Exception {
+        createSource("missed");
+        createSource("missed_to");
+        String count = "SELECT count() FROM missed_to";
+        one().run("INSERT INTO missed VALUES (1), (2)", "INSERT INTO missed_to VALUES (3)", "TRUNCATE TABLE missed_to");
+        cluster.node("s1r2").run("SYSTEM SYNC REPLICA missed_to");
+        cluster.stop("s1r2");
+        one().run("CREATE MATERIALIZED VIEW missed_mv TO missed_to POPULATE AS SELECT n FROM missed");
+
+        cluster.stop("s1r1");
+        TestNode late = cluster.start("s1r2");
+        late.run("CREATE VIEW missed_end AS SELECT 1"); // comes after the cut in the DDL log
+        String withoutHistory = late.ask(count);
+        List<String> notices = late.send("skip_unavailable_parts=1", count).headers().allValues("X-Millrace-Notice");
+        cluster.start("s1r1");
+
+        assertThat(notices).anyMatch(notice -> notice.contains("may be incomplete"));
+        assertThat(withoutHistory).contains("Code: 369", "still copying");
+        late.await(count, "2");
+    }
+
+    @Test
     void aCancelEmptiesTheTargetsThatOnlyTheJobHasWritten() throws Exception {
         for (String table : List.of("undone", "undone_to", "undone_shared")) {
             createSource(table);
