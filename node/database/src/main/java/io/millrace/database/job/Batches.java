@@ -12,6 +12,7 @@ import io.millrace.database.table.insert.InsertPlan;
 import io.millrace.database.table.insert.InsertPlanner;
 import io.millrace.database.table.insert.RetypedColumns;
 import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.Workers;
 import io.millrace.storage.store.DiskRoom;
@@ -28,6 +29,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -36,10 +38,14 @@ import org.jspecify.annotations.Nullable;
 /** Sizes, paces and commits the batches of one job on this node, whatever its source. Owned by the job's thread. */
 final class Batches {
     private static final long MOST_BATCH_BYTES = 32 << 20;
+    /** A view that aggregates writes fewer rows for larger batches, and its input is not copied. */
+    private static final Limits MOST_AGGREGATED = new Limits(4 << 20, 2 * MOST_BATCH_BYTES);
     /** Batches under way. Up to this limit there is one more than threads, so that no thread is idle during a read or a commit. */
     private static final int MOST_AT_ONCE = 5;
     /** After this time a step reads no more, and the next one looks at the job, the disk and the consumers again. */
     private static final Duration STEP_TIME = Duration.ofSeconds(1);
+    /** Threads are idle at both ends of a step. So in the first round it goes on for this time, unless something changes. */
+    private static final Duration QUIET_STEP_TIME = Duration.ofSeconds(10);
     /** A job leaves a twentieth of the disk free, or this much. */
     private static final long MOST_SPARED_BYTES = 4L << 30;
     /** The last round, during which ingestion waits, is about as long as the one before. */
@@ -49,6 +55,7 @@ final class Batches {
     private static final Duration LONGEST_SHORT_ROUND = JobMarks.LONGEST_FREEZE.dividedBy(2);
 
     private final JobServices shared;
+    private final BooleanSupplier isStopping;
     /** Until when the present round counts as short. One that another node has begun does not. */
     private Deadline shortUntil;
     private long lateRoundCount;
@@ -80,8 +87,9 @@ final class Batches {
         Batch read(HistoryWriter writer, Limits limits, QueryContext context);
     }
 
-    Batches(JobServices shared) {
+    Batches(JobServices shared, BooleanSupplier isStopping) {
         this.shared = shared;
+        this.isStopping = isStopping;
         this.shortUntil = shared.deadline(Duration.ZERO);
         this.nextBatch = shortUntil;
     }
@@ -96,28 +104,34 @@ final class Batches {
         return !shortUntil.isPassed();
     }
 
-    /** Step 3, unless the rate forbids it yet. Returns the pause after it. */
-    Duration copy(JobScene scene, boolean isInFirstRound, Reader reader) {
+    /**
+     * Step 3, unless the rate forbids it yet. Returns the pause after it.
+     *
+     * @param storedRows how many the round has still to read from parts; 0 for topics
+     */
+    Duration copy(JobScene scene, boolean isInFirstRound, long storedRows, Reader reader) {
         if (!nextBatch.isPassed()) {
             return Duration.ofNanos(Math.clamp(nextBatch.remainingNs(), 0, JobTask.INTERVAL.toNanos()));
         }
-        DiskRoom room = shared.node().store().room();
-        room.refusal(MOST_AT_ONCE * MOST_BATCH_BYTES, Math.min(MOST_SPARED_BYTES, room.totalBytes() / 20))
-                .ifPresent(why -> {
-                    throw new RetriableException("the rest of the disk is left to ingestion. " + why);
-                });
+        lackOfRoom().ifPresent(why -> {
+            throw new RetriableException("the rest of the disk is left to ingestion. " + why);
+        });
         // Later rounds have no limit, or the job might never catch up.
         long limit = scene.job().terms().rowsPerSecond();
         long rate = isInFirstRound && limit > 0 ? limit : Long.MAX_VALUE;
         QueryContext context = besideConsumers(shared.contextOf(scene.query(), scene.job().subject().database()));
-        long rowLimit = Math.max(1,
-                Math.min(Math.min(rate, mostRows), context.settings().get(QuerySettings.MAX_INSERT_BLOCK_SIZE)));
+        long rowLimit = 1;
         long startNs = shared.storage().ticker().nanoTime();
         try (Allowance allowance = context.allowance()) {
+            HistoryWriter writer = allowance.during(() -> writerOf(scene, context));
+            Limits largest = largestBatch(writer.takesPieces() ? storedRows : 0, context.workers().threadCount(),
+                    context.settings());
+            rowLimit = Math.max(1, Math.min(Math.min(rate, mostRows), largest.rowCount()));
             int count = rate < Long.MAX_VALUE || rowLimit == 1 ? 1
                     : Math.min(context.workers().threadCount() + 1, MOST_AT_ONCE);
-            Limits limits = new Limits(rowLimit, Math.min(MOST_BATCH_BYTES, allowance.budgetBytes() / 16 / count));
-            long pacedRows = allowance.during(() -> copy(scene, reader, count, limits, context));
+            Limits limits = new Limits(rowLimit, Math.min(largest.sizeBytes(), allowance.budgetBytes() / 16 / count));
+            BooleanSupplier goesOn = count == 1 ? () -> false : whileStepLasts(scene, isInFirstRound);
+            long pacedRows = allowance.during(() -> copy(scene, reader, writer, count, limits, goesOn));
             mostRows += mostRows < rowLimit * 2 ? mostRows / 16 + 1 : 0;
             long spentNs = shared.storage().ticker().nanoTime() - startNs;
             nextBatch = shared.deadline(Duration.ofNanos(Math.max(0, (long) (pacedRows * 1e9 / rate) - spentNs)));
@@ -131,6 +145,36 @@ final class Batches {
             shrink(rowLimit, e);
         }
         return Duration.ZERO;
+    }
+
+    /**
+     * Many rows for a view that aggregates are cut into equal batches, so that all threads end together. Pure.
+     *
+     * @param aggregatedRows how many such rows are left, or 0
+     */
+    static Limits largestBatch(long aggregatedRows, int threadCount, SettingValues settings) {
+        long usualRows = settings.get(QuerySettings.MAX_INSERT_BLOCK_SIZE);
+        long rowsByThread = Math.ceilDiv(aggregatedRows, Math.min(threadCount, MOST_AT_ONCE - 1));
+        if (rowsByThread <= usualRows || settings.isSet(QuerySettings.MAX_INSERT_BLOCK_SIZE)) {
+            return new Limits(usualRows, MOST_BATCH_BYTES);
+        }
+        long batchesByThread = Math.ceilDiv(rowsByThread, MOST_AGGREGATED.rowCount());
+        return new Limits(Math.ceilDiv(rowsByThread, batchesByThread), MOST_AGGREGATED.sizeBytes());
+    }
+
+    private Optional<String> lackOfRoom() {
+        DiskRoom room = shared.node().store().room();
+        return room.refusal(MOST_AT_ONCE * MOST_BATCH_BYTES, Math.min(MOST_SPARED_BYTES, room.totalBytes() / 20));
+    }
+
+    /** A cancel needs no check here: it makes the next commit fail. */
+    private BooleanSupplier whileStepLasts(JobScene scene, boolean isInFirstRound) {
+        Deadline end = shared.deadline(STEP_TIME);
+        Deadline quietEnd = isInFirstRound ? shared.deadline(QUIET_STEP_TIME) : end;
+        int freeCoreCount = shared.resources().threads().freeCoreCount();
+        return () -> !end.isPassed() || (!quietEnd.isPassed() && !isStopping.getAsBoolean()
+                && shared.resources().threads().freeCoreCount() == freeCoreCount
+                && shared.catalog().applied().get().ddlIndex() == scene.catalog().ddlIndex() && lackOfRoom().isEmpty());
     }
 
     /** With no more threads than the cores that busy consumers leave. */
@@ -147,10 +191,10 @@ final class Batches {
         mostRows = rowLimit / 2;
     }
 
-    /** Returns the rows that count for the rate, which are none at the end of the round. With a count of 1 it copies a single batch. */
-    private long copy(JobScene scene, Reader first, int count, Limits limits, QueryContext context) {
-        HistoryWriter writer = writerOf(scene, context);
-        Deadline stepEnd = shared.deadline(count == 1 ? Duration.ZERO : STEP_TIME);
+    /** Returns the rows that count for the rate, which are none at the end of the round. */
+    private long copy(JobScene scene, Reader first, HistoryWriter writer, int count, Limits limits,
+            BooleanSupplier goesOn) {
+        QueryContext context = writer.profile();
         Queue<Reader> unread = new ArrayDeque<>(List.of(first));
         Set<HistoryWriter.Prepared> unclosed = ConcurrentHashMap.newKeySet();
         Supplier<@Nullable Supplier<WrittenBatch>> tasks = () -> {
@@ -159,7 +203,7 @@ final class Batches {
                 return null;
             }
             Batch batch = Allowance.leaving(_ -> 0, () -> reader.read(writer, limits, context));
-            batch.next().filter(_ -> !stepEnd.isPassed()).ifPresent(unread::add);
+            batch.next().filter(_ -> goesOn.getAsBoolean()).ifPresent(unread::add);
             return () -> write(scene, batch, writer, unclosed);
         };
         long pacedRows = 0;

@@ -44,8 +44,7 @@ record JobBatch(BlockGatherer rows, Optional<JobCursor.Place> next, long storedR
     static JobBatch read(MergeTreeSource source, int schemaVersion, JobCursor cursor, List<String> columns,
             Batches.Limits limits,
             QueryContext context) {
-        List<PartFact> parts = unread(source.replica().storage().partSet().stream().map(PartRecord::fact).toList(),
-                cursor);
+        List<PartFact> parts = unread(source, cursor);
         ReplicaPhase phase = source.replica().view().phase();
         if (phase != ReplicaPhase.FOLLOWING) { // a closed table looks empty
             throw new RetriableException("the replica of " + source.replica().path() + " is " + phase);
@@ -102,6 +101,14 @@ record JobBatch(BlockGatherer rows, Optional<JobCursor.Place> next, long storedR
                                         + " does not store"))
                         .type()))
                 .toList());
+    }
+
+    static long unreadRows(MergeTreeSource source, JobCursor cursor) {
+        return rowsFrom(unread(source, cursor), cursor.next());
+    }
+
+    private static List<PartFact> unread(MergeTreeSource source, JobCursor cursor) {
+        return unread(source.replica().storage().partSet().stream().map(PartRecord::fact).toList(), cursor);
     }
 
     /** The parts of the round that are not read to their end, in the order of reading. Pure. */

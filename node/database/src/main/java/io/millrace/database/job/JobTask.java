@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -78,9 +79,12 @@ final class JobTask implements Loop.Step {
     private final List<Watch> watches = new ArrayList<>();
     private int failedTries;
 
-    /** @param followed the last catalog whose tables are open */
-    JobTask(JobServices shared, DdlService ddl, UUID id, Supplier<Catalog> followed) {
-        Batches batches = new Batches(shared);
+    /**
+     * @param followed   the last catalog whose tables are open
+     * @param isStopping whether the node is
+     */
+    JobTask(JobServices shared, DdlService ddl, UUID id, Supplier<Catalog> followed, BooleanSupplier isStopping) {
+        Batches batches = new Batches(shared, isStopping);
         this.shared = shared;
         this.ending = new JobEnding(shared, ddl);
         this.id = id;

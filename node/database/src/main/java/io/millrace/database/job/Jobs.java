@@ -87,9 +87,13 @@ public final class Jobs implements AutoCloseable {
                     .create(LoopSpec
                             .of("job-" + job, "POPULATE, REBUILD or REPROCESS", OnFailure.RETRY, JobTask.INTERVAL)
                             .startingAtOnce(),
-                            new JobTask(shared, statements, job, () -> followed))
+                            new JobTask(shared, statements, job, () -> followed, this::isClosed))
                     .start());
         }
+    }
+
+    private synchronized boolean isClosed() {
+        return ddl == null;
     }
 
     /** @param inexact runs the POPULATE that no job can do */

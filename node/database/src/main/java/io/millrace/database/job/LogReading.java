@@ -88,7 +88,8 @@ record LogReading(JobServices shared, Batches batches, String job) {
         if (!source.replica().awaitApplied(cursor.upTo(), shared.deadline(APPLY_TIMEOUT))) {
             throw new RetriableException("this replica has not applied the log of the source up to " + cursor.upTo());
         }
-        return batches.copy(scene, cursor.isInFirstRound(), readerAt(scene, source.replica().path(), cursor));
+        return batches.copy(scene, cursor.isInFirstRound(), JobBatch.unreadRows(source, cursor),
+                readerAt(scene, source.replica().path(), cursor));
     }
 
     private Batches.Reader readerAt(JobScene scene, TablePath log, JobCursor cursor) {

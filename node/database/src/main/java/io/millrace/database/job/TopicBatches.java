@@ -184,7 +184,7 @@ final class TopicBatches implements AutoCloseable {
     /** Step 3. Returns the pause after it. */
     Duration copyBatch(JobScene scene) {
         TopicShare share = shareOf(scene.job());
-        return batches.copy(scene, share.isInFirstRound(), readerAt(scene, share));
+        return batches.copy(scene, share.isInFirstRound(), 0, readerAt(scene, share));
     }
 
     private Batches.Reader readerAt(JobScene scene, TopicShare share) {

@@ -10,6 +10,7 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.table.JobCursor;
 import io.millrace.coordination.table.JobMarks;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.text.Utf8;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,6 +27,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class JobTest {
@@ -193,5 +195,14 @@ final class JobTest {
         assertThat(jobs.stream().map(job -> Job.CODEC.text(job).strip()).collect(Collectors.joining("\n\n")))
                 .isEqualTo(golden);
         assertThat(Stream.of(golden.split("\n\n", -1)).map(text -> Job.CODEC.parse(text, "golden"))).isEqualTo(jobs);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5000000, 2, 2500000", "9000000, 2, 2250000", "8000000, 64, 2000000", "4000000, 1, 4000000"})
+    void theRowsOfARollUpAreCutIntoEqualBatchesUnlessTheirSizeIsSet(long rowCount, int threadCount, long batchRows) {
+        assertThat(Batches.largestBatch(rowCount, threadCount, SettingValues.of(Map.of())).rowCount())
+                .isEqualTo(batchRows);
+        assertThat(Batches.largestBatch(rowCount, threadCount, SettingValues.of(Map.of("max_insert_block_size", "70")))
+                .rowCount()).isEqualTo(70);
     }
 }
