@@ -81,23 +81,30 @@ public sealed interface LogEntry {
      * A merge or a mutation: the result stands for its sources.
      *
      * @param replica     the executor, which has the result's file first
-     * @param isOverwrite the result has rows from elsewhere and cannot be made of the sources; format level 4
+     * @param results     in block order. The first has the blocks of the sources. Only an overwrite has more; format level 8
+     * @param isOverwrite the results have rows from elsewhere and cannot be made of the sources; format level 4
      */
-    record PartsReplaced(String token, String replica, List<PartId> sources, PartFact result,
+    record PartsReplaced(String token, String replica, List<PartId> sources, List<PartFact> results,
             boolean isOverwrite) implements LogEntry {
         public PartsReplaced(String token, String replica, List<PartId> sources, PartFact result) {
-            this(token, replica, sources, result, false);
+            this(token, replica, sources, List.of(result), false);
         }
 
         public PartsReplaced {
             requireNames(token, replica);
             sources = List.copyOf(sources);
-            Objects.requireNonNull(result, "result");
-            if (sources.isEmpty() || result.minBlock() == PartFact.OWN_LOG_INDEX) {
+            results = List.copyOf(results);
+            if (sources.isEmpty() || results.isEmpty() || (results.size() > 1 && !isOverwrite)
+                    || results.stream().anyMatch(result -> result.minBlock() == PartFact.OWN_LOG_INDEX)) {
                 throw new IllegalArgumentException(
-                        "a replacement has sources and the blocks of its sources: sources=" + sources + " result="
-                                + result);
+                        "a replacement has sources and the blocks of its sources: sources=" + sources + " results="
+                                + results);
             }
+        }
+
+        /** The first, and of a merge the only one. */
+        public PartFact result() {
+            return results.getFirst();
         }
     }
 

@@ -25,6 +25,9 @@ public final class LogEntryCodec {
                 e.blockHash().ifPresent(hash -> f.with("block", hash.toString()));
                 yield withScope(f.withObjects("parts", encodeParts(e.parts())), e.scope());
             }
+            case LogEntry.PartsReplaced e when e.results().size() > 1 -> start("parts-overwritten-by-several", e)
+                    .withStrings("sources", ids(e.sources()))
+                    .withObjects("results", encodeParts(e.results()));
             case LogEntry.PartsReplaced e -> start(e.isOverwrite() ? "parts-overwritten" : "parts-replaced", e)
                     .withStrings("sources", ids(e.sources()))
                     .with("result", part(e.result(), Optional.empty()));
@@ -42,7 +45,8 @@ public final class LogEntryCodec {
     }
 
     private static boolean hasColdPart(LogEntry entry) {
-        return entry instanceof LogEntry.PartsReplaced replaced && replaced.result().isCold()
+        return entry instanceof LogEntry.PartsReplaced replaced
+                && replaced.results().stream().anyMatch(PartFact::isCold)
                 || entry instanceof LogEntry.PartsAdded added && added.parts().stream().anyMatch(PartFact::isCold);
     }
 
@@ -61,7 +65,9 @@ public final class LogEntryCodec {
                         part(f.object("result"), Optional.empty()));
                 case "parts-overwritten" ->
                     new LogEntry.PartsReplaced(token, replica, ids(f, "sources"),
-                            part(f.object("result"), Optional.empty()), true);
+                            List.of(part(f.object("result"), Optional.empty())), true);
+                case "parts-overwritten-by-several" -> new LogEntry.PartsReplaced(token, replica, ids(f, "sources"),
+                        decodeParts(f.objects("results")), true);
                 case "parts-dropped" -> new LogEntry.PartsDropped(token, replica, ids(f, "parts"),
                         f.string("reason"));
                 case "schema-changed" -> new LogEntry.SchemaChanged(token, replica, f.intValue("schemaVersion"),

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  * level 8.
  *
  * @param isSwapped a rebuilt table is in its place. Its shadow is the former table, and gets a copy of every insert
- * @param uses      the tables and views that must stay as they are, among them those that have a shadow
+ * @param uses      the tables and views that must stay as they are, among them those that have a shadow. The first is the view of a
+ *                  REPROCESS, or the table of a rebuild
  */
 public record ShadowJob(UUID id, boolean isSwapped, List<UUID> uses, List<Shadow> shadows) {
     public ShadowJob {

@@ -13,6 +13,15 @@ import java.util.UUID;
 public final class ShadowRules {
     private ShadowRules() {}
 
+    /** Whether a job is to replace table partitions of this table. */
+    public static boolean isBeingReprocessed(UUID table, Catalog catalog) {
+        return catalog.jobs()
+                .stream()
+                .filter(job -> job.shadowOf(table).isPresent())
+                .flatMap(job -> catalog.byUuid(job.uses().getFirst()).stream())
+                .anyMatch(first -> first.kind().isView());
+    }
+
     /** Refuses a job that changes a table which another job uses, or the other way round. */
     static void requireAlone(ShadowJob job, Catalog catalog) {
         for (UUID id : job.uses()) {

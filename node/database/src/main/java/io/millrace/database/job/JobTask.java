@@ -12,6 +12,7 @@ import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.lease.Leases;
 import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.table.JobCursor;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.Versioned;
@@ -200,6 +201,11 @@ final class JobTask implements Loop.Step {
             TableMerges merges = shared.mergesOf(withCursors.get(i));
             told.add(merges);
             merges.follow(id.toString(), shared.znodes().head(logs.get(i)).value().jobs().cursorOf(id.toString()));
+        }
+        if (scene.job().progress().isSealed()) { // a merge would come too late for the swap
+            scene.targets()
+                    .forEach(target -> shared.mergesOf(scene.shadowOf(scene.table(target)))
+                            .follow(id.toString(), Optional.of(JobCursor.start(id.toString(), ""))));
         }
         if (scene.readsTopics()) {
             topicRounds.followHold(scene);

@@ -43,7 +43,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartitionSwap implements AutoCloseable {
     /** For one transaction, in all shards together. */
-    private static final int MOST_PARTS = 200;
+    private static final int MOST_PARTITIONS = 200;
+    private static final int MOST_PARTS = 2 * MOST_PARTITIONS;
+    private static final int MOST_PARTS_IN_PARTITION = 64;
+    private static final int MOST_THREADS = 4;
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final JobServices shared;
@@ -92,7 +95,12 @@ final class PartitionSwap implements AutoCloseable {
 
     /** It depends only on the job, so all nodes choose alike. */
     private static int partitionsAtOnce(JobScene scene) {
-        return Math.max(1, MOST_PARTS * scene.targets().size() / scene.job().paths().size());
+        return Math.max(1, MOST_PARTITIONS * scene.targets().size() / scene.job().paths().size());
+    }
+
+    /** How many block numbers the cut keeps free in each target. Each new part of a table partition needs one. */
+    static int reservedBlocks(Job job) {
+        return Math.clamp(MOST_PARTS / job.paths().size(), 1, MOST_PARTS_IN_PARTITION);
     }
 
     /** Returns the pause after the step. */
@@ -125,6 +133,10 @@ final class PartitionSwap implements AutoCloseable {
     private void copy(JobScene scene, List<Job.Target> next) {
         Allowance own = shared.contextOf(scene.query(), scene.job().subject().database()).allowance();
         allowance = own;
+        int partitionCount = next.stream()
+                .mapToInt(target -> target.partitions().size() * shared.logsOf(scene.table(target)).size())
+                .sum();
+        int mostParts = Math.clamp(MOST_PARTS / partitionCount, 1, reservedBlocks(scene.job()));
         for (Job.Target target : next) {
             TableEntry table = scene.table(target);
             PartitionOverwrite overwrite = new PartitionOverwrite(shared.node(), opened(table), own, TIMEOUT);
@@ -132,7 +144,8 @@ final class PartitionSwap implements AutoCloseable {
             target.partitions()
                     .stream()
                     .sorted()
-                    .forEach(partition -> overwrite.copy(opened(scene.shadowOf(table)), partition));
+                    .forEach(partition -> overwrite.copy(opened(scene.shadowOf(table)), partition, mostParts,
+                            Math.min(MOST_THREADS, shared.resources().threads().freeCoreCount())));
         }
         copied = next;
     }

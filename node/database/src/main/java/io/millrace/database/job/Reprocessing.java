@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Chooses and makes the next step of REPROCESS in this node's shard, until the job is sealed. Owned by the job's thread. */
@@ -87,26 +88,28 @@ record Reprocessing(JobServices shared, LogReading log, TopicBatches topics) {
                 .allMatch(shard -> scene.job().progress().shares().getOrDefault(shard, TopicShare.NONE).isComplete());
     }
 
-    /** Each target gets an entry without parts. So its log ends at a block number that the new rows can have. */
+    /** Each target gets entries without parts. So its log ends with block numbers that the new rows can have. */
     private void freeze(JobScene scene, JobZnodes.Heads targets, JobZnodes.Heads sources) {
-        Job job = scene.job();
+        Job job = scene.job().withLogs(Stream.of(targets, sources).flatMap(heads -> heads.byLog().keySet().stream()));
         String node = shared.storage().nodeName();
         String token = shared.node().newUuid().toString();
+        List<LogEntry> reserving = IntStream.range(0, PartitionSwap.reservedBlocks(job))
+                .<LogEntry> mapToObj(
+                        i -> new LogEntry.PartsDropped(token, node, List.of(), "REPROCESS reserves block " + i))
+                .toList();
         JobCursor start = JobCursor.start(job.mark(), "");
         List<ZnodeOp> ops = new ArrayList<>(
                 sources.marking(marks -> marks.with(start).withViewsSince(job.terms().ddlIndex())).toList());
         targets.byLog()
                 .forEach((path, head) -> ops.addAll(
                         new JointCommit.Entries(path, UUID.fromString(head.value().incarnation()), Map.of(),
-                                List.of(new LogEntry.PartsDropped(token, node, List.of(), "REPROCESS begins")))
+                                reserving)
                                 .plan(head,
                                         head.value()
                                                 .jobs()
                                                 .frozen(start, token)
                                                 .withViewsSince(job.terms().ddlIndex()))));
-        ops.add(shared.znodes()
-                .replacement(scene.stored(),
-                        job.withLogs(Stream.of(targets, sources).flatMap(heads -> heads.byLog().keySet().stream()))));
+        ops.add(shared.znodes().replacement(scene.stored(), job));
         if (shared.znodes().write(ops.stream())) {
             shared.reach(JobFailpoints.AFTER_FREEZE);
         }

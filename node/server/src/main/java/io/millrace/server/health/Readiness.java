@@ -232,6 +232,9 @@ public final class Readiness implements NodeHealth {
             now.replicas.all()
                     .stream()
                     .filter(replica -> replica.view().queueSize() > queued.getOrDefault(replica, 0L))
+                    // The fetched parts of an overwrite wait for the others, whose node may be down.
+                    .filter(replica -> !queued.containsKey(replica)
+                            || !replica.storage().index().showsOverwrittenRows())
                     .forEach(replica -> reasons.add("Not ready: " + name(now.catalog.catalog(), replica.tableId())
                             + ": fetched parts are being made visible"));
         }

@@ -5,6 +5,7 @@ import io.millrace.values.type.Schema;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,19 @@ public record TableLayout(int schemaVersion, List<TableColumn> columns, List<Str
     /** Whether a key uses the column, so that parts keep its bounds whatever its type is. */
     boolean isInKey(TableColumn column) {
         return sortingKey.contains(column.name()) || partitionColumns.contains(column.name());
+    }
+
+    /** Whether the file of a part of the other table, which has the same keys, can be that of a part of this one. */
+    public boolean takesFilesOf(TableLayout other) {
+        return schemaVersion >= other.schemaVersion && columns.equals(other.columns)
+                && signatures().equals(other.signatures());
+    }
+
+    private List<String> signatures() {
+        return Stream
+                .concat(indexes.stream().map(IndexRecipe::signature),
+                        projections.stream().map(ProjectionRecipe::signature))
+                .toList();
     }
 
     public TableLayout withIndexes(List<IndexRecipe> others) {

@@ -38,7 +38,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -53,7 +57,8 @@ final class HandoverCopies implements AutoCloseable {
     private final PartitionTable target;
     private final Allowance allowance;
     private final String token;
-    private final List<PartId> prepared = new ArrayList<>();
+    /** The threads of {@link #copyEach} add to it. */
+    private final Queue<PartId> prepared = new ConcurrentLinkedQueue<>();
     private final Set<PartId> offered = new HashSet<>();
 
     HandoverCopies(ReplicaContext context, PartitionTable target, Allowance allowance, String token) {
@@ -63,26 +68,60 @@ final class HandoverCopies implements AutoCloseable {
         this.token = token;
     }
 
+    /** One {@link #copy} for each group, in their order, on up to so many threads. The source has the target's keys. */
+    List<PartFact> copyEach(PartitionTable source, List<List<VisiblePart>> groups, int threadCount) {
+        long mostBytes = groups.stream().mapToLong(MergePolicy::memoryBytes).max().orElse(0);
+        int countAtOnce = Math.clamp(allowance.freeBytes() / Math.max(LEAST_FREE_BYTES, 4 * mostBytes), 1, threadCount);
+        boolean takesFiles = target.recipe().layout().takesFilesOf(source.recipe().layout());
+        PartFact[] copies = new PartFact[groups.size()];
+        AtomicInteger next = new AtomicInteger();
+        try (ThreadPool pool = context.threads().newPool("copy")) {
+            var _ = pool.map(Math.min(countAtOnce, copies.length), _ -> {
+                try (Allowance task = allowance.forTask()) {
+                    for (int i = next.getAndIncrement(); i < copies.length; i = next.getAndIncrement()) {
+                        List<VisiblePart> group = groups.get(i);
+                        copies[i] = takesFiles && group.size() == 1 ? copyFile(group.getFirst())
+                                : copy(source, group, task);
+                    }
+                    return true;
+                } finally {
+                    next.set(copies.length); // after a failure, the other threads begin no more
+                }
+            });
+        }
+        return List.of(copies);
+    }
+
+    /** Decodes no row. */
+    private PartFact copyFile(VisiblePart part) {
+        return prepare(part.fact().tablePartition(), part.fact().sizeBytes(), part.fact().coldDisk(),
+                (preparation, spec) -> preparation.copyAsNew(spec, part.stored(), allowance::checkRunning));
+    }
+
     /** One copy of all these parts. They are of one table partition, in block order, and the caller holds them. */
     PartFact copy(PartitionTable source, List<VisiblePart> parts) {
+        return copy(source, parts, allowance);
+    }
+
+    private PartFact copy(PartitionTable source, List<VisiblePart> parts, Allowance memory) {
         List<List<VisiblePart>> groups = new MergePolicy(target.recipe().settings(), Long.MAX_VALUE,
                 allowance.budgetBytes() / 4).groups(parts);
         if (groups.size() == 1 || groups.size() == parts.size()) {
             return write(parts.getFirst().fact().tablePartition(),
                     parts.stream().mapToLong(part -> part.fact().sizeBytes()).sum(),
                     TargetDisk.coldDiskOf(parts.stream().map(VisiblePart::fact).toList()),
-                    parts.stream().map(part -> rowsOf(source, part)).toList());
+                    parts.stream().map(part -> rowsOf(source, part)).toList(), memory);
         }
         List<VisiblePart> interim = new ArrayList<>();
         try {
             for (List<VisiblePart> group : groups) {
-                PartFact fact = copy(source, group);
+                PartFact fact = copy(source, group, memory);
                 StoredPart stored = context.store()
                         .retain(fact.partId())
                         .orElseThrow(() -> new RetriableException("an interim part of " + target.name() + " is gone"));
                 interim.add(new VisiblePart(stored, fact, "", 0));
             }
-            return copy(target, interim);
+            return copy(target, interim, memory);
         } finally {
             interim.forEach(part -> part.stored().release());
         }
@@ -105,7 +144,7 @@ final class HandoverCopies implements AutoCloseable {
                     : Optional.empty();
             SortedRows rows = checked.isOwn() ? ownRows(blocks, reader.manifest().schemaVersion())
                     : new AdaptedRows(target, part.name(), part.partition(), blocks);
-            return write(part.partition(), part.sizeBytes(), Optional.empty(), List.of(rows));
+            return write(part.partition(), part.sizeBytes(), Optional.empty(), List.of(rows), allowance);
         } catch (CorruptionException e) {
             throw new UserException(ErrorCode.CORRUPTED_DATA, "Cannot read " + part.data() + ": " + e.getMessage(), e);
         }
@@ -132,8 +171,20 @@ final class HandoverCopies implements AutoCloseable {
         return new Block(new Schema(fields), columns, reader.manifest().granuleRows(granule));
     }
 
+    private PartFact write(String partition, long sourceBytes, Optional<String> sourceDisk, List<SortedRows> rows,
+            Allowance memory) {
+        try (ThreadPool pool = sourceBytes < LEAST_SHARED_BYTES || memory.freeBytes() < LEAST_FREE_BYTES
+                ? ThreadPool.NONE
+                : context.threads().newPool("copy")) {
+            PartMerger merger = new PartMerger(target.recipe(), memory, new MergeProgress(), memory::checkRunning);
+            return prepare(partition, sourceBytes, sourceDisk,
+                    (preparation, spec) -> merger.writeNew(preparation, spec, rows, pool));
+        }
+    }
+
     /** Level 0, because FINAL trusts a higher level to mean that the target's rule was applied. */
-    private PartFact write(String partition, long sourceBytes, Optional<String> sourceDisk, List<SortedRows> sources) {
+    private PartFact prepare(String partition, long sourceBytes, Optional<String> sourceDisk,
+            BiFunction<Preparation, PartSpec, PartFact> writer) {
         context.store().room().refusal(2 * sourceBytes, 0).ifPresent(why -> {
             throw new UserException(ErrorCode.NOT_ENOUGH_SPACE, "Cannot copy parts into " + target.name() + ". " + why);
         });
@@ -141,12 +192,8 @@ final class HandoverCopies implements AutoCloseable {
         PartSpec spec = new PartSpec(context.partIds().get(), target.replica().tableId(), partition,
                 target.recipe().layout(), 0, List.of());
         Optional<ColdPlace> place = target.targetDisk().placeIn(target.replica(), sourceDisk);
-        try (Preparation preparation = context.store().begin(token, place);
-                ThreadPool pool = sourceBytes < LEAST_SHARED_BYTES || allowance.freeBytes() < LEAST_FREE_BYTES
-                        ? ThreadPool.NONE
-                        : context.threads().newPool("copy")) {
-            PartFact fact = new PartMerger(target.recipe(), allowance, new MergeProgress(), allowance::checkRunning)
-                    .writeNew(preparation, spec, sources, pool);
+        try (Preparation preparation = context.store().begin(token, place)) {
+            PartFact fact = writer.apply(preparation, spec);
             target.replica().storage().adopt(preparation.ingest().getFirst(), token);
             prepared.add(fact.partId());
             context.failpoints().reach(HandoverFailpoints.AFTER_COPY);
@@ -171,23 +218,28 @@ final class HandoverCopies implements AutoCloseable {
         if (old.isEmpty()) {
             return adding(List.of(copy));
         }
-        return List.of(replacing(old, copy, Math.max(appliedIndex, old.getLast().maxBlock())));
+        return List.of(replacing(old, List.of(copy), Math.max(appliedIndex, old.getLast().maxBlock())));
     }
 
     /**
-     * The entry that puts a copy in the place of these parts, and before all parts above the last block.
+     * The entry that puts copies in the place of these parts, and before all parts above the last block.
      *
-     * @param lastBlock if there are no old parts, no part of the table partition may have it
+     * @param lastBlock each copy ends at one of the blocks up to it. The old parts must end with the first of those at the latest
      */
-    LogEntry replacing(List<PartFact> old, PartFact copy, long lastBlock) {
-        offered.add(copy.partId());
-        PartFact result = new PartFact(copy.partId(), copy.tablePartition(), copy.rowCount(), copy.sizeBytes(),
-                copy.contentChecksum(), copy.fileChecksum(), copy.level(),
-                old.isEmpty() ? lastBlock : old.getFirst().minBlock(),
-                lastBlock, copy.schemaVersion(), List.of()).placed(copy.cold());
-        return old.isEmpty() ? LogEntry.PartsAdded.of(token, target.replica().replica(), List.of(result))
+    LogEntry replacing(List<PartFact> old, List<PartFact> copies, long lastBlock) {
+        List<PartFact> results = new ArrayList<>();
+        long block = lastBlock - copies.size();
+        for (PartFact copy : copies) {
+            block++;
+            offered.add(copy.partId());
+            results.add(new PartFact(copy.partId(), copy.tablePartition(), copy.rowCount(), copy.sizeBytes(),
+                    copy.contentChecksum(), copy.fileChecksum(), copy.level(),
+                    results.isEmpty() && !old.isEmpty() ? old.getFirst().minBlock() : block, block,
+                    copy.schemaVersion(), List.of()).placed(copy.cold()));
+        }
+        return old.isEmpty() ? LogEntry.PartsAdded.of(token, target.replica().replica(), results)
                 : new LogEntry.PartsReplaced(token, target.replica().replica(),
-                        old.stream().map(PartFact::partId).toList(), result, true);
+                        old.stream().map(PartFact::partId).toList(), results, true);
     }
 
     @Override

@@ -3,7 +3,7 @@
  *
  * <h2>Terms</h2>
  * A <i>handover</i> takes parts out of a table, puts parts into one, or both. A part that enters a table is a <i>copy</i>: a new part
- * in that table's layout. An <i>overwrite</i> is a parts-replaced entry whose result has other rows than its sources.
+ * in that table's layout. An <i>overwrite</i> is a parts-replaced entry whose results have other rows than its sources.
  *
  * <h2>Layout</h2>
  * {@code <table>/receipts/<node>} has the token of the node's last handover in the table. {@code storage.detached} has the folders.
@@ -22,6 +22,7 @@
  * Each row is in one place: the source table, the target table or the detached parts. Each copy has a log entry of its own, in the
  * order of the sources, so the last row of a key stays the last. REPLACE PARTITION merges its sources into one copy and commits an
  * overwrite: the old parts stand in until a replica has the copy. They never cover it wholly, so no repair brings them back.
+ * A job has kept block numbers free, so its overwrite can have one copy for each source ({@link PartitionOverwrite}).
  *
  * <h2>After a crash</h2>
  * The log decides about prepared copies, as for an insert. The next command on the table raises the fence, reads the receipt and resolves

@@ -46,8 +46,8 @@ final class PartHistory {
         if (entry instanceof LogEntry.PartsAdded added) {
             added.parts().forEach(part -> add(new Step(part, List.of(), indexed.loggedAtMs())));
         } else if (entry instanceof LogEntry.PartsReplaced replaced) {
-            add(new Step(replaced.result(), replaced.isOverwrite() ? List.of() : replaced.sources(),
-                    indexed.loggedAtMs()));
+            List<PartId> sources = replaced.isOverwrite() ? List.of() : replaced.sources();
+            replaced.results().forEach(part -> add(new Step(part, sources, indexed.loggedAtMs())));
         } else if (entry instanceof LogEntry.PartLost lost) {
             declaredLost.add(lost.part());
         }

@@ -73,14 +73,17 @@ final class EntryApplication {
         List<PartFact> sources = entry.sources().stream().flatMap(id -> find(id).stream()).toList();
         if (sources.size() == entry.sources().size()) {
             if (entry.isOverwrite()) {
-                change.overwrite(entry.sources(), entry.result(), entry.replica());
+                change.overwrite(entry.sources(), entry.results(), entry.replica());
             } else {
                 change.replace(entry.sources(), entry.result(), entry.replica());
             }
             // A mutation that was found to change no source while they were merged must not become pending again.
-            advance(entry.result().partId(), sources.stream().mapToLong(this::dataVersion).min().orElseThrow());
+            long dataVersion = sources.stream().mapToLong(this::dataVersion).min().orElseThrow();
             sources.forEach(this::countOut);
-            countIn(entry.result(), entry.replica(), loggedAtMs);
+            for (PartFact result : entry.results()) {
+                advance(result.partId(), dataVersion);
+                countIn(result, entry.replica(), loggedAtMs);
+            }
         }
     }
 

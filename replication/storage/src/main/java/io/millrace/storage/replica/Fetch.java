@@ -19,6 +19,7 @@ public final class Fetch {
     private final PartFact part;
     private final String origin;
     private final long queuedAtNs;
+    private final boolean isOfOverwrite;
     private final long loggedAtMs;
     private volatile FetchState state = FetchState.QUEUED;
     private volatile int tries;
@@ -47,6 +48,12 @@ public final class Fetch {
         this.queuedAtNs = nowNs;
         this.nextTryNs = nowNs;
         this.isBeyondRecovery = part.level() == 0 && part.sourceRanges().isEmpty();
+        this.isOfOverwrite = table.storage().index().isOfOverwrite(part);
+    }
+
+    /** Whether it was to replace rows that queries saw when it was queued. */
+    boolean isOfOverwrite() {
+        return isOfOverwrite;
     }
 
     public TableReplica table() {

@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Parts that are known but not here, of all tables, and the threads {@code fetch-<i>} that bring them. Tables take turns, each with its
  * oldest part; a long transfer yields to another table, or to a faster peer. Cold parts wait apart, for the threads {@code fetch-tail-<i>},
- * so that S3 holds up no other part. So do large merged parts, for {@code fetch-large-<i>}, so that new rows never wait behind them.
- * Any thread adds and removes; the monitor guards the map and is never held across I/O.
+ * so that S3 holds up no other part. So do large merged parts and those of an overwrite, for {@code fetch-large-<i>}, so that new rows
+ * never wait behind them. Any thread adds and removes; the monitor guards the map and is never held across I/O.
  */
 final class FetchQueue implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FetchQueue.class);
@@ -95,27 +95,29 @@ final class FetchQueue implements AutoCloseable {
         }
     }
 
-    private Lane laneOf(PartFact part) {
+    private Lane laneOf(Fetch fetch) {
+        PartFact part = fetch.part();
         if (part.isCold()) {
             return tails;
         }
-        return part.level() > 0 && part.sizeBytes() >= LARGE_BYTES ? largeFiles : files;
+        return fetch.isOfOverwrite() || (part.level() > 0 && part.sizeBytes() >= LARGE_BYTES) ? largeFiles : files;
     }
 
     private WaitingFetches lineOf(Fetch fetch) {
-        return laneOf(fetch.part()).waiting();
+        return laneOf(fetch).waiting();
     }
 
     /** {@code loggedAtMs}: see {@link Fetch}. */
     void add(TableReplica table, PartFact part, String origin, long loggedAtMs) {
+        Fetch fetch;
         synchronized (this) {
-            Fetch fetch = new Fetch(table, part, origin, loggedAtMs, context.ticker().nanoTime(), addedCount++);
+            fetch = new Fetch(table, part, origin, loggedAtMs, context.ticker().nanoTime(), addedCount++);
             if (queue.putIfAbsent(part.partId(), fetch) == null) {
                 lineOf(fetch).add(fetch);
             }
         }
-        start(laneOf(part));
-        laneOf(part).work().raise();
+        start(laneOf(fetch));
+        laneOf(fetch).work().raise();
     }
 
     /** The part is not wanted any more; its received bytes are deleted. */
@@ -265,13 +267,13 @@ final class FetchQueue implements AutoCloseable {
     /** How many threads transfer a part of each table. */
     private synchronized Map<TableReplica, Long> threadCounts(Lane lane) {
         return underWay.stream()
-                .filter(fetch -> fetch.state() == FetchState.FETCHING && laneOf(fetch.part()).equals(lane))
+                .filter(fetch -> fetch.state() == FetchState.FETCHING && laneOf(fetch).equals(lane))
                 .collect(Collectors.groupingBy(Fetch::table, Collectors.counting()));
     }
 
     /** Whether a table waits in the lane of this fetch that has fewer of its threads. */
     private synchronized boolean isAnotherTableOwedAThread(Fetch fetch) {
-        Lane lane = laneOf(fetch.part());
+        Lane lane = laneOf(fetch);
         Map<TableReplica, Long> counts = threadCounts(lane);
         return next(lane)
                 .filter(other -> counts.getOrDefault(other.table(), 0L) < counts.getOrDefault(fetch.table(), 0L))

@@ -5,6 +5,7 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
 import io.millrace.storage.store.StoredPart;
+import io.millrace.storage.table.PartIndex;
 import io.millrace.storage.table.PartSetChange;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 
 /**
  * Parts that other threads hand to a replica: those that were fetched, to become local, and those that were found damaged, to
@@ -21,6 +23,7 @@ import java.util.function.LongConsumer;
  */
 final class PartInbox {
     private final AppliedState state;
+    private final PartIndex index;
     private final LongConsumer onVisible;
     private final Queue<Arrived> arrived = new ConcurrentLinkedQueue<>();
     private final Queue<StoredPart> damaged = new ConcurrentLinkedQueue<>();
@@ -29,8 +32,9 @@ final class PartInbox {
     private record Arrived(StoredPart part, long loggedAtMs) {}
 
     /** @param onVisible called for each part from another node that queries see from now on: when it came into the log */
-    PartInbox(AppliedState state, LongConsumer onVisible) {
+    PartInbox(AppliedState state, PartIndex index, LongConsumer onVisible) {
         this.state = state;
+        this.index = index;
         this.onVisible = onVisible;
     }
 
@@ -43,13 +47,23 @@ final class PartInbox {
         damaged.add(part);
     }
 
-    /** @return how many became local */
+    /** @return how many became local. The others stay here */
     int takeArrived() {
+        List<Arrived> fetched = new ArrayList<>();
+        for (Arrived each = arrived.poll(); each != null; each = arrived.poll()) {
+            fetched.add(each);
+        }
+        Set<PartId> waiting = index
+                .awaitingOthers(fetched.stream().map(each -> each.part().partId()).collect(Collectors.toSet()));
         List<Arrived> taken = new ArrayList<>();
         PartSetChange change = state.change();
-        for (Arrived each = arrived.poll(); each != null; each = arrived.poll()) {
-            change.arrive(each.part());
-            taken.add(each);
+        for (Arrived each : fetched) {
+            if (waiting.contains(each.part().partId())) {
+                arrived.add(each);
+            } else {
+                change.arrive(each.part());
+                taken.add(each);
+            }
         }
         if (!taken.isEmpty()) {
             commit(change, taken, arrived); // as long as the disk is full they stay fetched
@@ -88,6 +102,17 @@ final class PartInbox {
             from.addAll(taken);
             throw e;
         }
+    }
+
+    /** The parts that wait for others may have taken long to fetch, and their origin may be gone. */
+    void keepWaiting() {
+        arrived.stream()
+                .map(Arrived::part)
+                .filter(part -> index.find(part.partId())
+                        .map(PartRecord::fact)
+                        .filter(index::isOfOverwrite)
+                        .isPresent())
+                .forEach(StoredPart::putAside);
     }
 
     /** No record names the parts that have arrived, so they must not stay. Any thread. */

@@ -84,7 +84,7 @@ public final class TableReplica {
         this.applied = context.threads().newSignal();
         this.state = new AppliedState(context.store(), storage, applied);
         this.clone = new StateClone(state, fetches, context.failpoints());
-        this.inbox = new PartInbox(state, loggedAtMs -> context.meters().replicate
+        this.inbox = new PartInbox(state, storage.index(), loggedAtMs -> context.meters().replicate
                 .record(TimeUnit.MILLISECONDS.toNanos(context.clock().millis() - loggedAtMs)));
         this.log = new TableLog(context.znodes(), spec.path());
         this.reader = log.newReader();
@@ -511,6 +511,9 @@ public final class TableReplica {
         context.store().damageReports().forget(spec.tableId());
         fetches.removeAll(this, isDropped);
         presence.leave();
+        if (!isDropped) {
+            inbox.keepWaiting();
+        }
         inbox.releaseArrived();
         if (isDropped) {
             state.delete();

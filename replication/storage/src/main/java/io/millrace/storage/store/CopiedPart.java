@@ -23,11 +23,19 @@ import java.util.function.LongConsumer;
  * A part's file, written again under another part id, for another table or another disk. No chunk is decoded. Like a
  * {@link StreamedPart}, it enters the store for one chunk at a time. Used once, by one thread.
  *
+ * @param isInsert   whether an insert is known to have written the original
  * @param checkpoint receives roughly how many bytes of the original's file are copied
  */
-record CopiedPart(PartStore store, PartDestination destination, PartSpec spec, PartFact original,
+record CopiedPart(PartStore store, PartDestination destination, PartSpec spec, PartFact original, boolean isInsert,
         LongConsumer checkpoint) {
     private static final int BUFFER_BYTES = 1 << 18;
+
+    /** A part without Kafka offsets and of level 0 may also be a copy of a merged one. */
+    CopiedPart(PartStore store, PartDestination destination, PartSpec spec, PartFact original,
+            LongConsumer checkpoint) {
+        this(store, destination, spec, original, original.level() == 0 && !original.sourceRanges().isEmpty(),
+                checkpoint);
+    }
 
     PartFact write(InputStream bytes, BiConsumer<PartManifest, PartFact> onWritten) throws IOException {
         // Not the original's id: that part may be on this node, or on its way here.
@@ -98,7 +106,8 @@ record CopiedPart(PartStore store, PartDestination destination, PartSpec spec, P
             throw new CorruptionException("the part has schema version " + old.schemaVersion() + ", its table only "
                     + spec.layout().schemaVersion());
         }
-        return new PartManifest(spec.partId(), spec.tableId(), spec.tablePartition(), old.schemaVersion(), spec.level(),
+        return new PartManifest(spec.partId(), spec.tableId(), spec.tablePartition(),
+                Math.max(old.schemaVersion(), original.schemaVersion()), spec.level(),
                 old.rowCount(), old.columns(), old.keyNames(), old.keyTypes(), old.marks(), old.contentChecksum(),
                 spec.sourceRanges());
     }
@@ -137,8 +146,6 @@ record CopiedPart(PartStore store, PartDestination destination, PartSpec spec, P
     /** As the original's writer chose, so that the copy is about as large. */
     private ColumnCodec usualCodec(IndexDirectory indexes, long encodedBytes) {
         boolean isWorthZstd = encodedBytes >= StreamedPart.MIN_ZSTD_BYTES || spec.hasTransforms();
-        // A part without Kafka offsets and of level 0 may also be a copy of a merged one.
-        boolean isFromKafka = original.level() == 0 && !original.sourceRanges().isEmpty();
-        return indexes.recompression().orElse(isWorthZstd && !isFromKafka ? ColumnCodec.ZSTD : ColumnCodec.LZ4);
+        return indexes.recompression().orElse(isWorthZstd && !isInsert ? ColumnCodec.ZSTD : ColumnCodec.LZ4);
     }
 }

@@ -9,6 +9,7 @@ import io.millrace.storage.part.ByteReader;
 import io.millrace.storage.part.ByteWriter;
 import io.millrace.storage.part.ManifestCodec;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
@@ -24,6 +25,7 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
     /** Begins the token of a part that is another one's copy on another disk. It is no insert, even if its level is 0. */
     public static final String RELOCATION_TOKEN_PREFIX = "relocate-";
 
+    private static final String OVERWRITTEN_TOKEN_PREFIX = "overwritten-";
     private static final int MAGIC = 0x5252504D; // "MPRR"
     /** The shortest form, written whenever it can hold the record. */
     private static final int FIRST_VERSION = 1;
@@ -54,6 +56,18 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
 
     public PartRecord withLineage(long next) {
         return new PartRecord(tableId, fact, state, token, origin, changedAtMs, next);
+    }
+
+    /** For a stand-in whose rows the parts up to this block replace together. Its token keeps that. */
+    public PartRecord overwritten(long lastBlock) {
+        return new PartRecord(tableId, fact, state, OVERWRITTEN_TOKEN_PREFIX + lastBlock, origin, changedAtMs, lineage);
+    }
+
+    /** Empty unless it is {@link #overwritten}. */
+    public OptionalLong overwrittenUpTo() {
+        return token.startsWith(OVERWRITTEN_TOKEN_PREFIX)
+                ? OptionalLong.of(Long.parseLong(token.substring(OVERWRITTEN_TOKEN_PREFIX.length())))
+                : OptionalLong.empty();
     }
 
     public PartRecord advancedTo(long dataVersion) {

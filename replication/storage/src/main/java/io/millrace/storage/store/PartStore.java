@@ -249,7 +249,7 @@ public final class PartStore implements AutoCloseable {
 
     /** The last reference is gone. Until the bytes are, too, nobody may take the part in again. */
     void released(StoredPart part, boolean isDoomed) {
-        boolean isKept = part.isDamaged() && !part.fact().isCold();
+        boolean isKept = part.keepsFile();
         if (isDoomed && !isKept && deletion.defer(part)) {
             return;
         }

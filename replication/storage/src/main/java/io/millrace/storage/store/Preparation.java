@@ -129,6 +129,19 @@ public final class Preparation implements AutoCloseable {
     }
 
     /**
+     * The same for a part that an insert or a merge has written for another table with the same columns. The copy has no block number yet.
+     * It gets the present schema version, so that a replica which lacks one of its columns does not merge it.
+     */
+    public PartFact copyAsNew(PartSpec spec, StoredPart source, Runnable checkpoint) {
+        PartFact old = source.fact();
+        PartFact unnumbered = PartFact.inserted(old.partId(), old.tablePartition(), old.rowCount(), old.sizeBytes(),
+                old.contentChecksum(), old.fileChecksum(), spec.layout().schemaVersion(), List.of());
+        return new CopiedPart(store, destination, spec, unnumbered, old.level() == 0 && !old.isCold(),
+                _ -> checkpoint.run())
+                .write(source, this::note);
+    }
+
+    /**
      * Gives every file its name in the store and records the parts as prepared, synced. The caller gets one reference
      * to each. Of uploaded parts it takes in the tails instead. // steps 2 to 4
      *

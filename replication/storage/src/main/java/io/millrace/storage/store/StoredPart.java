@@ -56,6 +56,7 @@ public final class StoredPart {
     private final AtomicInteger backups = new AtomicInteger();
     private final AtomicBoolean isDamaged = new AtomicBoolean();
     private volatile boolean isDoomed;
+    private volatile boolean isSalvageable;
     /** Made when it is first needed. Of two queries that race, one may be forgotten. */
     private volatile @Nullable ConditionCache conditions;
 
@@ -371,5 +372,15 @@ public final class StoredPart {
     /** Says that the record is gone, or no longer says that the bytes are here, so they must go with the last reference. */
     public void doom() {
         isDoomed = true;
+    }
+
+    /** As {@link #doom}, for a known part. Its file goes into quarantine, where its next fetch finds it. */
+    public void putAside() {
+        isSalvageable = true;
+        doom();
+    }
+
+    boolean keepsFile() {
+        return (isSalvageable || isDamaged()) && !fact.isCold();
     }
 }

@@ -1,16 +1,19 @@
 package io.millrace.storage.table;
 
+import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,10 +28,18 @@ final class PartCover {
     private final Map<PartId, PartRecord> records = new HashMap<>();
     private final NavigableMap<PartPosition, PartRecord> standIns = new TreeMap<>();
     private Map<PartId, Difference> tentative = new LinkedHashMap<>();
+    /** The last block of each overwrite that the tentative changes begin to show, by table partition. */
+    private final Map<String, Long> begunOverwrites = new HashMap<>();
 
     /** Whether these stand-ins hold exactly the inserts that went into the part. */
     static boolean isWhole(PartRecord part, Collection<PartRecord> standIns) {
         return !standIns.isEmpty() && standIns.stream().mapToLong(PartRecord::lineage).sum() == part.lineage();
+    }
+
+    /** The last block of the overwrite that these stand-ins still wait for. It has replaced the first parts of its table partition. */
+    static OptionalLong overwrittenUpTo(NavigableMap<PartPosition, PartRecord> standIns, String partition) {
+        Iterator<PartRecord> parts = PartPosition.between(standIns, partition, 0, Long.MAX_VALUE).iterator();
+        return parts.hasNext() ? parts.next().overwrittenUpTo() : OptionalLong.empty();
     }
 
     /** Adds an inserted part, or a stored record at startup. A part that is here already stays as it is. */
@@ -52,10 +63,31 @@ final class PartCover {
         }
     }
 
-    /** As {@link #replace}, but the result keeps its own lineage, so its stand-ins never cover it wholly. */
-    void overwrite(List<PartId> sources, PartRecord result) {
-        replace(sources, result);
-        set(result.partId(), result);
+    /** As {@link #replace}, but the results keep their own lineages, so the stand-ins never cover them wholly. */
+    void overwrite(List<PartId> sources, List<PartRecord> results) {
+        PartFact first = results.getFirst().fact();
+        long lastBlock = results.getLast().fact().maxBlock();
+        replace(sources, results.getFirst());
+        results.forEach(result -> set(result.partId(), result));
+        List.copyOf(PartPosition.within(standIns, first))
+                .forEach(standIn -> set(standIn.partId(), standIn.overwritten(lastBlock)));
+        if (results.size() > 1 && results.stream().anyMatch(result -> result.state() == PartState.LOCAL)) {
+            begunOverwrites.put(first.tablePartition(), lastBlock);
+        }
+    }
+
+    /** The last block of the overwrites that the tentative changes would show in part, with rows twice or not at all. */
+    OptionalLong partlyShownUpTo() {
+        return begunOverwrites.isEmpty() ? OptionalLong.empty()
+                : records.values()
+                        .stream()
+                        .filter(part -> part.state() == PartState.KNOWN && part.fact().minBlock() <= begunUpTo(part))
+                        .mapToLong(this::begunUpTo)
+                        .max();
+    }
+
+    private long begunUpTo(PartRecord part) {
+        return begunOverwrites.getOrDefault(part.fact().tablePartition(), -1L);
     }
 
     private static PartRecord asStandIn(PartRecord part) {
@@ -94,7 +126,9 @@ final class PartCover {
         PartRecord part = records.get(id);
         if (part != null && part.state() != PartState.STAND_IN) {
             set(id, null);
-            removeStandIns(part);
+            if (!PartPosition.within(standIns, part.fact()).isEmpty()) {
+                removeStandIns(part);
+            }
         }
     }
 
@@ -118,7 +152,13 @@ final class PartCover {
         }
     }
 
+    /** The part has become local, or has left the set with its stand-ins. */
     private void removeStandIns(PartRecord part) {
+        String partition = part.fact().tablePartition();
+        long lastBlock = overwrittenUpTo(standIns, partition).orElse(-1);
+        if (part.fact().minBlock() <= lastBlock) {
+            begunOverwrites.put(partition, lastBlock);
+        }
         List.copyOf(PartPosition.within(standIns, part.fact())).forEach(standIn -> set(standIn.partId(), null));
     }
 
@@ -145,6 +185,7 @@ final class PartCover {
 
     void accept() {
         tentative = new LinkedHashMap<>(); // clear() would cost as much as the largest change so far
+        begunOverwrites.clear();
     }
 
     void rollBack() {

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -247,13 +248,36 @@ public final class PartIndex {
         return PartCover.isWhole(part, cover) ? List.copyOf(cover) : List.of();
     }
 
-    /** Whether queries see rows that a missing part has overwritten. It cannot tell once that part has been merged. */
+    /** Whether this part has rows of an overwrite for which the old parts still stand in. */
+    public synchronized boolean isOfOverwrite(PartFact part) {
+        return part.minBlock() <= PartCover.overwrittenUpTo(standIns, part.tablePartition()).orElse(-1);
+    }
+
+    /** Those of these fetched parts that must wait, because the parts of an overwrite become local together. */
+    public synchronized Set<PartId> awaitingOthers(Set<PartId> fetched) {
+        List<PartFact> overwriting = fetched.stream()
+                .flatMap(part -> Stream.ofNullable(missing.get(part)))
+                .filter(this::isOfOverwrite)
+                .toList();
+        Set<String> incomplete = overwriting.isEmpty() ? Set.of()
+                : missing.values()
+                        .stream()
+                        .filter(part -> !fetched.contains(part.partId()) && isOfOverwrite(part))
+                        .map(PartFact::tablePartition)
+                        .collect(Collectors.toSet());
+        return overwriting.stream()
+                .filter(part -> incomplete.contains(part.tablePartition()))
+                .map(PartFact::partId)
+                .collect(Collectors.toSet());
+    }
+
+    /** Whether queries see rows that a missing part has overwritten. After a clone, only the lineage of an unmerged part tells. */
     public synchronized boolean showsOverwrittenRows() {
         return missing.keySet()
                 .stream()
                 .flatMap(id -> find(id).stream())
-                .anyMatch(part -> part.lineage() == PartRecord.lineageOf(part.partId())
-                        && !PartPosition.within(standIns, part.fact()).isEmpty());
+                .anyMatch(part -> isOfOverwrite(part.fact()) || (part.lineage() == PartRecord.lineageOf(part.partId())
+                        && !PartPosition.within(standIns, part.fact()).isEmpty()));
     }
 
     /** Whether a part of the set or a stand-in is cold. */
@@ -270,7 +294,8 @@ public final class PartIndex {
         return holes.isEmpty() && !hasColdParts() ? List.of()
                 : missing.values()
                         .stream()
-                        .filter(part -> (part.isCold() || hasHole(part)) && wholeCover(part.partId()).isEmpty())
+                        .filter(part -> ((part.isCold() && !isOfOverwrite(part)) || hasHole(part))
+                                && wholeCover(part.partId()).isEmpty())
                         .toList();
     }
 

@@ -22,7 +22,7 @@ public final class PartSetChange {
 
     record Replace(List<PartId> sources, PartFact result, String origin) implements Op {}
 
-    record Overwrite(List<PartId> sources, PartFact result, String origin) implements Op {}
+    record Overwrite(List<PartId> sources, List<PartFact> results, String origin) implements Op {}
 
     record Reset(List<PartRecord> partSet, long logIndex, String replica) implements Op {}
 
@@ -85,9 +85,9 @@ public final class PartSetChange {
         return this;
     }
 
-    /** As {@link #replace}, but the result has other rows than the sources. */
-    public PartSetChange overwrite(List<PartId> sources, PartFact result, String origin) {
-        ops.add(new Overwrite(List.copyOf(sources), result, origin));
+    /** As {@link #replace}, but the results have other rows than the sources. Queries see all of them or none. */
+    public PartSetChange overwrite(List<PartId> sources, List<PartFact> results, String origin) {
+        ops.add(new Overwrite(List.copyOf(sources), List.copyOf(results), origin));
         return this;
     }
 

@@ -78,6 +78,9 @@ final class PartSetCommit {
             Consumer<StoreBatch> writer) {
         try {
             ops.forEach(this::apply);
+            cover.partlyShownUpTo()
+                    .ifPresent(lastBlock -> swappedUpTo = OptionalLong
+                            .of(Math.max(lastBlock, swappedUpTo.orElse(table.swap().lastBlock()))));
             table.record(mutations, batch);
             lost.forEach(part -> table.damaged().recordHole(part, batch));
             swappedUpTo.ifPresent(lastBlock -> table.swap().record(lastBlock, batch));
@@ -112,7 +115,8 @@ final class PartSetCommit {
             case PartSetChange.Replace replace ->
                 cover.replace(replace.sources(), admit(replace.result(), replace.origin()));
             case PartSetChange.Overwrite overwrite ->
-                cover.overwrite(overwrite.sources(), admit(overwrite.result(), overwrite.origin()));
+                cover.overwrite(overwrite.sources(),
+                        overwrite.results().stream().map(result -> admit(result, overwrite.origin())).toList());
             case PartSetChange.Swap swap -> swappedUpTo = OptionalLong.of(swap.lastBlock());
             case PartSetChange.Reset reset -> reset(reset);
             case PartSetChange.Advance advance -> cover.advance(advance.part(), advance.dataVersion());

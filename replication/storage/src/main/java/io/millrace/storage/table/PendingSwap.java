@@ -9,7 +9,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A swap of all rows whose new parts have not all arrived. Until they have, queries read the parts from before. Those are held in
+ * A swap of all rows, or an overwrite that cannot wait, whose new parts have not all arrived.
+ * Until they have, queries read the parts from before. Those are held in
  * memory only, so after a restart queries must wait. The thread that applies the log changes it; any thread asks.
  */
 public final class PendingSwap {
@@ -79,6 +80,11 @@ public final class PendingSwap {
 
     public synchronized boolean isPending() {
         return lastBlock != NONE;
+    }
+
+    /** Negative if none is pending. */
+    synchronized long lastBlock() {
+        return lastBlock;
     }
 
     public synchronized boolean isOpen() {

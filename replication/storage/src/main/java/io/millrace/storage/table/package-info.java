@@ -22,6 +22,10 @@
  * A hole is recorded in the batch that takes the bytes away (the space {@code holes}: the part's record under {@code <table>/<part>}).
  * So a snapshot has every row of the set that an earlier one had, or names its part as absent.
  *
+ * <p>An overwrite may have several results. The old parts stand in for the first, and their records name the last block of all. The fetched
+ * parts up to that block become local together, also if they were merged meanwhile. If one is dropped or made here before that, queries
+ * stay with the snapshot from before ({@link PendingSwap}). So they do after a clone.
+ *
  * <h2>After a crash</h2>
  * {@link TableStorage#open} finds the part set as it was last committed. {@link TableStorage#prepared} lists what was prepared:
  * the caller looks each up in the log, then adds or discards it.

@@ -91,7 +91,7 @@ final class KnownCommit {
     static List<PartFact> newPartsOf(LogEntry entry) {
         return switch (entry) {
             case LogEntry.PartsAdded added -> added.parts();
-            case LogEntry.PartsReplaced replaced -> List.of(replaced.result());
+            case LogEntry.PartsReplaced replaced -> replaced.results();
             case LogEntry.PartsDropped _,LogEntry.PartLost _,LogEntry.SwapMark _,LogEntry.MutationChanged _,LogEntry.SchemaChanged _ ->
                 List.of();
         };

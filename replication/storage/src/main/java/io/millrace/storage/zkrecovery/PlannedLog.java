@@ -169,9 +169,17 @@ final class PlannedLog {
         List<LogEntry> entries = new ArrayList<>();
         for (KnownCommit.Entry each : ordered) {
             switch (each.entry()) {
-                case LogEntry.PartsReplaced merge when merge.result().mutatedUpTo() > log.index()
-                        || merge.sources().stream().anyMatch(sourcesOfSkipped::containsKey) ->
-                    sourcesOfSkipped.put(merge.result().partId(), resolved.apply(merge.sources()));
+                case LogEntry.PartsReplaced merge when merge.results().getLast().mutatedUpTo() > log.index()
+                        || merge.sources().stream().anyMatch(sourcesOfSkipped::containsKey) -> {
+                    // Of several results none has all rows of a source, so its drop must take none along.
+                    boolean isDivided = merge.results().size() > 1;
+                    List<PartId> sources = isDivided ? List.of() : resolved.apply(merge.sources());
+                    merge.results().forEach(result -> sourcesOfSkipped.put(result.partId(), sources));
+                    if (isDivided) {
+                        lines.warn("Table partition " + merge.result().tablePartition() + " of " + lines.table(log)
+                                + " has its rows from before a REPROCESS again, even if they were dropped since");
+                    }
+                }
                 case LogEntry.PartsDropped drop -> entries.add(new LogEntry.PartsDropped(drop.token(), drop.replica(),
                         resolved.apply(drop.parts()), drop.reason()));
                 case LogEntry.MutationChanged changed when namesLaterMutation(changed.event()) -> {

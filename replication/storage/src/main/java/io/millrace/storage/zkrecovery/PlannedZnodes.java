@@ -161,7 +161,13 @@ final class PlannedZnodes {
             // This znode makes a replica that clones show all rows of a swap or none.
             String swaps = table.structure(PendingSwap.STRUCTURE);
             if (tree.containsKey(swaps)
-                    || log.known().entries().values().stream().anyMatch(LogEntry.SwapMark.class::isInstance)) {
+                    || log.known()
+                            .entries()
+                            .values()
+                            .stream()
+                            .anyMatch(entry -> entry instanceof LogEntry.SwapMark
+                                    || (entry instanceof LogEntry.PartsReplaced replaced
+                                            && replaced.results().size() > 1))) {
                 znodes.put(swaps, new Mirror.Copy("", 0, 0));
             }
         }

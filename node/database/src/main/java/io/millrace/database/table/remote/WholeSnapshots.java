@@ -1,6 +1,9 @@
 package io.millrace.database.table.remote;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.ShadowRules;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.time.Deadline;
@@ -16,6 +19,7 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.table.TableStorage;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
@@ -34,9 +38,8 @@ import java.util.stream.Collectors;
  * thread.
  */
 final class WholeSnapshots implements AutoCloseable {
-    private static final String UNCERTAIN = ", so it may lack the latest changes, or have rows that have just moved to another shard";
-
     private final StorageServices storage;
+    private final Supplier<Catalog> catalog;
     private final Supplier<Optional<String>> backlog;
     private final FragmentRequest request;
     private final QueryContext context;
@@ -45,8 +48,9 @@ final class WholeSnapshots implements AutoCloseable {
     private final Map<UUID, PlacementMark> marks = new HashMap<>();
     private boolean hasPassedLeader;
 
-    WholeSnapshots(StorageServices storage, Supplier<Optional<String>> backlog, FragmentRequest request,
-            QueryContext context) {
+    WholeSnapshots(StorageServices storage, Supplier<Catalog> catalog, Supplier<Optional<String>> backlog,
+            FragmentRequest request, QueryContext context) {
+        this.catalog = catalog;
         this.backlog = backlog;
         this.storage = storage;
         this.request = request;
@@ -74,7 +78,7 @@ final class WholeSnapshots implements AutoCloseable {
             throw new RetriableException("it is still copying table " + name);
         }
         if (isCutOff()) {
-            return despite(new Stale("has no connection to ZooKeeper" + UNCERTAIN, Long.MAX_VALUE), table);
+            return withoutEndOfLog("has no connection to ZooKeeper", table);
         }
         if (!await(() -> backlog.get().isEmpty())) {
             throw new RetriableException("it " + backlog.get().orElse("had ON CLUSTER statements to run"));
@@ -84,8 +88,7 @@ final class WholeSnapshots implements AutoCloseable {
         } catch (TableGoneException e) {
             throw new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + name + " is gone from ZooKeeper", e);
         } catch (RetriableException e) {
-            return despite(new Stale("cannot read the log of " + name + " (" + e.getMessage() + ")" + UNCERTAIN,
-                    Long.MAX_VALUE), table);
+            return withoutEndOfLog("cannot read the log of " + name + " (" + e.getMessage() + ")", table);
         }
     }
 
@@ -102,8 +105,7 @@ final class WholeSnapshots implements AutoCloseable {
             long end = replica.log().hasNothingAbove(applied) ? applied : replica.changes().endOfLog();
             if (end > applied
                     && !await(() -> replica.awaitApplied(end, Deadline.after(storage.ticker(), Duration.ZERO)))) {
-                return despite(new Stale("is behind in the log of " + table.definition().fullName() + UNCERTAIN,
-                        Long.MAX_VALUE), table);
+                return withoutEndOfLog("is behind in the log of " + table.definition().fullName(), table);
             }
             Optional<Stale> lack = awaitParts(table, end, before.moves() > 0);
             MergeTreeSource fixed = lack.isPresent() ? despite(lack.get(), table) : table.fixed(context);
@@ -136,7 +138,7 @@ final class WholeSnapshots implements AutoCloseable {
         await(() -> {
             List<PartRecord> missing = ReplicaCatchUp.missing(replica.storage(), lastBlock);
             return missing.isEmpty() ? !replica.storage().swap().isPending()
-                    : overdue(replica).containsAll(missing.stream().map(PartRecord::partId).toList());
+                    : !isWorthWaiting(replica, missing);
         });
         String name = table.definition().fullName();
         List<PartRecord> missing = ReplicaCatchUp.missing(replica.storage(), lastBlock);
@@ -151,6 +153,16 @@ final class WholeSnapshots implements AutoCloseable {
                 + " parts from the replicas " + missing.stream().map(PartRecord::origin).distinct().sorted().toList()
                 + (haveRowsMoved ? ", and may have rows that have just moved to another shard" : ""),
                 rows));
+    }
+
+    /** The parts of an overwrite become local together, so one that is overdue holds up the others. */
+    private boolean isWorthWaiting(TableReplica replica, List<PartRecord> missing) {
+        Set<PartId> overdue = overdue(replica);
+        List<PartFact> late = missing.stream()
+                .map(PartRecord::fact)
+                .filter(part -> overdue.contains(part.partId()))
+                .toList();
+        return late.size() < missing.size() && late.stream().noneMatch(replica.storage().index()::isOfOverwrite);
     }
 
     /** The parts that are not worth a wait. Else each query would wait for a part whose only copy is on a dead node. */
@@ -168,15 +180,31 @@ final class WholeSnapshots implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
+    private MergeTreeSource withoutEndOfLog(String why, MergeTreeSource table) {
+        if (request.acceptsStale() && ShadowRules.isBeingReprocessed(table.replica().tableId(), catalog.get())) {
+            throw mayCountTwice("This node " + why + ", and REPROCESS may have replaced", table);
+        }
+        return despite(
+                new Stale(
+                        why + ", so it may lack the latest changes, or have rows that have just moved to another shard",
+                        Long.MAX_VALUE),
+                table);
+    }
+
+    private static UserException mayCountTwice(String cause, MergeTreeSource table) {
+        return new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE,
+                cause + " some rows of " + table.definition().fullName()
+                        + ". Those rows may be in another shard now, and would count twice. Try again later");
+    }
+
     private MergeTreeSource despite(Stale stale, MergeTreeSource table) {
         if (!request.acceptsStale()) {
             throw new StaleReplicaException(stale);
         }
-        if (table.replica().storage().index().showsOverwrittenRows() && mayHaveChangedShards(table.replica())) {
-            throw new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE,
-                    "This node lacks the parts that replace some rows of "
-                            + table.definition().fullName()
-                            + ". Those rows may be in another shard now, and would count twice. Try again later");
+        TableStorage parts = table.replica().storage();
+        if ((parts.index().showsOverwrittenRows() || parts.swap().isPending())
+                && mayHaveChangedShards(table.replica())) {
+            throw mayCountTwice("This node lacks the parts that replace", table);
         }
         context.notice("The answer may be incomplete: node " + storage.nodeName() + " of shard "
                 + storage.macros().shard() + " " + stale.reason());

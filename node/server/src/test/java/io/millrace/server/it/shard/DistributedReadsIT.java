@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queries over two shards, of which the first has two replicas. Each test but the last leaves all running. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -225,6 +227,9 @@ final class DistributedReadsIT {
     @Test
     @Order(Integer.MAX_VALUE)
     void withoutZooKeeperAnAnswerSaysThatItMayBeStale() throws Exception {
+        first().run("CREATE TABLE long ENGINE = MergeTree ORDER BY n AS SELECT number AS n FROM numbers(20000)",
+                "CREATE MATERIALIZED VIEW long_mv ENGINE = MergeTree ORDER BY n AS SELECT n FROM long",
+                "REPROCESS VIEW long_mv PARTITION ALL SETTINGS wait_for_job = 0, max_job_rows_per_second = 1");
         cluster.zooKeeper().close();
         for (int i = 0; i < 2; i++) { // the first may come before the nodes have noticed
             assertNotice(second().send("", "SELECT count() FROM d"), "5", "ZooKeeper");
@@ -232,6 +237,9 @@ final class DistributedReadsIT {
         assertThat(second().ask("fallback_to_stale_replicas_for_distributed_queries=0", "SELECT count() FROM d"))
                 .contains("Code: 369", "ZooKeeper");
         assertThat(second().ask("SELECT count() FROM clusterAllReplicas(default, system.one)")).isEqualTo("3");
+        assertThat(first().ask("SELECT count() FROM cluster(default, default.long_mv)"))
+                .as("no replica knows whether the swap has come")
+                .contains("Code: 369", "would count twice");
     }
 
     @Test
@@ -269,15 +277,20 @@ final class DistributedReadsIT {
         assertThat(second().ask("SELECT count() FROM all_late")).isEqualTo("3");
     }
 
-    @Test
-    void aStaleReplicaDoesNotShowARowThatReprocessHasPutIntoAnotherShard() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStaleReplicaDoesNotShowARowThatReprocessHasPutIntoAnotherShard(boolean isMerged) throws Exception {
+        first().run("DROP TABLE IF EXISTS clean_mv, clean, raw");
         first().run("CREATE TABLE raw ENGINE = MergeTree ORDER BY n AS SELECT 1 AS n", "CREATE TABLE clean AS raw",
                 "INSERT INTO clean VALUES (1), (2)");
         second().run("INSERT INTO raw VALUES (2)", "CREATE MATERIALIZED VIEW clean_mv TO clean AS SELECT n FROM raw");
         cluster.node("s1r2").await("SELECT count() FROM clean", "2");
         cluster.stop("s1r2");
         first().run("REPROCESS VIEW clean_mv PARTITION ALL");
-        String rows = "SELECT n, _shard_num FROM cluster(default, default.clean) ORDER BY n";
+        if (isMerged) {
+            first().run("INSERT INTO clean VALUES (0)", "OPTIMIZE TABLE clean FINAL");
+        }
+        String rows = "SELECT n, _shard_num FROM cluster(default, default.clean) WHERE n > 0 ORDER BY n";
 
         cluster.stop("s1r1");
         cluster.start("s1r2");

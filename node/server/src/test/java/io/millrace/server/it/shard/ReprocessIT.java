@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** REPROCESS on two shards, and the jobs that read a topic. {@code JobCellsIT} kills their nodes. */
 final class ReprocessIT {
@@ -98,6 +100,27 @@ final class ReprocessIT {
 
         one().await("SELECT count() FROM lenient_mv", "3");
         one().await("SELECT status FROM system.jobs WHERE table = 'lenient_mv'", "done");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ADD COLUMN more UInt8 DEFAULT 7", "DROP COLUMN unused", "MODIFY COLUMN unused UInt64"})
+    void theNewPartsKeepTheirOrderAndIndexAfterAChangeOfTheTargetsColumns(String change) throws Exception {
+        String unmerged = " SETTINGS max_bytes_to_merge_at_max_space_in_pool = 0";
+        one().run("DROP TABLE IF EXISTS several_mv, several, several_to",
+                "CREATE TABLE several ENGINE = MergeTree ORDER BY n AS SELECT number AS n FROM numbers(30000)",
+                "CREATE TABLE several_to (unused UInt8, k UInt8, v UInt32, INDEX i v % 16384 TYPE minmax) ENGINE = ReplacingMergeTree ORDER BY k"
+                        + unmerged,
+                "INSERT INTO several_to (k, v) VALUES (0, 1)", "ALTER TABLE several_to " + change,
+                "CREATE MATERIALIZED VIEW several_mv TO several_to AS SELECT n % 2 AS k, n AS v FROM several SETTINGS max_insert_block_size = 8192",
+                "REPROCESS VIEW several_mv PARTITION ALL", "INSERT INTO several VALUES (3)");
+
+        TestNode replica = cluster.node("s1r2");
+        replica.await("SELECT k, v FROM several_to FINAL ORDER BY k", "0\t29998\n1\t3");
+        assertThat(replica.ask("SELECT uniqExact(_part) FROM several_to")).isEqualTo("5");
+        assertThat(replica.ask("max_rows_to_read=2", "SELECT v FROM several_to WHERE v % 16384 = 16383"))
+                .isEqualTo("16383");
+        one().run("OPTIMIZE TABLE several_to FINAL");
+        replica.await("SELECT k, v FROM several_to ORDER BY k", "0\t29998\n1\t3");
     }
 
     @Test

@@ -1,0 +1,146 @@
+package io.millrace.storage.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.coordination.commit.TableChange;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.LogEntry;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.memory.MemoryZooKeeper;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a replica shows while it fetches the parts of an overwrite. The old part has 100 rows, and the new ones have 1, 2 and 4. */
+final class OverwriteTest {
+    private static final int LAST_BLOCK = 3;
+
+    private final MemoryZooKeeper zooKeeper = new MemoryZooKeeper(InstantSource.fixed(Instant.EPOCH));
+    private final ReplicaRig writer = ReplicaRig.following(zooKeeper, "a");
+    private final ReplicaRig reader = ReplicaRig.following(zooKeeper, "b");
+    private final List<PartFact> results = new ArrayList<>();
+
+    @BeforeEach
+    void logTheOverwrite() {
+        reader.fetchFrom(writer);
+        insertAndFetch(100);
+        for (int block = 1; block <= LAST_BLOCK; block++) {
+            writer.drop(List.of());
+            results.add(prepare(writer, 1 << (block - 1), block == 1 ? 0 : block, block));
+        }
+        writer.follow();
+        log(new LogEntry.PartsReplaced("overwrite", "a", List.of(writer.onlyPart()), results, true));
+    }
+
+    private void insertAndFetch(int rowCount) {
+        writer.insert(rowCount);
+        writer.follow();
+        reader.follow();
+        reader.fetch();
+        reader.follow();
+    }
+
+    private static PartFact prepare(ReplicaRig on, int rowCount, long minBlock, long maxBlock) {
+        PartFact part = on.table.storage().prepare("token", ReplicaRig.rows(0, rowCount)).getFirst();
+        return new PartFact(part.partId(), part.tablePartition(), rowCount, part.sizeBytes(), part.contentChecksum(),
+                part.fileChecksum(), 0, minBlock, maxBlock, 0, List.of());
+    }
+
+    private void log(LogEntry entry) {
+        var _ = writer.context.committer()
+                .append(new TableChange(ReplicaRig.PATH, entry, Map.of(), OptionalInt.empty(), List.of()));
+        reader.follow();
+    }
+
+    private void logMergeOfTheLastTwo(ReplicaRig on) {
+        log(new LogEntry.PartsReplaced("merge", on.name, List.of(results.get(1).partId(), results.get(2).partId()),
+                prepare(on, 6, 2, LAST_BLOCK)));
+    }
+
+    /** Returns the rows that the reader shows afterwards. */
+    private long fetchAllBut(PartFact... failing) {
+        reader.whileFetching(part -> {
+            if (Stream.of(failing).anyMatch(each -> each.partId().equals(part))) {
+                throw new RetriableException("the peer is away");
+            }
+        });
+        reader.ticker.advance(Duration.ofMinutes(1));
+        reader.threads.run("fetch-large-0", 0);
+        reader.follow();
+        return reader.table.storage().rowCount();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void theOldRowsAndLaterInsertsAreShownUntilTheLastPartIsHere(int last) {
+        assertThat(fetchAllBut(results.get(last))).isEqualTo(100);
+        insertAndFetch(1000);
+        assertThat(reader.table.storage().rowCount()).isEqualTo(1100);
+
+        assertThat(fetchAllBut()).isEqualTo(1007);
+        assertThat(reader.table.view().stateHash()).isEqualTo(writer.table.view().stateHash());
+    }
+
+    @Test
+    void aMergeOfSomeNewPartsWaitsForTheOthersToo() {
+        assertThat(fetchAllBut(results.getFirst())).isEqualTo(100);
+        logMergeOfTheLastTwo(writer);
+
+        assertThat(fetchAllBut(results.getFirst())).isEqualTo(100);
+        assertThat(reader.store.isHeld(results.getLast().partId())).isFalse();
+        assertThat(fetchAllBut()).isEqualTo(7);
+    }
+
+    @Test
+    void aRepairOfSomeNewPartsIsNotShownBesideTheOldRows() {
+        logMergeOfTheLastTwo(reader);
+
+        assertThat(fetchAllBut(results.getFirst())).isEqualTo(100);
+        assertThat(fetchAllBut()).isEqualTo(7);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void theOldRowsOutlastTheDropOfOneNewPart(int dropped) {
+        log(new LogEntry.PartsDropped("ttl", "a", List.of(results.get(dropped).partId()), "TTL"));
+
+        assertThat(fetchAllBut(results.getLast())).isEqualTo(100);
+        assertThat(reader.table.storage().swap().isPending()).as("later inserts wait").isEqualTo(dropped == 0);
+        assertThat(fetchAllBut()).isEqualTo(7 - results.get(dropped).rowCount());
+    }
+
+    @Test
+    void aWriterThatHasLostOneNewPartGoesOnShowingTheOldRows() {
+        writer.table.storage().discard(List.of(results.getLast().partId()));
+
+        writer.follow();
+
+        assertThat(writer.table.storage().knownPartCount()).isEqualTo(1);
+        assertThat(writer.table.storage().rowCount()).isEqualTo(100);
+    }
+
+    @Test
+    void aTableThatIsOpenedAgainKeepsWhatItHasFetchedAndWaitsForTheRest() {
+        var _ = fetchAllBut(results.getFirst());
+        TableReplica reopened = reader.reopen();
+        ReplicaRig.follow(reopened);
+
+        var _ = fetchAllBut(results.toArray(PartFact[]::new));
+        ReplicaRig.follow(reopened);
+        assertThat(reopened.firstFill().isReadable()).isTrue();
+        assertThat(reopened.storage().rowCount()).isEqualTo(100);
+
+        var _ = fetchAllBut(results.get(1), results.get(2));
+        ReplicaRig.follow(reopened);
+        assertThat(reopened.storage().rowCount()).isEqualTo(7);
+    }
+}
