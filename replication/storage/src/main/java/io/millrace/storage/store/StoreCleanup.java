@@ -1,5 +1,6 @@
 package io.millrace.storage.store;
 
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.Medium;
 import io.millrace.storage.medium.PartDirectory;
@@ -20,6 +21,11 @@ record StoreCleanup(PartStore store, Medium medium, Quarantine quarantine) {
         store.reach(OpenFailpoints.CLEAR_BEFORE);
         medium.clear(PartDirectory.TMP); // step 1
         store.reach(OpenFailpoints.CLEAR_AFTER);
+        try {
+            new TableTombstones(store).clear();
+        } catch (RetriableException e) { // a node with a full disk must start
+            LOG.warn("Prepared parts of dropped tables stay until the next start: {}", e.getMessage());
+        }
         Map<PartId, PartState> recorded = new HashMap<>();
         Set<PartId> tails = new HashSet<>();
         for (PartRecord record : store.records()) {

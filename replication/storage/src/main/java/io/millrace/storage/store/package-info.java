@@ -36,6 +36,7 @@
  *   'S' | length(1) name | key       entry of a {@link MetaSpace}, its bytes are its owner's
  *                                    the space "statistics" has those of each part by its id, written without a sync
  *                                    the space "unsynced" has the bytes of each unsynced file by its part's id
+ *                                    the space "dropped-tables" has a key for each table that was dropped since the start
  * </pre>
  *
  * <h2>Steps of taking in a block's parts</h2>
@@ -74,7 +75,7 @@
  * 1. Move its file from {@code parts} to {@code quarantine}, sync. 2. Take it out of the database.
  *
  * <h2>Steps of opening</h2>
- * 1. Empty {@code tmp}, and write each unsynced file again from its copy.
+ * 1. Empty {@code tmp}, delete the records that dropped tables have left, and write each unsynced file again from its copy.
  * 2. Delete the bytes of parts that no record names, and the tails of known parts; quarantine the bytes of known
  * parts, and in the first layout what is left of parts that the database has lost. 3. Make the names in {@code parts} those of the database
  * and of the pending parts; delete from {@code quarantine} what no record names, and what is here again. A part with statistics is then

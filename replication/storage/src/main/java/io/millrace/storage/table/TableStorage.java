@@ -12,6 +12,7 @@ import io.millrace.storage.store.PartStore;
 import io.millrace.storage.store.Preparation;
 import io.millrace.storage.store.StoreBatch;
 import io.millrace.storage.store.StoredPart;
+import io.millrace.storage.store.TableTombstones;
 import io.millrace.values.allowance.Allowance;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -94,6 +95,7 @@ public final class TableStorage implements AutoCloseable {
 
     private void load() {
         try {
+            new TableTombstones(store).remove(tableId);
             store.records(tableId).forEach(this::load);
             byte[] mutations = store.space(MUTATION_SPACE).get(tableId.toString());
             if (mutations != null) {
@@ -259,7 +261,7 @@ public final class TableStorage implements AutoCloseable {
         if (!gone.isEmpty()) {
             store.commit(batch);
             gone.forEach((part, each) -> {
-                if (prepared.remove(part, each)) { // unless another thread has removed it meanwhile
+                if (prepared.remove(part) != null) { // unless another thread has removed it meanwhile
                     each.stored().doom();
                     each.stored().release();
                 }
@@ -367,7 +369,10 @@ public final class TableStorage implements AutoCloseable {
         PartSetChange change = change().setMutations(MutationList.NONE)
                 .delete(store.space(PendingSwap.SPACE), tableId.toString());
         partSet().forEach(part -> change.remove(part.partId()));
-        change.commit();
+        change.writeWith(batch -> {
+            new TableTombstones(store).add(tableId, batch);
+            store.commit(batch);
+        }).commit();
         close();
     }
 

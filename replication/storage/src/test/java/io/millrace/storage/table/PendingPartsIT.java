@@ -18,6 +18,7 @@ import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.rocks.RocksMedium;
 import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.storage.store.FileCheck;
+import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartStore;
 import io.millrace.storage.store.PendingParts;
 import io.millrace.storage.store.Preparation;
@@ -68,6 +69,7 @@ final class PendingPartsIT {
     private long logIndex;
     /** The step that fails. */
     private String failing = "";
+    private Runnable beforeWrite = () -> {};
 
     @BeforeEach
     void openNew() {
@@ -80,6 +82,9 @@ final class PendingPartsIT {
         Medium counted = (Medium) Proxy.newProxyInstance(Medium.class.getClassLoader(), new Class<?>[] {Medium.class},
                 (_, method, arguments) -> {
                     steps.merge(method.getName(), 1, Integer::sum);
+                    if (method.getName().equals("write")) {
+                        beforeWrite.run();
+                    }
                     if (method.getName().equals(failing)) {
                         throw new RetriableException("the disk fails");
                     }
@@ -115,6 +120,62 @@ final class PendingPartsIT {
 
     private Path file(PartId part) {
         return directory.resolve("parts").resolve(part + ".sst");
+    }
+
+    private PartId prepare() {
+        return table.prepare("token", TableFixture.rows(TableFixture.block(1, random))).getFirst().partId();
+    }
+
+    @Test
+    void aPartThatIsLoggedDuringTheDropOfItsTableLeavesNoFile() {
+        PartId part = prepare();
+        beforeWrite = () -> table.loggedAt(part, 7);
+
+        table.drop();
+
+        assertThat(file(part)).doesNotExist();
+    }
+
+    @Test
+    void aStartRemovesAPartThatWasPreparedAfterTheDropOfItsTable() {
+        table.drop();
+        beforeWrite = () -> failing = store.records().isEmpty() ? "" : "write";
+        assertThatThrownBy(this::prepare).isInstanceOf(RetriableException.class);
+        PartId part = store.records().getFirst().partId();
+        beforeWrite = () -> failing = "";
+
+        close();
+        open();
+
+        assertThat(store.records()).isEmpty();
+        assertThat(file(part)).doesNotExist();
+    }
+
+    @Test
+    void aStartKeepsThePreparedPartOfATableThatWasDroppedAndCreatedAgain() {
+        table.drop();
+        table = TableStorage.open(store, TABLE, TableFixture.LAYOUT);
+        PartId part = prepare();
+
+        close();
+        open();
+
+        assertThat(table.prepared()).extracting(PartRecord::partId).containsExactly(part);
+    }
+
+    @Test
+    void aCopyForAnotherTableHasItsSchemaVersionAndNoBlockNumber() {
+        StoredPart source = store.retain(insert(100)).orElseThrow();
+        TableLayout later = new TableLayout(9, TableFixture.LAYOUT.columns(), TableFixture.LAYOUT.sortingKey());
+        try (Preparation preparation = store.begin("copy")) {
+            PartFact copy = preparation.copyAsNew(
+                    new PartSpec(new PartId(4, 4), new UUID(3, 3), "all", later, 0, List.of()), source, () -> {});
+
+            assertThat(copy.schemaVersion()).isEqualTo(9);
+            assertThat(copy.minBlock()).isEqualTo(PartFact.OWN_LOG_INDEX);
+        } finally {
+            source.release();
+        }
     }
 
     @Test
