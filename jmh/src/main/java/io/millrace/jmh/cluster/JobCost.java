@@ -52,7 +52,7 @@ public final class JobCost {
     }
 
     /** One way to fill the table {@code filled}. */
-    private record Fill(List<String> before, List<String> timed) {}
+    private record Fill(List<String> before, String timed) {}
 
     private static final Shape ROLL_UP = new Shape("roll-up", "SummingMergeTree ORDER BY (day, repo_name)",
             "SELECT toDate(created_at) AS day, repo_name, count() AS events FROM $source GROUP BY day, repo_name");
@@ -108,10 +108,7 @@ public final class JobCost {
         var _ = ingest("history", false);
         compareTimes(ROLL_UP, verdicts);
         compareTimes(COPY, verdicts);
-        sql.run("CREATE TABLE tenth AS history");
-        sql.run("INSERT INTO tenth SELECT * FROM history LIMIT " + rowCount / 10);
-        verdicts.atMost("memory of a job, by that with a tenth of the rows",
-                (double) peakBytes("history") / peakBytes("tenth"), 1.3);
+        verdicts.atMost("memory of a job, by that with a tenth of the rows", growthOfMemory(), 1.3);
         verdicts.atLeast("rate of ingestion beside a job, by that alone", keptShareOfIngestion(), 0.7);
         sql.run("ALTER TABLE history RESET SETTING max_bytes_to_merge_at_max_space_in_pool");
         for (String job : List.of(populate(ROLL_UP, "history"), REPROCESS, REBUILD.replace("$table", "history"))) {
@@ -129,22 +126,18 @@ public final class JobCost {
 
     private void compareTimes(Shape shape, Verdicts verdicts) throws IOException, InterruptedException {
         String query = "CREATE TABLE filled ENGINE = " + shape.engine() + " AS " + shape.of("history");
-        Fill insert = new Fill(List.of(), List.of(query));
-        Fill populate = new Fill(List.of(), List.of(populate(shape, "history")));
-        Fill reprocess = new Fill(List.of(populate(shape, "history").replace("POPULATE", "")), List.of(REPROCESS));
-        // REPROCESS leaves one part in each table partition, where the INSERT leaves its merges for later.
-        Fill optimize = new Fill(List.of(), List.of(query, "OPTIMIZE TABLE filled FINAL"));
-        Fill rebuild = new Fill(COPY_OF_HISTORY, List.of(REBUILD.replace("$table", "filled")));
+        Fill insert = new Fill(List.of(), query);
+        Fill populate = new Fill(List.of(), populate(shape, "history"));
+        Fill reprocess = new Fill(List.of(populate(shape, "history").replace("POPULATE", "")), REPROCESS);
+        Fill rebuild = new Fill(COPY_OF_HISTORY, REBUILD.replace("$table", "filled"));
         Map<Fill, Double> seconds = bestSeconds(
-                shape.equals(COPY) ? List.of(insert, populate, reprocess, optimize, rebuild)
-                        : List.of(insert, populate, reprocess, optimize));
+                shape.equals(COPY) ? List.of(insert, populate, reprocess, rebuild)
+                        : List.of(insert, populate, reprocess));
         ToDoubleFunction<Fill> best = fill -> Objects.requireNonNull(seconds.get(fill));
         double inserted = best.applyAsDouble(insert);
         verdicts.add(shape.title() + ": seconds of INSERT SELECT", inserted);
         verdicts.atMost(shape.title() + ": time of POPULATE by that", best.applyAsDouble(populate) / inserted, 1.3);
         verdicts.atMost(shape.title() + ": time of REPROCESS by that", best.applyAsDouble(reprocess) / inserted, 1.3);
-        verdicts.add(shape.title() + ": time of REPROCESS by INSERT SELECT and OPTIMIZE FINAL",
-                best.applyAsDouble(reprocess) / best.applyAsDouble(optimize));
         if (shape.equals(COPY)) {
             verdicts.atMost(shape.title() + ": time of REBUILD by that", best.applyAsDouble(rebuild) / inserted, 1.3);
         }
@@ -169,11 +162,9 @@ public final class JobCost {
             sql.run(statement);
         }
         long startNs = System.nanoTime();
-        for (String statement : fill.timed()) {
-            sql.run(statement);
-        }
+        sql.run(fill.timed());
         double seconds = (System.nanoTime() - startNs) / 1e9;
-        System.err.println(Numbers.decimal(seconds) + " s: " + String.join("; ", fill.timed()));
+        System.err.println(Numbers.decimal(seconds) + " s: " + fill.timed());
         sql.run("DROP TABLE filled SYNC");
         return seconds;
     }
@@ -188,6 +179,19 @@ public final class JobCost {
         }
         Arrays.sort(shares);
         return shares[shares.length / 2];
+    }
+
+    /** The smaller table too must have more batches than a job holds at once. */
+    private double growthOfMemory() throws IOException, InterruptedException {
+        sql.run("CREATE TABLE tenth AS history");
+        sql.run("INSERT INTO tenth SELECT * FROM history LIMIT " + rowCount / 5);
+        sql.run("CREATE TABLE twice AS history");
+        for (int i = 0; i < 2; i++) {
+            sql.run("ALTER TABLE twice ATTACH PARTITION tuple() FROM history");
+        }
+        double growth = (double) peakBytes("twice") / peakBytes("tenth");
+        sql.run("DROP TABLE twice, tenth SYNC");
+        return growth;
     }
 
     /** The most heap that outlasts a full collection while a job copies the table, without merges. */
