@@ -5,6 +5,7 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.job.JobFailpoints;
 import io.millrace.sql.settings.SettingValues;
+import io.millrace.storage.replica.ReplicaFailpoints;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -202,11 +203,22 @@ final class JobWork {
     void reached(SimulatedNode node, SimulatedProcess process, String failpoint) {
         if (isOn() && world.isChaos() && failpoint.equals(DdlFailpoints.AFTER_EFFECTS)) {
             // It may just have swapped a table, and that is when a replica lacks rows.
-            plain(worths.keySet())
-                    .forEach(target -> fibers.start(outside, "quick reader", () -> read(target, node, false)));
+            readAtOnce(node);
+        }
+        if (isOn() && world.isChaos() && failpoint.equals(ReplicaFailpoints.AFTER_FETCH)
+                && fibers.current().name().startsWith("fetch-large")) {
+            // The parts of an overwrite arrive one by one, with queries and faults in between.
+            fibers.delay(dice.spread(1, 1_500) * MS);
+            readAtOnce(node);
         }
         overtake(node, process, failpoint);
         strike(node, process, failpoint);
+    }
+
+    private void readAtOnce(SimulatedNode node) {
+        for (JobTarget target : plain(worths.keySet())) {
+            fibers.start(outside, "quick reader", () -> read(target, node, false));
+        }
     }
 
     /** A node loses its lease just before it commits a batch, and tries that commit between two batches of its successor. */
