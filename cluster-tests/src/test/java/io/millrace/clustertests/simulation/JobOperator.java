@@ -144,10 +144,15 @@ final class JobOperator {
             }
             world.fibers().delay(dice.spread(10, 600) * MS);
             jobsOf(name)
-                    .filter(job -> job.outcome().equals("FAILED")
+                    .filter(job -> (job.outcome().equals("FAILED") && !hasMetFullDisk(job))
                             || (job.outcome().equals("CANCELLED") && !cancelled.contains(job.id())))
                     .forEach(job -> world
                             .report(new Violation(Violation.Kind.STUCK, statement + " has ended as " + job)));
         }
+    }
+
+    /** A rebuild must fail at once then. */
+    private boolean hasMetFullDisk(Stored job) {
+        return world.plan().faults().contains(FaultKind.DISK_FULL) && job.error().contains("no room for a second copy");
     }
 }
