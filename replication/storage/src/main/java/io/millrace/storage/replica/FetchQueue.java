@@ -416,6 +416,10 @@ final class FetchQueue implements AutoCloseable {
             fetch.mayBeSomewhere();
             return why + "; these are not alive and may have it: " + String.join(", ", away);
         }
+        if (fetch.table().registry().find(fetch.table().replica()).isEmpty()) {
+            fetch.mayBeSomewhere();
+            return why + "; the table or this replica was dropped";
+        }
         fetch.countAbsence();
         if (!fetch.isLost()) {
             return why;

@@ -108,6 +108,21 @@ final class LostPartsTest {
     }
 
     @Test
+    void aPartOfATableThatAnotherReplicaHasDroppedIsNotCalledLost() {
+        ReplicaRig a = following(zooKeeper, "a");
+        ReplicaRig b = following(zooKeeper, "b");
+        b.fetchFrom(a);
+        a.insert(10);
+        a.follow();
+        b.follow();
+        a.table.close(true);
+        a.replicas.drop(ReplicaRig.TABLE, ReplicaRig.PATH);
+        ask(b, 6);
+        assertThat(onlyFetch(b).isLost()).isFalse();
+        assertThat(onlyFetch(b).lastError()).contains("dropped");
+    }
+
+    @Test
     void theDamageIsCountedAndKnownAfterARestartUntilThePartIsHereAgain() {
         MemoryDisk disk = new MemoryDisk();
         ReplicaRig before = new ReplicaRig(zooKeeper, "a", disk);
