@@ -58,7 +58,7 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
         return new PartRecord(tableId, fact, state, token, origin, changedAtMs, next);
     }
 
-    /** For a stand-in whose rows the parts up to this block replace together. Its token keeps that. */
+    /** For a stand-in or a hole whose rows the parts up to this block replace together. Its token keeps that. */
     public PartRecord overwritten(long lastBlock) {
         return new PartRecord(tableId, fact, state, OVERWRITTEN_TOKEN_PREFIX + lastBlock, origin, changedAtMs, lineage);
     }

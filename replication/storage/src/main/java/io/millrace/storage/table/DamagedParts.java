@@ -34,14 +34,14 @@ public final class DamagedParts {
 
     /** Call it when the index has the stored parts. */
     void load() {
-        store.space(HOLE_SPACE).forEach(tableId + "/", (_, stored) -> index.addHole(PartRecord.decode(stored).fact()));
+        store.space(HOLE_SPACE).forEach(tableId + "/", (_, stored) -> index.addHole(PartRecord.decode(stored)));
         for (PartFact part : index.missing()) {
             // Format levels below 8 have no records of holes.
             if (store.quarantine().has(part.partId())) {
-                index.addHole(part);
+                index.find(part.partId()).ifPresent(index::addHole);
             }
         }
-        index.holes().stream().map(PartFact::partId).filter(part -> index.find(part).isPresent()).forEach(parts::add);
+        index.holes().stream().map(PartRecord::partId).filter(part -> index.find(part).isPresent()).forEach(parts::add);
         forgetFilledHoles();
     }
 
@@ -51,7 +51,7 @@ public final class DamagedParts {
     }
 
     void forgetFilledHoles() {
-        for (PartFact hole : index.filledHoles()) {
+        for (PartRecord hole : index.filledHoles()) {
             store.space(HOLE_SPACE).delete(tableId + "/" + hole.partId());
             index.removeHole(hole.partId());
             parts.remove(hole.partId());

@@ -43,7 +43,7 @@ public final class PartIndex {
     private final NavigableMap<PartPosition, PartRecord> standIns = new TreeMap<>();
     private final Map<PartId, PartFact> missing = new HashMap<>();
     /** The parts that left holes. */
-    private final Map<PartId, PartFact> holes = new HashMap<>();
+    private final Map<PartId, PartRecord> holes = new HashMap<>();
     private final Map<String, Integer> partsByPartition = new TreeMap<>();
     private final PartitionCounts hotParts = new PartitionCounts();
     /** Those of them that no merge has made. */
@@ -308,13 +308,15 @@ public final class PartIndex {
         return holes.containsKey(part.partId()) || holes.values().stream().anyMatch(hole -> overlaps(hole, part));
     }
 
-    private static boolean overlaps(PartFact one, PartFact other) {
-        return one.minBlock() <= other.maxBlock() && other.minBlock() <= one.maxBlock()
-                && one.tablePartition().equals(other.tablePartition());
+    /** The rows of an overwritten part may be in any part of the overwrite. */
+    private static boolean overlaps(PartRecord hole, PartFact part) {
+        PartFact lost = hole.fact();
+        return lost.minBlock() <= part.maxBlock() && part.minBlock() <= hole.overwrittenUpTo().orElse(lost.maxBlock())
+                && lost.tablePartition().equals(part.tablePartition());
     }
 
     /** Call it before the change that takes the part's bytes away. */
-    synchronized void addHole(PartFact part) {
+    synchronized void addHole(PartRecord part) {
         holes.put(part.partId(), part);
     }
 
@@ -322,12 +324,12 @@ public final class PartIndex {
         holes.remove(part);
     }
 
-    synchronized List<PartFact> holes() {
+    synchronized List<PartRecord> holes() {
         return List.copyOf(holes.values());
     }
 
     /** The holes whose rows are here again, or have left the set. */
-    synchronized List<PartFact> filledHoles() {
+    synchronized List<PartRecord> filledHoles() {
         return holes.values()
                 .stream()
                 .filter(hole -> !missing.containsKey(hole.partId())

@@ -1,12 +1,16 @@
 package io.millrace.storage.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.commit.TableChange;
+import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.memory.MemoryZooKeeper;
+import io.millrace.storage.store.StoredPart;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -126,6 +130,46 @@ final class OverwriteTest {
 
         assertThat(writer.table.storage().knownPartCount()).isEqualTo(1);
         assertThat(writer.table.storage().rowCount()).isEqualTo(100);
+    }
+
+    private void damage(PartId part) {
+        reader.disk.flipBit(part, 500);
+        StoredPart met = reader.store.retain(part).orElseThrow();
+        assertThatThrownBy(met::verifyFile).isInstanceOf(CorruptionException.class);
+        met.release();
+        reader.follow();
+    }
+
+    private void assertQueriesFailUntilItIsHere(PartFact last) {
+        var _ = fetchAllBut(last);
+        reader.fetch(); // without old parts, the new ones are fetched like any other
+        reader.follow();
+        assertThat(reader.table.storage().index().absent()).containsExactly(last);
+        TableReplica reopened = reader.reopen();
+        ReplicaRig.follow(reopened);
+        assertThat(reopened.storage().index().absent()).containsExactly(last);
+        var _ = fetchAllBut();
+        reader.fetch();
+        ReplicaRig.follow(reopened);
+        assertThat(reopened.storage().index().absent()).isEmpty();
+        assertThat(reopened.storage().rowCount()).isEqualTo(7);
+    }
+
+    @Test
+    void queriesNeedAllNewPartsIfTheOldPartIsDamagedMeanwhile() {
+        damage(writer.onlyPart());
+        assertQueriesFailUntilItIsHere(results.getLast());
+    }
+
+    @Test
+    void queriesNeedAllNewPartsIfTheOldPartsWereDamagedBefore() {
+        var _ = fetchAllBut();
+        List<PartId> old = results.stream().map(PartFact::partId).toList();
+        old.forEach(this::damage);
+        List<PartFact> next = List.of(prepare(writer, 3, 0, LAST_BLOCK),
+                prepare(writer, 4, LAST_BLOCK + 1, LAST_BLOCK + 1));
+        log(new LogEntry.PartsReplaced("again", "a", old, next, true));
+        assertQueriesFailUntilItIsHere(next.getLast());
     }
 
     @Test
