@@ -103,8 +103,6 @@
          serial: nothing here is serialized by Java;
          try: a lease held for the length of a block is not referenced in it. -->
     <javac.lint>all,-processing,-options,-classfile,-path,-serial,-try</javac.lint>
-    <!-- Of the JIT in javac's own process. 4 pays only for a large module that is compiled while the other core is idle. -->
-    <javac.highestTier>1</javac.highestTier>
     <!-- Off: ArrayRecordComponent (columns are primitive arrays on purpose), LabelledBreakTarget, MissingSummary and
          OperatorPrecedence (taste), StringSplitter (its advice needs Guava). -->
     <errorprone.checks>-Xep:RemoveUnusedImports:ERROR -Xep:WildcardImport:ERROR -Xep:ArrayRecordComponent:OFF -Xep:LabelledBreakTarget:OFF -Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:StringSplitter:OFF ${errorprone.android} ${errorprone.injection} ${errorprone.guava} ${errorprone.junit4} ${errorprone.mockitoAndTruth} ${errorprone.compilerPlugins} ${errorprone.others}</errorprone.checks>
@@ -939,7 +937,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <!-- Error Prone needs the -J flags below, so javac runs in its own process. It would spend a tenth of its time on growing a heap
-               that starts at 8 MB. For the last five flags, see test.shortRunArgs. -->
+               that starts at 8 MB. For the flags with -XX, see test.shortRunArgs. -->
           <fork>true</fork>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
@@ -977,9 +975,11 @@
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
                 <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-                <arg>-J-XX:TieredStopAtLevel=${javac.highestTier}</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
                 <arg>-J-Xms768m</arg>
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
+                <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
+                <arg>-J-XX:MetaspaceSize=256m</arg>
                 <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
                 <arg>-J-XX:+UseTransparentHugePages</arg>
                 <arg>-J-Xlog:pagesize=off</arg>
@@ -1009,9 +1009,11 @@
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
                 <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-                <arg>-J-XX:TieredStopAtLevel=${javac.highestTier}</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
                 <arg>-J-Xms768m</arg>
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
+                <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
+                <arg>-J-XX:MetaspaceSize=256m</arg>
                 <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
                 <arg>-J-XX:+UseTransparentHugePages</arg>
                 <arg>-J-Xlog:pagesize=off</arg>
@@ -1097,13 +1099,21 @@
               <execution>
                 <id>default-compile</id>
                 <configuration>
-                  <compilerArgs combine.self="override"/>
+                  <compilerArgs combine.self="override">
+                    <arg>-J-Xms768m</arg>
+                    <arg>-J-XX:TieredStopAtLevel=1</arg>
+                    <arg>-J-XX:+UseSerialGC</arg>
+                  </compilerArgs>
                 </configuration>
               </execution>
               <execution>
                 <id>default-testCompile</id>
                 <configuration>
-                  <compilerArgs combine.self="override"/>
+                  <compilerArgs combine.self="override">
+                    <arg>-J-Xms768m</arg>
+                    <arg>-J-XX:TieredStopAtLevel=1</arg>
+                    <arg>-J-XX:+UseSerialGC</arg>
+                  </compilerArgs>
                 </configuration>
               </execution>
             </executions>

@@ -13,10 +13,6 @@
   <artifactId>millrace-database</artifactId>
   <name>Millrace: database</name>
 
-  <properties>
-    <javac.highestTier>4</javac.highestTier>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.roaringbitmap</groupId>

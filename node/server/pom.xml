@@ -15,7 +15,6 @@
 
   <properties>
     <!-- All that is left of the build waits for this module. -->
-    <javac.highestTier>4</javac.highestTier>
   </properties>
 
   <dependencies>
