@@ -13,10 +13,6 @@
   <artifactId>millrace-server</artifactId>
   <name>Millrace: server</name>
 
-  <properties>
-    <!-- All that is left of the build waits for this module. -->
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
