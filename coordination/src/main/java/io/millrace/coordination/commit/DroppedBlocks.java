@@ -144,11 +144,22 @@ public final class DroppedBlocks {
                                     .map(PartFact::tablePartition)
                                     .filter(BlockRecord.of(added).partitions()::contains)
                                     .toList());
+                } else if (each.entry() instanceof LogEntry.PartsReplaced overwrite && keepsSome(overwrite, recent)) {
+                    String partition = overwrite.result().tablePartition();
+                    found.replaceAll((_, gone) -> gone.stream().filter(other -> !other.equals(partition)).toList());
                 }
             }
             entries = log.isAtEnd() ? List.of() : log.read(entries.getLast().index(), BATCH);
         }
         return found;
+    }
+
+    /** The first of several results has the blocks of all earlier inserts, but only some of their rows. */
+    private static boolean keepsSome(LogEntry.PartsReplaced overwrite, List<PartFact> dropped) {
+        PartFact last = overwrite.results().getLast();
+        return overwrite.results().size() > 1 && dropped.stream()
+                .noneMatch(part -> part.tablePartition().equals(last.tablePartition())
+                        && part.maxBlock() >= last.maxBlock());
     }
 
     private void write(List<ZnodeOp> ops) {

@@ -10,6 +10,7 @@ import io.millrace.coordination.log.ContentChecksum;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.memory.ManualTicker;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
@@ -24,7 +25,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -107,6 +110,19 @@ class DroppedBlocksTest {
         insert(3, "a");
         blocks.forgetPart(part("a").at(dropped));
         assertThat(window()).containsExactly(1L, 3L);
+    }
+
+    @Test
+    void oneOfSeveralPartsOfAnOverwriteTakesNoHashes() {
+        PartFact first = part("a").at(insert(1, "a"));
+        PartFact last = part("a").at(insert(2, "b"));
+        var _ = committer.append(new TableChange(TABLE,
+                new LogEntry.PartsReplaced("overwrite", "r1", List.of(new PartId(1, 1)), List.of(first, last), true),
+                Map.of(), OptionalInt.empty(), List.of()));
+        blocks.forgetPart(first);
+        assertThat(window()).containsExactly(1L, 2L);
+        blocks.forgetPartition(Optional.of("a"), TableLog.START, List.of(first, last));
+        assertThat(window()).containsExactly(2L);
     }
 
     @Test
