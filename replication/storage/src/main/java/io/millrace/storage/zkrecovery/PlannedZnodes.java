@@ -147,8 +147,19 @@ final class PlannedZnodes {
         }
     }
 
+    private static boolean hasSwap(Collection<LogEntry> entries) {
+        return entries.stream()
+                .anyMatch(entry -> entry instanceof LogEntry.SwapMark
+                        || (entry instanceof LogEntry.PartsReplaced replaced && replaced.results().size() > 1));
+    }
+
+    /** This znode makes a replica that clones show all rows of a swap or none. */
+    private void markSwapped(TablePath table) {
+        znodes.put(table.structure(PendingSwap.STRUCTURE), new Mirror.Copy("", 0, 0));
+    }
+
     /** Adds the znodes that belong to single tables. Call it before {@link #replay}. */
-    void addOwn(Collection<LogBase> logs, SortedMap<String, Znode> tree) {
+    void addOwn(Collection<LogBase> logs, List<ZkRecoveryPlan.Log> plans, SortedMap<String, Znode> tree) {
         for (LogBase log : logs) {
             TablePath table = log.id().path();
             log.agreeing()
@@ -158,19 +169,11 @@ final class PlannedZnodes {
                     .forEach(copy -> znodes.put(table.schema(), copy));
             PlannedLog.below(tree, table.receipts() + "/")
                     .forEach((path, znode) -> znodes.put(path, Mirror.Copy.of(znode)));
-            // This znode makes a replica that clones show all rows of a swap or none.
-            String swaps = table.structure(PendingSwap.STRUCTURE);
-            if (tree.containsKey(swaps)
-                    || log.known()
-                            .entries()
-                            .values()
-                            .stream()
-                            .anyMatch(entry -> entry instanceof LogEntry.SwapMark
-                                    || (entry instanceof LogEntry.PartsReplaced replaced
-                                            && replaced.results().size() > 1))) {
-                znodes.put(swaps, new Mirror.Copy("", 0, 0));
+            if (tree.containsKey(table.structure(PendingSwap.STRUCTURE)) || hasSwap(log.known().entries().values())) {
+                markSwapped(table);
             }
         }
+        plans.stream().filter(plan -> hasSwap(plan.entries())).forEach(plan -> markSwapped(plan.path()));
         PlannedLog.below(tree, KEEPER_MAPS).forEach((path, znode) -> {
             if (!path.contains("/receipt-")) {
                 znodes.put(path, Mirror.Copy.of(znode));

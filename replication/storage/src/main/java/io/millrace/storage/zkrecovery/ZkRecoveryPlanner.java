@@ -135,7 +135,7 @@ public final class ZkRecoveryPlanner {
                 isNodeMissing, lines).plan(); // step 5
 
         PlannedZnodes znodes = new PlannedZnodes(sides, lines); // step 6
-        znodes.addOwn(logs, tree);
+        znodes.addOwn(logs, plans, tree);
         znodes.replay(fates.kept());
         boolean isWithoutJournal = sides.kept()
                 .stream()

@@ -261,6 +261,27 @@ final class DiskLoad {
                 ending);
     }
 
+    /** Replaces the table's only part by one part for each of its rows, as REPROCESS does. */
+    void overwrite(DiskCluster.Node node, int table) {
+        TableReplica replica = node.tables.get(table);
+        PartFact source = replica.storage().partSet().getFirst().fact();
+        String token = cluster.token();
+        List<PartFact> results = new ArrayList<>();
+        for (long value : content.get(source.partId())) {
+            append(node, replica, new LogEntry.PartsDropped(cluster.token(), node.name, List.of(), "reserves a block"),
+                    Ending.ACKNOWLEDGED);
+            long block = replica.changes().endOfLog();
+            PartFact written = replica.storage().prepare(token, DiskCluster.rows(List.of(value), List.of())).getFirst();
+            content.put(written.partId(), List.of(value));
+            results.add(new PartFact(written.partId(), written.tablePartition(), 1, written.sizeBytes(),
+                    written.contentChecksum(), written.fileChecksum(), 0, results.isEmpty() ? source.minBlock() : block,
+                    block, 0, List.of()));
+        }
+        node.follow();
+        append(node, replica, new LogEntry.PartsReplaced(token, node.name, List.of(source.partId()), results, true),
+                Ending.ACKNOWLEDGED);
+    }
+
     private Stream<Long> rowsOf(PartFact part, MutationList mutations) {
         return content.get(part.partId())
                 .stream()

@@ -31,6 +31,7 @@ import io.millrace.storage.replica.DiskLoad.Ending;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.Preparation;
 import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.table.PendingSwap;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.zkrecovery.ZkRecoveryPlan;
 import java.nio.file.Path;
@@ -145,6 +146,31 @@ final class RebuildPlansTest {
         assertThat(planAfterLoss("a1").lines()).extracting(ZkRecoveryPlan.Line::text)
                 .anyMatch(text -> text.contains("goes on from node a2 with 1 part") && !text.contains("1 parts"))
                 .noneMatch(text -> text.contains("on no disk"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOverwriteBySeveralPartsIsKept(boolean isApplied) {
+        consume("a1", Ending.ACKNOWLEDGED, "a1");
+        cluster.settle();
+        load.merge(node("a1"), 0, node("a1").tables.getFirst()
+                .storage()
+                .partSet()
+                .stream()
+                .map(PartRecord::fact)
+                .sorted(Comparator.comparingLong(PartFact::minBlock))
+                .toList(), Ending.ACKNOWLEDGED);
+        cluster.settle();
+        load.overwrite(node("a1"), 0);
+        if (isApplied) {
+            node("a1").follow();
+        }
+        ZkRecoveryPlan plan = planAfterLoss();
+        assertThat(warnings(plan)).isEmpty();
+        assertExactAfter(plan, 4);
+        TableReplica table = node("a2").tables.getFirst();
+        assertThat(table.storage().partSet()).hasSize(3);
+        assertThat(plan.znodes()).containsKey(table.path().structure(PendingSwap.STRUCTURE));
     }
 
     @Test
