@@ -253,7 +253,10 @@ public final class FirstFill {
     }
 
     private boolean mayCome(PartRecord part) {
-        return fetches.find(part.partId()).filter(Fetch::isLost).isEmpty();
+        return storage.index()
+                .arrivingWith(part.fact())
+                .stream()
+                .noneMatch(each -> fetches.find(each.partId()).filter(Fetch::isLost).isPresent());
     }
 
     void delete() {

@@ -157,10 +157,11 @@ final class LogComparison {
 
     /** A late merge, whose sources a swap had taken, was ignored, and has removed nothing; see {@link EntryApplication}. */
     private static Verdict ofMerge(LogEntry.PartsReplaced merge, Set<PartId> partSet, Set<PartId> removedLater) {
-        if (partSet.contains(merge.result().partId())) {
+        List<PartId> results = merge.results().stream().map(PartFact::partId).toList();
+        if (results.stream().anyMatch(partSet::contains)) {
             return Verdict.SAME;
         }
-        if (removedLater.contains(merge.result().partId())) {
+        if (removedLater.containsAll(results)) {
             removedLater.addAll(merge.sources());
         }
         return merge.sources().stream().anyMatch(partSet::contains) ? Verdict.OTHER : Verdict.UNDECIDED;

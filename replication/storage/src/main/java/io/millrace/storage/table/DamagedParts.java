@@ -36,8 +36,8 @@ public final class DamagedParts {
     void load() {
         store.space(HOLE_SPACE).forEach(tableId + "/", (_, stored) -> index.addHole(PartRecord.decode(stored)));
         for (PartFact part : index.missing()) {
-            // Format levels below 8 have no records of holes.
-            if (store.quarantine().has(part.partId())) {
+            // Format levels below 8 have no records of holes. A good part is put aside too, if it waits for the rest of an overwrite.
+            if (store.quarantine().has(part.partId()) && !index.isOfOverwrite(part)) {
                 index.find(part.partId()).ifPresent(index::addHole);
             }
         }

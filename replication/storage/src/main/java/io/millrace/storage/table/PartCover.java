@@ -69,9 +69,11 @@ final class PartCover {
         long lastBlock = results.getLast().fact().maxBlock();
         replace(sources, results.getFirst());
         results.forEach(result -> set(result.partId(), result));
-        List.copyOf(PartPosition.within(standIns, first))
-                .forEach(standIn -> set(standIn.partId(), standIn.overwritten(lastBlock)));
-        if (results.size() > 1 && results.stream().anyMatch(result -> result.state() == PartState.LOCAL)) {
+        List<PartRecord> old = List.copyOf(PartPosition.within(standIns, first));
+        old.forEach(standIn -> set(standIn.partId(), standIn.overwritten(lastBlock)));
+        // Only stand-ins make fetched parts wait for each other.
+        if (results.size() > 1
+                && (old.isEmpty() || results.stream().anyMatch(result -> result.state() == PartState.LOCAL))) {
             begunOverwrites.put(first.tablePartition(), lastBlock);
         }
     }

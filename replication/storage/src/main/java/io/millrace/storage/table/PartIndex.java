@@ -253,6 +253,15 @@ public final class PartIndex {
         return part.minBlock() <= PartCover.overwrittenUpTo(standIns, part.tablePartition()).orElse(-1);
     }
 
+    /** This missing part, and those without which it cannot become local. */
+    public synchronized List<PartFact> arrivingWith(PartFact part) {
+        return !isOfOverwrite(part) ? List.of(part)
+                : missing.values()
+                        .stream()
+                        .filter(other -> other.tablePartition().equals(part.tablePartition()) && isOfOverwrite(other))
+                        .toList();
+    }
+
     /** Those of these fetched parts that must wait, because the parts of an overwrite become local together. */
     public synchronized Set<PartId> awaitingOthers(Set<PartId> fetched) {
         List<PartFact> overwriting = fetched.stream()

@@ -18,7 +18,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +34,7 @@ final class PartSetCommit {
     private final Map<PartId, StoredPart> came = new HashMap<>();
     /** Bytes that are no longer wanted. */
     private final List<StoredPart> gone = new ArrayList<>();
-    /** Visible parts whose bytes are damaged, and earlier holes that reach further now. */
+    /** Visible parts whose bytes are damaged. */
     private final List<PartRecord> lost = new ArrayList<>();
     private MutationList mutations;
     private OptionalLong swappedUpTo = OptionalLong.empty();
@@ -115,7 +114,9 @@ final class PartSetCommit {
             case PartSetChange.Add add -> cover.add(admit(add.fact(), add.origin()));
             case PartSetChange.Replace replace ->
                 cover.replace(replace.sources(), admit(replace.result(), replace.origin()));
-            case PartSetChange.Overwrite overwrite -> overwrite(overwrite);
+            case PartSetChange.Overwrite overwrite ->
+                cover.overwrite(overwrite.sources(),
+                        overwrite.results().stream().map(result -> admit(result, overwrite.origin())).toList());
             case PartSetChange.Swap swap -> swappedUpTo = OptionalLong.of(swap.lastBlock());
             case PartSetChange.Reset reset -> reset(reset);
             case PartSetChange.Advance advance -> cover.advance(advance.part(), advance.dataVersion());
@@ -134,17 +135,6 @@ final class PartSetCommit {
                 }
             }
         }
-    }
-
-    private void overwrite(PartSetChange.Overwrite overwrite) {
-        cover.overwrite(overwrite.sources(),
-                overwrite.results().stream().map(result -> admit(result, overwrite.origin())).toList());
-        PartFact last = overwrite.results().getLast();
-        lost.addAll(Stream.concat(table.index().holes().stream(), lost.stream())
-                .filter(hole -> hole.fact().tablePartition().equals(last.tablePartition())
-                        && hole.fact().maxBlock() <= last.maxBlock())
-                .map(hole -> hole.overwritten(last.maxBlock()))
-                .toList());
     }
 
     private void reset(PartSetChange.Reset reset) {

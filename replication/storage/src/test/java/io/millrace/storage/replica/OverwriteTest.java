@@ -140,36 +140,64 @@ final class OverwriteTest {
         reader.follow();
     }
 
-    private void assertQueriesFailUntilItIsHere(PartFact last) {
-        var _ = fetchAllBut(last);
-        reader.fetch(); // without old parts, the new ones are fetched like any other
-        reader.follow();
-        assertThat(reader.table.storage().index().absent()).containsExactly(last);
-        TableReplica reopened = reader.reopen();
-        ReplicaRig.follow(reopened);
-        assertThat(reopened.storage().index().absent()).containsExactly(last);
-        var _ = fetchAllBut();
-        reader.fetch();
-        ReplicaRig.follow(reopened);
-        assertThat(reopened.storage().index().absent()).isEmpty();
-        assertThat(reopened.storage().rowCount()).isEqualTo(7);
-    }
-
     @Test
     void queriesNeedAllNewPartsIfTheOldPartIsDamagedMeanwhile() {
         damage(writer.onlyPart());
-        assertQueriesFailUntilItIsHere(results.getLast());
+        var _ = fetchAllBut(results.getLast());
+        assertThat(reader.table.storage().index().absent()).containsExactly(results.getLast());
+        TableReplica reopened = reader.reopen();
+        ReplicaRig.follow(reopened);
+        assertThat(reopened.storage().index().absent()).containsExactly(results.getLast());
+        var _ = fetchAllBut();
+        reader.fetch(); // without old parts, the new ones are fetched like any other
+        ReplicaRig.follow(reopened);
+        assertThat(reopened.storage().wholeRowCount()).contains(7L);
     }
 
     @Test
-    void queriesNeedAllNewPartsIfTheOldPartsWereDamagedBefore() {
+    void aReplicaWithoutTheOldPartsShowsAllNewPartsOrNone() {
         var _ = fetchAllBut();
         List<PartId> old = results.stream().map(PartFact::partId).toList();
         old.forEach(this::damage);
         List<PartFact> next = List.of(prepare(writer, 3, 0, LAST_BLOCK),
-                prepare(writer, 4, LAST_BLOCK + 1, LAST_BLOCK + 1));
+                prepare(writer, 5, LAST_BLOCK + 1, LAST_BLOCK + 1));
         log(new LogEntry.PartsReplaced("again", "a", old, next, true));
-        assertQueriesFailUntilItIsHere(next.getLast());
+        var _ = fetchAllBut(next.getLast());
+        reader.fetch();
+        reader.follow();
+        assertThat(reader.table.storage().knownPartCount()).isEqualTo(1);
+        assertThat(reader.table.storage().wholeRowCount()).isEmpty();
+        assertThat(reader.table.storage().swap().isPending()).as("sequential reads wait").isTrue();
+        var _ = fetchAllBut();
+        reader.fetch();
+        reader.follow();
+        assertThat(reader.table.storage().wholeRowCount()).contains(8L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
+    void theLogIsKnownAsItsOwnWhicheverNewPartsAreDropped(int bits) {
+        var _ = fetchAllBut();
+        log(new LogEntry.PartsDropped("ttl", "a",
+                results.stream().filter(part -> (part.rowCount() & bits) != 0).map(PartFact::partId).toList(), "TTL"));
+        reader.table.standing().compareWithLog();
+        assertThat(reader.table.standing().foreignLog()).isEmpty();
+    }
+
+    @Test
+    void aLostNewPartEndsTheWaitOfAReplicaThatCatchesUp() {
+        FirstFill fill = reader.table.firstFill();
+        fill.beginPopulation();
+        fill.show();
+        fill.confirmShown();
+        writer.table.storage().discard(List.of(results.getLast().partId()));
+        var _ = fetchAllBut();
+        assertThat(fill.isFilled()).isFalse();
+        for (int tries = 0; tries < 3; tries++) {
+            var _ = fetchAllBut();
+        }
+        assertThat(reader.table.changes().lostParts()).containsExactly(results.getLast());
+        assertThat(fill.isComplete()).as("it may declare the loss").isTrue();
     }
 
     @Test
@@ -181,7 +209,8 @@ final class OverwriteTest {
         var _ = fetchAllBut(results.toArray(PartFact[]::new));
         ReplicaRig.follow(reopened);
         assertThat(reopened.firstFill().isReadable()).isTrue();
-        assertThat(reopened.storage().rowCount()).isEqualTo(100);
+        assertThat(reopened.storage().wholeRowCount()).contains(100L);
+        assertThat(reopened.storage().damaged().count()).isZero();
 
         var _ = fetchAllBut(results.get(1), results.get(2));
         ReplicaRig.follow(reopened);
