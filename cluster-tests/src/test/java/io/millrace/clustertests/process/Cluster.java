@@ -104,6 +104,8 @@ public final class Cluster {
         List<String> quiet = new ArrayList<>(jvmOptions);
         quiet.add("-Dlogback.configurationFile=io/millrace/deploy/logback-tools.xml");
         quiet.add("-Dmillrace.log.level=INFO");
+        // Only the nodes' classes are under test.
+        quiet.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
         layOutZooKeeper(quiet);
         Faulty faulty = spec.faulty();
         proxies = new Proxies(ports, zooKeeperPorts, brokerPort);

@@ -15,6 +15,9 @@ public final class Distribution {
     private static final String PROPERTY = "millrace.distribution";
     /** In a short test, the optimizing compilers of all the processes cost more than they save. The long forms turn them on. */
     private static final boolean IS_OPTIMIZED = Boolean.getBoolean("millrace.tests.optimized");
+    /** These save full collections, and page faults where Linux has huge pages. The start script does the same. */
+    private static final List<String> QUICK_START = List.of("-XX:MetaspaceSize=128m", "-XX:ReservedCodeCacheSize=240m",
+            "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages", "-Xlog:pagesize=off");
 
     private final Path home;
     private final Path jar;
@@ -60,6 +63,7 @@ public final class Distribution {
         List<String> command = new ArrayList<>(List.of(java().toString(), "-Xmx" + heapMb + "m", "-XX:+UseSerialGC",
                 "-XX:+ExitOnOutOfMemoryError", "-Djava.awt.headless=true", "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow"));
+        command.addAll(QUICK_START);
         if (!IS_OPTIMIZED) {
             command.add("-XX:TieredStopAtLevel=1");
         }
