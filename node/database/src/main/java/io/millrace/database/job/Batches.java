@@ -45,7 +45,7 @@ final class Batches {
     /** After this time a step reads no more, and the next one looks at the job, the disk and the consumers again. */
     private static final Duration STEP_TIME = Duration.ofSeconds(1);
     /** Threads are idle at both ends of a step. So in the first round it goes on for this time, unless something changes. */
-    private static final Duration QUIET_STEP_TIME = Duration.ofSeconds(10);
+    static final Duration QUIET_STEP_TIME = Duration.ofSeconds(10);
     /** A job leaves a twentieth of the disk free, or this much. */
     private static final long MOST_SPARED_BYTES = 4L << 30;
     /** The last round, during which ingestion waits, is about as long as the one before. */

@@ -28,6 +28,8 @@ import java.util.stream.Stream;
 final class TopicRounds {
     /** Between two looks at the ledgers while the consumers commit their last blocks. */
     private static final Duration HELD_INTERVAL = Duration.ofMillis(10);
+    /** The hold is renewed only between two steps. */
+    private static final Duration HOLD_WITHOUT_VIEW = Batches.QUIET_STEP_TIME.plus(JobMarks.LONGEST_FREEZE);
 
     private final JobServices shared;
     private final DdlService ddl;
@@ -59,7 +61,7 @@ final class TopicRounds {
             held = Optional.of(scene.source().uuid());
             shared.tables()
                     .consumption()
-                    .hold(held.get(), Optional.of(isAlone ? shared.deadline(JobMarks.LONGEST_FREEZE) : heldUntil));
+                    .hold(held.get(), Optional.of(isAlone ? shared.deadline(HOLD_WITHOUT_VIEW) : heldUntil));
         } else {
             release();
         }
