@@ -221,6 +221,7 @@ public final class Readiness implements NodeHealth {
                     .stream()
                     .filter(replica -> !replica.firstFill().isFilled()
                             && replica.view().phase() == ReplicaPhase.FOLLOWING)
+                    .filter(replica -> tolerated == 0 || !replica.firstFill().awaitsOnlyPartsOfJob())
                     .forEach(replica -> reasons.add(
                             "Not ready: " + name(now.catalog.catalog(), replica.tableId()) + " is still being copied"));
         }

@@ -2,6 +2,8 @@ package io.millrace.server.it.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.server.main.ShardedCluster;
@@ -13,6 +15,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -36,7 +39,7 @@ final class PopulateIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = ShardedCluster.of(dir, "", 2, 1);
+        cluster = ShardedCluster.of(dir, "ready_missing_parts: 1000\n", 2, 1);
     }
 
     @AfterAll
@@ -279,8 +282,14 @@ final class PopulateIT {
         late.run("CREATE VIEW missed_end AS SELECT 1"); // comes after the cut in the DDL log
         String withoutHistory = late.ask(count);
         List<String> notices = late.send("skip_unavailable_parts=1", count).headers().allValues("X-Millrace-Notice");
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, Duration.ofSeconds(30));
+        String readiness = late.page("/ready");
+        while (!readiness.startsWith("200") && deadline.sleep(Duration.ofMillis(20)) && !deadline.isPassed()) {
+            readiness = late.page("/ready");
+        }
         cluster.start("s1r1");
 
+        assertThat(readiness).as("within ready_missing_parts").startsWith("200");
         assertThat(notices).anyMatch(notice -> notice.contains("may be incomplete"));
         assertThat(withoutHistory).contains("Code: 369", "still copying");
         late.await(count, "2");
