@@ -116,7 +116,8 @@ public final class FirstFill {
 
     /** Whether queries wait for nothing but the parts that the table had at the end of a job. */
     public boolean awaitsOnlyPartsOfJob() {
-        return isCatchingUp && visibility == Visibility.SHOWN && storage.swap().isReadable();
+        Visibility now = visibility;
+        return isCatchingUp && (now == Visibility.SHOWN || now == Visibility.HIDDEN) && storage.swap().isReadable();
     }
 
     /** Whether it waits for this node to apply the rest of the DDL log. */

@@ -80,7 +80,7 @@ public final class ReplicaChanges {
             return "part " + part.name() + (fetches.find(part.partId()).filter(Fetch::isLost).isPresent()
                     ? " is lost: no replica has a good copy. Restore it, or give up its rows with ALTER TABLE ... DROP PART '"
                             + part.name() + "'"
-                    : " was damaged here, and a good copy has not arrived. See system.replication_queue");
+                    : " was damaged here or comes from a REPROCESS, and a good copy has not arrived. See system.replication_queue");
         }
         return fetches.find(part.partId())
                 .map(Fetch::lastError)

@@ -63,19 +63,24 @@ final class PartCover {
         }
     }
 
-    /** As {@link #replace}, but the results keep their own lineages, so the stand-ins never cover them wholly. */
-    void overwrite(List<PartId> sources, List<PartRecord> results) {
+    /**
+     * As {@link #replace}, but the results keep their own lineages, so the stand-ins never cover them wholly.
+     *
+     * @return a hole over several results, if no stand-in makes them wait for each other
+     */
+    Optional<PartRecord> overwrite(List<PartId> sources, List<PartRecord> results) {
+        PartRecord source = Objects.requireNonNull(records.get(sources.getFirst()), "source of an overwrite");
         PartFact first = results.getFirst().fact();
         long lastBlock = results.getLast().fact().maxBlock();
         replace(sources, results.getFirst());
         results.forEach(result -> set(result.partId(), result));
         List<PartRecord> old = List.copyOf(PartPosition.within(standIns, first));
         old.forEach(standIn -> set(standIn.partId(), standIn.overwritten(lastBlock)));
-        // Only stand-ins make fetched parts wait for each other.
-        if (results.size() > 1
-                && (old.isEmpty() || results.stream().anyMatch(result -> result.state() == PartState.LOCAL))) {
+        if (results.size() > 1 && results.stream().anyMatch(result -> result.state() == PartState.LOCAL)) {
             begunOverwrites.put(first.tablePartition(), lastBlock);
+            return Optional.empty();
         }
+        return results.size() > 1 && old.isEmpty() ? Optional.of(source.overwritten(lastBlock)) : Optional.empty();
     }
 
     /** The last block of the overwrites that the tentative changes would show in part, with rows twice or not at all. */

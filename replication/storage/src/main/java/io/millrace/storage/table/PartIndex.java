@@ -312,7 +312,7 @@ public final class PartIndex {
         return absent().stream().filter(PartFact::isCold).toList();
     }
 
-    /** Whether this replica has shown rows of this missing part, and lost them. */
+    /** Whether this replica has shown rows of this missing part and lost them, or has no old rows to show until its overwrite is here. */
     public synchronized boolean hasHole(PartFact part) {
         return holes.containsKey(part.partId()) || holes.values().stream().anyMatch(hole -> overlaps(hole, part));
     }

@@ -34,8 +34,8 @@ final class PartSetCommit {
     private final Map<PartId, StoredPart> came = new HashMap<>();
     /** Bytes that are no longer wanted. */
     private final List<StoredPart> gone = new ArrayList<>();
-    /** Visible parts whose bytes are damaged. */
-    private final List<PartRecord> lost = new ArrayList<>();
+    /** Visible parts whose bytes are damaged, and parts that are overwritten before they were here. */
+    private final List<PartRecord> holes = new ArrayList<>();
     private MutationList mutations;
     private OptionalLong swappedUpTo = OptionalLong.empty();
 
@@ -54,11 +54,14 @@ final class PartSetCommit {
         List<PartCover.Difference> differences = write(ops, batch, writer);
         came.keySet().forEach(prepared::remove);
         swappedUpTo.ifPresent(table.swap()::begin);
-        lost.forEach(table.index()::addHole);
+        holes.forEach(table.index()::addHole);
         show(differences);
         came.values().stream().filter(StoredPart::isDamaged).forEach(store.damageReports()::tellTable);
         cleanUp(table.damaged()::forgetFilledHoles);
         gone.forEach(StoredPart::doom);
+        if (gone.stream().anyMatch(StoredPart::isDamaged)) {
+            cleanUp(table.swap()::releaseFormer); // a part is not fetched again while its bad copy is held
+        }
         cleanUp(table.swap()::settle);
         gone.forEach(part -> cleanUp(part::release));
         Set<String> partitions = new TreeSet<>();
@@ -82,7 +85,7 @@ final class PartSetCommit {
                     .ifPresent(lastBlock -> swappedUpTo = OptionalLong
                             .of(Math.max(lastBlock, swappedUpTo.orElse(table.swap().lastBlock()))));
             table.record(mutations, batch);
-            lost.forEach(part -> table.damaged().recordHole(part, batch));
+            holes.forEach(part -> table.damaged().recordHole(part, batch));
             swappedUpTo.ifPresent(lastBlock -> table.swap().record(lastBlock, batch));
             List<PartCover.Difference> differences = cover.differences();
             for (PartCover.Difference each : differences) {
@@ -116,7 +119,8 @@ final class PartSetCommit {
                 cover.replace(replace.sources(), admit(replace.result(), replace.origin()));
             case PartSetChange.Overwrite overwrite ->
                 cover.overwrite(overwrite.sources(),
-                        overwrite.results().stream().map(result -> admit(result, overwrite.origin())).toList());
+                        overwrite.results().stream().map(result -> admit(result, overwrite.origin())).toList())
+                        .ifPresent(holes::add);
             case PartSetChange.Swap swap -> swappedUpTo = OptionalLong.of(swap.lastBlock());
             case PartSetChange.Reset reset -> reset(reset);
             case PartSetChange.Advance advance -> cover.advance(advance.part(), advance.dataVersion());
@@ -131,7 +135,7 @@ final class PartSetCommit {
             }
             case PartSetChange.Lose(StoredPart part) -> {
                 if (table.index().stored(part.partId()) == part) {
-                    cover.lose(part.partId(), nowMs).ifPresent(lost::add);
+                    cover.lose(part.partId(), nowMs).ifPresent(holes::add);
                 }
             }
         }

@@ -11,6 +11,7 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.storage.store.StoredPart;
+import io.millrace.storage.table.PartSnapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -132,6 +133,14 @@ final class OverwriteTest {
         assertThat(writer.table.storage().rowCount()).isEqualTo(100);
     }
 
+    private FirstFill endAPopulation() {
+        FirstFill fill = reader.table.firstFill();
+        fill.beginPopulation();
+        fill.show();
+        fill.confirmShown();
+        return fill;
+    }
+
     private void damage(PartId part) {
         reader.disk.flipBit(part, 500);
         StoredPart met = reader.store.retain(part).orElseThrow();
@@ -154,24 +163,55 @@ final class OverwriteTest {
         assertThat(reopened.storage().wholeRowCount()).contains(7L);
     }
 
-    @Test
-    void aReplicaWithoutTheOldPartsShowsAllNewPartsOrNone() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void queriesNeedAllNewPartsOnAReplicaWithoutTheOldOnes(boolean hadThem) {
         var _ = fetchAllBut();
         List<PartId> old = results.stream().map(PartFact::partId).toList();
-        old.forEach(this::damage);
-        List<PartFact> next = List.of(prepare(writer, 3, 0, LAST_BLOCK),
-                prepare(writer, 5, LAST_BLOCK + 1, LAST_BLOCK + 1));
+        if (hadThem) {
+            old.forEach(this::damage);
+        } else {
+            writer.drop(old);
+            writer.insert(50);
+            writer.follow();
+            old = List.of(writer.onlyPart());
+        }
+        writer.drop(List.of());
+        long lastBlock = writer.table.changes().endOfLog();
+        List<PartFact> next = List.of(prepare(writer, 3, 0, lastBlock - 1), prepare(writer, 5, lastBlock, lastBlock));
         log(new LogEntry.PartsReplaced("again", "a", old, next, true));
         var _ = fetchAllBut(next.getLast());
-        reader.fetch();
-        reader.follow();
-        assertThat(reader.table.storage().knownPartCount()).isEqualTo(1);
-        assertThat(reader.table.storage().wholeRowCount()).isEmpty();
-        assertThat(reader.table.storage().swap().isPending()).as("sequential reads wait").isTrue();
+        insertAndFetch(1000);
+        try (PartSnapshot shown = reader.table.storage().snapshot()) {
+            assertThat(shown.absent()).containsExactly(next.getLast());
+            assertThat(shown.rowCount()).isEqualTo(1003);
+        }
         var _ = fetchAllBut();
         reader.fetch();
         reader.follow();
-        assertThat(reader.table.storage().wholeRowCount()).contains(8L);
+        assertThat(reader.table.storage().wholeRowCount()).contains(1008L);
+    }
+
+    @Test
+    void aPartThatIsDamagedDuringAPendingSwapIsFetchedAgain() {
+        var _ = fetchAllBut();
+        writer.insert(1000);
+        writer.follow();
+        reader.follow();
+        reader.table.storage().change().swapUpTo(writer.table.changes().endOfLog()).commit(); // as a clone does
+        damage(results.getFirst().partId());
+        reader.fetch();
+        reader.follow();
+        assertThat(reader.table.storage().wholeRowCount()).contains(1007L);
+    }
+
+    @Test
+    void missingPartsCanStillBeSkippedWhenASecondPopulationBegins() {
+        FirstFill fill = endAPopulation();
+        reader.follow();
+        fill.beginPopulation();
+        assertThat(fill.access()).isEqualTo(FirstFill.Access.FILLING);
+        assertThat(fill.awaitsOnlyPartsOfJob()).isTrue();
     }
 
     @ParameterizedTest
@@ -186,10 +226,7 @@ final class OverwriteTest {
 
     @Test
     void aLostNewPartEndsTheWaitOfAReplicaThatCatchesUp() {
-        FirstFill fill = reader.table.firstFill();
-        fill.beginPopulation();
-        fill.show();
-        fill.confirmShown();
+        FirstFill fill = endAPopulation();
         writer.table.storage().discard(List.of(results.getLast().partId()));
         var _ = fetchAllBut();
         assertThat(fill.isFilled()).isFalse();
