@@ -161,7 +161,7 @@ final class JobTask implements Loop.Step {
             fail(loop, scene, new UserException(ErrorCode.LIMIT_EXCEEDED,
                     "A step of the job is too large for ZooKeeper: " + e.getMessage(), e));
         } catch (UserException e) {
-            if (scene.job().progress().isSealed() || !isFinal(e)) {
+            if (scene.job().progress().isSealed() || !isFinal(scene, e)) {
                 throw waiting(loop, scene, new RetriableException(String.valueOf(asDefiner(scene, e).getMessage()), e));
             }
             fail(loop, scene, asDefiner(scene, e));
@@ -175,9 +175,11 @@ final class JobTask implements Loop.Step {
         }
     }
 
-    private boolean isFinal(UserException e) {
+    /** A try during a change of the tables does not count, because a drop can outlast all tries. */
+    private boolean isFinal(JobScene scene, UserException e) {
         return HistoryWriter.isOfValue(e) || FINAL.contains(e.code())
-                || (!PASSING.contains(e.code()) && ++failedTries >= MOST_TRIES);
+                || (!PASSING.contains(e.code()) && !shared.tables().inserts().isOutdated(scene.catalog())
+                        && ++failedTries >= MOST_TRIES);
     }
 
     /** One node works in each shard. A table with one log for all shards needs only one node in all. */

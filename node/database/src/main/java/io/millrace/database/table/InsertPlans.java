@@ -81,6 +81,11 @@ public final class InsertPlans {
         isChanging = changing;
     }
 
+    /** Whether this catalog may name tables that are closed already. */
+    public boolean isOutdated(Catalog catalog) {
+        return isChanging || catalog.ddlIndex() != tables.catalog().ddlIndex();
+    }
+
     /** Not for consumers: a change waits for them to stop. */
     private void awaitChange() {
         var _ = Retry.every(Duration.ofMillis(5))
