@@ -9,6 +9,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
@@ -48,12 +49,14 @@ final class SimulationIT {
         }
     }
 
-    @Test
-    void noRowShowsTwiceWhileTheOnlyCopyOfAReprocessedPartIsAway() throws InterruptedException {
-        Batch batch = new Batch(35_358_478, 1, Plan.Size.JOBS, () -> false, false, System.out::println);
+    @ParameterizedTest
+    @CsvSource({"35358478, the only copy of a reprocessed part is away",
+        "5121, a former table is dropped during a job", "5271, a node without ZooKeeper has missed a whole job"})
+    void aRareOrderOfEventsBreaksNoJob(long seed, String events) throws InterruptedException {
+        Batch batch = new Batch(seed, 1, Plan.Size.JOBS, () -> false, false, System.out::println);
         batch.run(1);
 
-        assertThat(batch.failures()).extracting(Batch::describe).isEmpty();
+        assertThat(batch.failures()).as(events).extracting(Batch::describe).isEmpty();
     }
 
     @Test

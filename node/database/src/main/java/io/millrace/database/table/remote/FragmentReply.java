@@ -54,16 +54,26 @@ sealed interface FragmentReply {
 
         /** Whether both have seen the same moves of the tables that both have read. */
         boolean agreesWith(Opened other) {
-            return placements.entrySet()
+            return !mayRepeatRowsOf(other) && !other.mayRepeatRowsOf(this) && placements.entrySet()
                     .stream()
                     .allMatch(own -> other.placements.getOrDefault(own.getKey(), own.getValue())
                             .moves() == own.getValue().moves());
+        }
+
+        /** Whether this replica answers without the log of a table that the other knows as reprocessed. It may have missed the swap. */
+        boolean mayRepeatRowsOf(Opened other) {
+            return !notices.isEmpty() && other.placements.entrySet()
+                    .stream()
+                    .anyMatch(mark -> mark.getValue().version() == PlacementMark.REPROCESSED
+                            && !placements.containsKey(mark.getKey()));
         }
     }
 
     /** The version of a placement's znode, and its count of moves. */
     record PlacementMark(int version, long moves) {
         static final PlacementMark NONE = new PlacementMark(-1, 0);
+        /** In place of the version, if REPROCESS may have put rows into other shards. Only that of an enforced placement is compared. */
+        static final int REPROCESSED = -2;
     }
 
     record Rows(List<Column> columns) implements FragmentReply {

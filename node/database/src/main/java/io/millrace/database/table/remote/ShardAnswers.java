@@ -119,6 +119,13 @@ final class ShardAnswers implements TableSpread.Answers {
         }
         await(() -> streams.stream().allMatch(each -> each.opened().isPresent() || each.absence().isPresent()));
         List<Opened> answers = streams.stream().flatMap(each -> each.opened().stream()).toList();
+        for (Opened stale : answers) {
+            if (answers.stream().anyMatch(stale::mayRepeatRowsOf)) {
+                throw new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE,
+                        "A shard may have missed a REPROCESS, and some of its rows would count twice. Try again later. "
+                                + String.join(". ", stale.notices()));
+            }
+        }
         return agree(answers) && round.holds().test(answers);
     }
 

@@ -6,6 +6,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.TableGoneException;
+import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.ConfirmedRead;
@@ -19,6 +20,7 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.table.PendingSwap;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -125,8 +127,20 @@ final class WholeSnapshots implements AutoCloseable {
     private PlacementMark markOf(TableReplica replica) {
         return storage.placements()
                 .read(replica.tableId())
-                .map(found -> new PlacementMark(found.version(), found.value().moves()))
+                .map(found -> new PlacementMark(
+                        isReprocessed(replica, found.value()) ? PlacementMark.REPROCESSED : found.version(),
+                        found.value().moves()))
                 .orElse(PlacementMark.NONE);
+    }
+
+    private boolean isReprocessed(TableReplica replica, Placement placement) {
+        return hasMovedWithoutKey(placement)
+                && storage.context().znodes().exists(replica.path().structure(PendingSwap.STRUCTURE));
+    }
+
+    /** Without an enforced key, REPROCESS may put a row into another shard. It counts that as a move. */
+    private static boolean hasMovedWithoutKey(Placement placement) {
+        return placement.moves() > 0 && !placement.isEnforced();
     }
 
     /** Empty if all blocks up to this one are here. */
@@ -211,11 +225,10 @@ final class WholeSnapshots implements AutoCloseable {
         return table.fixed(context);
     }
 
-    /** Without an enforced key, REPROCESS may put a row into another shard. It counts that as a move. */
     private boolean mayHaveChangedShards(TableReplica replica) {
         return isCutOff() || storage.placements()
                 .read(replica.tableId())
-                .filter(found -> found.value().moves() > 0 && !found.value().isEnforced())
+                .filter(found -> hasMovedWithoutKey(found.value()))
                 .isPresent();
     }
 

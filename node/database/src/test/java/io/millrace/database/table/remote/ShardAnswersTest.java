@@ -236,6 +236,20 @@ final class ShardAnswersTest {
     }
 
     @Test
+    void aReplicaWithoutItsLogDoesNotAnswerBesideAShardThatKnowsOfAReprocess() {
+        End end = new End(Progress.NONE, List.of());
+        Opened reprocessed = new Opened(Map.of(TABLE, new PlacementMark(PlacementMark.REPROCESSED, 1)), List.of(),
+                List.of());
+        replica("stale",
+                (call, _) -> say(call, new Opened(Map.of(), List.of(), List.of("no ZooKeeper")), rows(1, 1), end));
+        replica("moved", (call, _) -> answer(call, 1, 2));
+        replica("reprocessed", (call, _) -> say(call, reprocessed, rows(3, 1), end));
+        assertThat(read(open("stale", "moved"))).containsExactly(1L, 2L);
+        assertThat(read(open("moved", "reprocessed"))).containsExactly(2L, 3L);
+        assertFails(() -> open("stale", "reprocessed"), ErrorCode.ALL_REPLICAS_ARE_STALE, "twice", "no ZooKeeper");
+    }
+
+    @Test
     void aReplicaThatIsBeingDrainedAnswersIfNoOtherDoes() {
         replica("drained", (call, _) -> answer(call, 0, 1))
                 .addGate(service -> Optional.of("is drained").filter(_ -> service.equals(FragmentService.NAME)));
