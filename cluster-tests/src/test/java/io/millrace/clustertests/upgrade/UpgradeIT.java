@@ -260,8 +260,11 @@ class UpgradeIT {
         stop(0);
         stop(1);
         restart(0, newer, "is upgraded, and alone");
-        useFeatures();
         Node first = cluster.nodes().getFirst();
+        // The other node may have merged just before its stop. Such a part is made again after a minute, and OPTIMIZE needs it.
+        Await.until(first + " has made the parts again that only the stopped node has", DRAIN_TIMEOUT,
+                () -> first.sql().number("SELECT count() FROM system.replication_queue WHERE table = 'stored'") == 0);
+        useFeatures();
         runOnFirst(LEVEL_7);
         long sentCount = registry.count();
         Await.until(first + " ingests alone", DRAIN_TIMEOUT,
