@@ -19,6 +19,7 @@
  * <h2>Guarantees</h2>
  * A change is durable before it is visible, and visible all at once. A snapshot's parts can be read until it is closed, whatever
  * happens to the table. A part becomes local in the same change that removes its stand-ins, so no snapshot has both or neither.
+ * The hole of an overwritten part reaches over all new parts. An overwrite by several parts leaves one too if no old part is here.
  * A hole is recorded in the batch that takes the bytes away (the space {@code holes}: the part's record under {@code <table>/<part>}).
  * So a snapshot has every row of the set that an earlier one had, or names its part as absent.
  *
