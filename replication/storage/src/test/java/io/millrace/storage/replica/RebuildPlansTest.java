@@ -148,9 +148,7 @@ final class RebuildPlansTest {
                 .noneMatch(text -> text.contains("on no disk"));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void anOverwriteBySeveralPartsIsKept(boolean isApplied) {
+    private void growThePartOfShardAToThreeRows() {
         consume("a1", Ending.ACKNOWLEDGED, "a1");
         cluster.settle();
         load.merge(node("a1"), 0, node("a1").tables.getFirst()
@@ -161,6 +159,33 @@ final class RebuildPlansTest {
                 .sorted(Comparator.comparingLong(PartFact::minBlock))
                 .toList(), Ending.ACKNOWLEDGED);
         cluster.settle();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOverwriteThatOnlyALostDiskHadIsUndoneWithAWarning(boolean hasSeveralParts) {
+        if (hasSeveralParts) {
+            growThePartOfShardAToThreeRows();
+        }
+        PartId old = node("a1").tables.getFirst().storage().partSet().getFirst().partId();
+        cluster.kill("a2");
+        load.overwrite(node("a1"), 0);
+        cluster.killAll();
+        cluster.restore(cluster.copy());
+        cluster.replaceDisk("a1");
+
+        ZkRecoveryPlan plan = cluster.plan(cluster.reports());
+
+        assertThat(warnings(plan)).anyMatch(text -> text.contains("changes that only they had are lost"));
+        assertExactAfter(plan, hasSeveralParts ? 4 : 2);
+        assertThat(node("a1").tables.getFirst().storage().partSet()).extracting(PartRecord::partId)
+                .containsExactly(old);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOverwriteBySeveralPartsIsKept(boolean isApplied) {
+        growThePartOfShardAToThreeRows();
         load.overwrite(node("a1"), 0);
         if (isApplied) {
             node("a1").follow();
