@@ -53,19 +53,23 @@ final class JobTable {
 
     private static void write(Job job, JobServices shared, Catalog catalog, RowSink sink) {
         JobCursor.Report report = shared.znodes().reportOf(job);
-        Optional<Job.Outcome> outcome = job.end().map(Job.End::outcome);
+        // Until this node has applied the end, it refuses the statements that a client sends after waiting for it.
+        Optional<Job.End> appliedEnd = job.end()
+                .filter(_ -> Stream.of(catalog, shared.catalog().applied().get())
+                        .noneMatch(each -> JobScene.isAtWorkIn(each, job.id())));
+        Optional<Job.Outcome> outcome = appliedEnd.map(Job.End::outcome);
         double progress = outcome.equals(Optional.of(Job.Outcome.DONE)) ? 1
                 : (double) report.readRows() / Math.max(1, report.totalRows());
         sink.row(job.id(), lower(job.kind()), job.subject().database(), job.subject().name(),
                 outcome.map(JobTable::lower).orElse("running"),
-                stageOf(job, report), job.terms().user(), time(job.terms().startedMs()),
-                job.end().map(end -> time(end.atMs())).orElse(null), progress,
+                appliedEnd.isPresent() ? "" : stageOf(job, report), job.terms().user(), time(job.terms().startedMs()),
+                appliedEnd.map(end -> time(end.atMs())).orElse(null), progress,
                 report.readRows(), report.totalRows(), report.writtenRows(), report.writtenBytes(),
                 job.terms().rowsPerSecond(), report.node(),
                 job.isRunning() ? waitsFor(job, report, shared, catalog) : "",
                 job.end().map(Job.End::errorCode).orElse(0), job.end().map(Job.End::error).orElse(""), job.warning(),
                 job.isRunning() && !job.progress().isSealed() ? "CANCEL JOB '" + job.id() + "'" : "",
-                job.end().filter(_ -> job.isOpen()).map(end -> time(end.keptUntilMs())).orElse(null));
+                appliedEnd.filter(_ -> job.isOpen()).map(end -> time(end.keptUntilMs())).orElse(null));
     }
 
     private static String lower(Enum<?> constant) {
@@ -74,7 +78,7 @@ final class JobTable {
 
     private static String stageOf(Job job, JobCursor.Report report) {
         if (!job.isRunning()) {
-            return "";
+            return "ending";
         }
         boolean isRead = report.totalRows() > 0 && report.readRows() == report.totalRows();
         return job.progress().isSealed() ? "replacing"

@@ -21,6 +21,7 @@ const STATES = {
   'catching up': ['info', 'Catching up'],
   comparing: ['info', 'Comparing'],
   replacing: ['info', 'Replacing'],
+  ending: ['info', 'Ending'],
   waiting: ['warn', 'Waiting'],
   done: ['good', 'Done'],
   failed: ['bad', 'Failed'],

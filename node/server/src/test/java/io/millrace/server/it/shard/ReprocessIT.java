@@ -2,6 +2,7 @@ package io.millrace.server.it.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.catalog.ddl.DdlFailpoints;
 import io.millrace.ingest.consume.EmbeddedBroker;
 import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
@@ -55,7 +56,7 @@ final class ReprocessIT {
     @BeforeAll
     static void start() throws Exception {
         broker = new EmbeddedBroker(Map.of());
-        cluster = ShardedCluster.of(dir, "kafka: {heartbeat_interval_ms: 100}\n", 2, 1);
+        cluster = ShardedCluster.of(dir, "kafka: {heartbeat_interval_ms: 100}\ntest: {failpoints: true}\n", 2, 1);
     }
 
     @AfterAll
@@ -172,6 +173,26 @@ final class ReprocessIT {
         }
         one().run("OPTIMIZE TABLE last FINAL");
         assertThat(one().ask("SELECT v FROM last")).isEqualTo("9000");
+    }
+
+    @Test
+    void aNodeShowsAJobAsDoneOnlyOnceItTakesStatementsOnItsTables() throws Exception {
+        TestNode late = cluster.node("s1r2");
+        one().run("CREATE TABLE polled ENGINE = MergeTree ORDER BY n AS SELECT number AS n FROM numbers(3)",
+                "CREATE MATERIALIZED VIEW polled_mv ENGINE = MergeTree ORDER BY n AS SELECT n FROM polled");
+        // The first entry of the DDL log starts the job, and the second ends it.
+        cluster.admin("s1r2", "failpoint", "arm", DdlFailpoints.BEFORE_STORE + "=pause:60000@2").expect(0);
+        try {
+            one().run("REPROCESS VIEW polled_mv PARTITION ALL SETTINGS wait_for_job = 0");
+            one().await(job("status", "polled_mv"), "done");
+
+            assertThat(late.ask("OPTIMIZE TABLE polled_mv")).contains("while a job uses it");
+            assertThat(late.ask(job("status, stage, end_time", "polled_mv"))).isEqualTo("running\tending\t\\N");
+        } finally {
+            cluster.admin("s1r2", "failpoint", "disarm", DdlFailpoints.BEFORE_STORE).expect(0);
+        }
+        late.await(job("status", "polled_mv"), "done");
+        late.run("OPTIMIZE TABLE polled_mv", "DROP VIEW polled_mv");
     }
 
     @Test
