@@ -174,6 +174,11 @@ final class FetchQueue implements AutoCloseable {
                 .toList();
     }
 
+    /** The parts that a thread is fetching, also those that are not wanted any more. */
+    synchronized List<PartId> underWay() {
+        return underWay.stream().map(fetch -> fetch.part().partId()).toList();
+    }
+
     Peers peers() {
         return peers;
     }

@@ -228,6 +228,11 @@ public final class Replicas implements AutoCloseable {
         return fetches.fetches();
     }
 
+    /** The parts that may still enter the store by a fetch, even if they have left their tables. */
+    public List<PartId> beingFetched() {
+        return fetches.underWay();
+    }
+
     public DiskRoom diskRoom() {
         return context.store().room();
     }

@@ -78,7 +78,9 @@ record NodeNeeds(ReplicaContext context, Replicas replicas, SweptTables tables) 
     }
 
     private Set<PartId> neededOf(NeedsQuestion question) {
-        Set<PartId> all = new HashSet<>(context.store().coldParts().needed());
+        // In this order, because the store has a part before its fetch ends.
+        Set<PartId> all = new HashSet<>(replicas.beingFetched());
+        all.addAll(context.store().coldParts().needed());
         context.store()
                 .looseFiles()
                 .ifPresent(files -> question.parts()

@@ -3,9 +3,11 @@ package io.millrace.storage.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.coordination.commit.TableChange;
 import io.millrace.coordination.ddl.NodeRemoval;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.log.ColdPlace;
+import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.member.NodeInfo;
@@ -30,10 +32,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -177,6 +181,27 @@ final class SweepRoundsIT {
             ColdCluster.await(() -> b.shown().equals(a.shown()));
             sweep("a", 3);
             assertThat(objects()).containsExactly(keyOf(part));
+        }
+        sweepUntilJustTheLogsParts();
+        assertThat(objects()).isEmpty();
+    }
+
+    @Test
+    void aStalledFetchOfItsTailKeepsAnObjectThatHasLeftItsTable() {
+        Semaphore mayGoOn = new Semaphore(0);
+        b.at(ColdFailpoints.TAIL_BEFORE, mayGoOn::acquireUninterruptibly);
+        try {
+            PartId part = a.insertCold(0, 10);
+            ColdCluster.await(mayGoOn::hasQueuedThreads);
+            var _ = a.context.committer()
+                    .append(new TableChange(TestNode.PATH,
+                            new LogEntry.PartsDropped("drop", "a", List.of(part), "DROP PART"),
+                            Map.of(), OptionalInt.empty(), List.of()));
+            ColdCluster.await(() -> Stream.of(a, b).allMatch(node -> node.store.coldParts().needed().isEmpty()));
+            assertThat(sweep("a", 3)).isEmpty();
+            assertThat(objects()).containsExactly(keyOf(part));
+        } finally {
+            mayGoOn.release();
         }
         sweepUntilJustTheLogsParts();
         assertThat(objects()).isEmpty();
