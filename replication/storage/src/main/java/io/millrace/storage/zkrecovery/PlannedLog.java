@@ -175,9 +175,10 @@ final class PlannedLog {
                     boolean isDivided = merge.results().size() > 1;
                     List<PartId> sources = isDivided ? List.of() : resolved.apply(merge.sources());
                     merge.results().forEach(result -> sourcesOfSkipped.put(result.partId(), sources));
-                    if (isDivided) {
+                    if (merge.isOverwrite()) {
                         lines.warn("Table partition " + merge.result().tablePartition() + " of " + lines.table(log)
-                                + " has its rows from before a REPROCESS again, even if they were dropped since");
+                                + " has its rows from before a REPROCESS or REPLACE PARTITION again"
+                                + (isDivided ? ", even if they were dropped since" : ""));
                     }
                 }
                 case LogEntry.PartsDropped drop -> entries.add(new LogEntry.PartsDropped(drop.token(), drop.replica(),

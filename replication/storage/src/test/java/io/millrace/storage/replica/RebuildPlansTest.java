@@ -125,16 +125,19 @@ final class RebuildPlansTest {
         assertExactAfter(plan, 2);
     }
 
+    private static PartFact coldCopy(TableReplica table, PartFact source) {
+        return PartFact
+                .inserted(new PartId(9, 9), "all", source.rowCount(), source.sizeBytes(), source.contentChecksum(), "",
+                        0, source.sourceRanges())
+                .at(source.minBlock())
+                .placed(Optional.of(ColdPlace.of("s3", "cluster", table.tableId())));
+    }
+
     @Test
     void aColdPartCountsAsKeptAlthoughNoDiskHasItsTail() {
         TableReplica table = node("a1").tables.getFirst();
         PartFact source = table.storage().partSet().getFirst().fact();
-        PartFact cold = PartFact
-                .inserted(new PartId(9, 9), "all", source.rowCount(), source.sizeBytes(), source.contentChecksum(), "",
-                        0,
-                        source.sourceRanges())
-                .at(source.minBlock())
-                .placed(Optional.of(ColdPlace.of("s3", "cluster", table.tableId())));
+        PartFact cold = coldCopy(table, source);
         var _ = node("a1").context.committer()
                 .append(new TableChange(table.path(),
                         new LogEntry.PartsReplaced(PartRecord.RELOCATION_TOKEN_PREFIX + 1, "a1",
@@ -180,6 +183,25 @@ final class RebuildPlansTest {
         assertExactAfter(plan, hasSeveralParts ? 4 : 2);
         assertThat(node("a1").tables.getFirst().storage().partSet()).extracting(PartRecord::partId)
                 .containsExactly(old);
+    }
+
+    @Test
+    void aColdOverwriteAfterAMutationThatOnlyALostDiskHadAppliedIsUndoneWithAWarning() {
+        TableReplica table = node("a1").tables.getFirst();
+        PartFact old = table.storage().partSet().getFirst().fact();
+        cluster.kill("a2");
+        var _ = node("a1").context.committer()
+                .append(new TableChange(table.path(), new LogEntry.PartsReplaced(cluster.token(), "a1",
+                        List.of(old.partId()), List.of(coldCopy(table, old).advancedTo(old.maxBlock() + 100)), true),
+                        Map.of(), OptionalInt.empty(), List.of()));
+        cluster.killAll();
+        cluster.restore(cluster.copy());
+        cluster.replaceDisk("a1");
+
+        ZkRecoveryPlan plan = cluster.plan(cluster.reports());
+
+        assertThat(warnings(plan)).anyMatch(text -> text.contains("has its rows from before"));
+        assertExactAfter(plan, 2);
     }
 
     @ParameterizedTest
