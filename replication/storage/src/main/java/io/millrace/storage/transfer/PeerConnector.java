@@ -108,7 +108,8 @@ final class PeerConnector {
         String why = e.getMessage() + (cause.equals(e) ? "" : " (" + cause.getMessage() + ")");
         return new PeerAuthenticationException("the node at " + peer
                 + " and this one do not accept each other's certificates: "
-                + why + ". Both must be valid now, and signed by an authority in the other's caConfig (openSSL)", e);
+                + why + ". Both must be valid now, and signed by an authority in the other's caConfig (openSSL)."
+                + " If they are, the network may have cut or damaged the handshake", e);
     }
 
     /** @return false when the peer knows no secret: an older release, or one without the section; it has closed the connection */

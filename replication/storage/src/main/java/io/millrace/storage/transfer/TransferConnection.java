@@ -352,7 +352,8 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof DecoderException && cause.getCause() instanceof SSLException refused) {
             complaints.tell(host(ctx), "Not sending parts to " + host(ctx) + ", TLS failed: " + refused.getMessage()
-                    + ". Its certificate must be valid and signed by an authority in caConfig (openSSL.server)");
+                    + ". Its certificate must be valid and signed by an authority in caConfig (openSSL.server)."
+                    + " If it is, the network may have damaged the connection");
             ctx.close();
             return;
         }

@@ -122,7 +122,7 @@ final class ShardAnswers implements TableSpread.Answers {
         for (Opened stale : answers) {
             if (answers.stream().anyMatch(stale::mayRepeatRowsOf)) {
                 throw new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE,
-                        "A shard may have missed a REPROCESS, and some of its rows would count twice. Try again later. "
+                        "A shard may have missed a REPROCESS or a refresh, and some of its rows would count twice. Try again later. "
                                 + String.join(". ", stale.notices()));
             }
         }
