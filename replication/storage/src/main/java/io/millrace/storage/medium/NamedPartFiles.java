@@ -44,6 +44,9 @@ public interface NamedPartFiles {
     /** Removes a name; one that is not there is no failure. A crash may bring it back. */
     void delete(PartDirectory directory, PartId part);
 
+    /** After this, no crash brings back a name that was removed from any directory. */
+    void syncDeletions();
+
     /** Removes whatever is there. */
     void clear(PartDirectory directory);
 

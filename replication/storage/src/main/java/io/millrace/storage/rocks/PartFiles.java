@@ -102,6 +102,13 @@ final class PartFiles {
         Files.deleteIfExists(path(in, part));
     }
 
+    void syncDeletions() throws IOException {
+        for (PartDirectory each : PartDirectory.values()) {
+            DirectoryStore.force(path(each));
+        }
+        DirectoryStore.force(database());
+    }
+
     void clear(PartDirectory in) throws IOException {
         for (String name : names(in)) {
             Path file = path(in).resolve(name);

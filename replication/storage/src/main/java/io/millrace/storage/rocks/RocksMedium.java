@@ -305,6 +305,11 @@ public final class RocksMedium implements Medium {
     }
 
     @Override
+    public void syncDeletions() {
+        failures.run("syncing the deletion of files", files::syncDeletions);
+    }
+
+    @Override
     public void clear(PartDirectory in) {
         failures.run("emptying " + in.directoryName(), () -> files.clear(in));
     }

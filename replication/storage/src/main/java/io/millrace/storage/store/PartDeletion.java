@@ -116,6 +116,7 @@ public final class PartDeletion {
         clearQuarantine();
         store.unsynced().deleteLeftovers();
         store.runInside(store.medium()::compactRecords);
+        store.runInside(store.medium()::syncDeletions); // or a power failure could bring the files back
     }
 
     /** Deletes the quarantined files of parts that have left their tables. */

@@ -34,6 +34,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The disk in memory is a medium, and loses what a real one may lose. */
 final class MemoryDiskTest extends MediumContract {
@@ -326,5 +328,27 @@ final class MemoryDiskTest extends MediumContract {
             assertThat(store.retain(A)).isEmpty();
             assertThat(store.damageReports().partCount()).isEqualTo(1);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(PartDirectory.class)
+    void noDeletedFileComesBackAfterAPurge(PartDirectory directory) {
+        MemoryDisk disk = new MemoryDisk();
+        Medium medium = disk.open();
+        PartStore store = PartStore.open(medium, Failpoints.NONE, InstantSource.system());
+        for (int i = 0; i < 20; i++) { // a crash brings back about every second file that it can
+            PartId part = new PartId(1, i);
+            medium.receive(part).close();
+            medium.move(part, PartDirectory.TMP, PartDirectory.PARTS);
+            if (directory != PartDirectory.PARTS) {
+                medium.move(part, PartDirectory.PARTS, directory);
+            }
+            medium.delete(directory, part);
+        }
+
+        store.deletion().purge();
+        disk.crash(new Random(1));
+
+        assertThat(disk.open().list(directory)).isEmpty();
     }
 }

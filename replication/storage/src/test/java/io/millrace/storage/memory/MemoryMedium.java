@@ -224,6 +224,16 @@ final class MemoryMedium implements Medium {
     }
 
     @Override
+    public void syncDeletions() {
+        syncNames();
+        synchronized (disk) {
+            for (PartDirectory directory : PartDirectory.values()) {
+                disk.deleted(directory).clear();
+            }
+        }
+    }
+
+    @Override
     public void clear(PartDirectory directory) {
         list(directory).forEach(part -> delete(directory, part));
     }
