@@ -7,6 +7,7 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.ReplicaSummary;
 import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.store.PartRecord;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -213,6 +214,13 @@ final class Calm {
         if (!parts.equals(model.parts().keySet())) {
             throw new Violation(Kind.DIVERGED, who + " has parts " + parts + ", the log gives "
                     + model.parts().keySet());
+        }
+        for (PartRecord record : replica.storage().partSet()) {
+            String logged = model.parts().get(record.partId()).fact().name();
+            if (!record.fact().name().equals(logged)) {
+                throw new Violation(Kind.DIVERGED,
+                        who + " has the log's part " + logged + " as " + record.fact().name());
+            }
         }
         Map<PartId, List<Message>> rows;
         try {

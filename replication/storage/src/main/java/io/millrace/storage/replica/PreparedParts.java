@@ -70,8 +70,10 @@ public final class PreparedParts implements AutoCloseable {
             target.table().discard(ids());
         }
 
-        void loggedAt(long logIndex) {
-            ids().forEach(part -> target.table().storage().loggedAt(part, logIndex));
+        void loggedAt(long logIndex, boolean isExact) {
+            if (isExact) {
+                ids().forEach(part -> target.table().storage().loggedAt(part, logIndex));
+            }
             target.table().comparison().committed(logIndex);
             judgeAt(logIndex);
         }
@@ -103,6 +105,8 @@ public final class PreparedParts implements AutoCloseable {
     /** A drop deletes the log that would have shown the outcome after a lost reply. */
     private boolean isTableGone;
     private boolean isVisible;
+    /** Whether ZooKeeper's reply came to this node. Otherwise a log index may be only an upper bound, and is no block number. */
+    private boolean hasExactIndexes;
     /** Once step 3 of the commit is done. */
     private CommitOutcome.@Nullable Committed committed;
 
@@ -270,6 +274,7 @@ public final class PreparedParts implements AutoCloseable {
         try {
             List<WrittenEntry> written = new ArrayList<>();
             CommitOutcome outcome = context.committer().commit(commit, () -> requireRegistered(wanted), written::add);
+            hasExactIndexes = !written.isEmpty();
             // Another node holds the parts of the other entries.
             written.removeIf(each -> !tables.containsKey(each.table()));
             SharedBatch batch = new SharedBatch(context.store(), context.ticker(), context.threads().newSignal(),
@@ -297,7 +302,7 @@ public final class PreparedParts implements AutoCloseable {
         discardDuplicates(wanted, results);
         for (int i = 0; i < wanted.size(); i++) {
             if (results.get(i) instanceof TargetResult.Logged logged) {
-                wanted.get(i).loggedAt(logged.logIndex());
+                wanted.get(i).loggedAt(logged.logIndex(), hasExactIndexes);
             }
         }
         committed = outcome;

@@ -132,6 +132,34 @@ final class UndecidedPartsTest {
     }
 
     @Test
+    void aPartWhoseReplyAndEntryAreBothLostGetsItsBlockNumberFromTheStateThatIsCloned() {
+        ReplicaRig a = following(zooKeeper, "a");
+        ReplicaRig b = following(zooKeeper, "b");
+        try (PreparedParts insert = a.prepare(List.of(a.table), new BlockHash(1, 2))) {
+            AtomicInteger sent = new AtomicInteger();
+            a.znodes.injectFaults(
+                    _ -> sent.getAndIncrement() == 0 ? MultiFault.LOST_AFTER_APPLY : MultiFault.NOT_SENT);
+            assertThatThrownBy(() -> insert.commit(List.of())).isInstanceOf(UnknownOutcomeException.class);
+            a.znodes.injectFaults(_ -> MultiFault.NONE);
+            b.insert(20);
+            b.insert(30);
+            b.follow();
+            assertThat(new TableLog(b.znodes, ReplicaRig.PATH).truncateBelow(b.table.view().appliedIndex()))
+                    .isEqualTo(2);
+            assertThat(insert.commit(List.of())).isInstanceOf(CommitOutcome.Committed.class);
+        }
+
+        a.fetchFrom(b);
+        a.follow();
+        a.ticker.advance(Duration.ofSeconds(1));
+        var _ = a.table.doWork();
+
+        assertThat(a.table.storage().partSet()).extracting(part -> part.fact().name() + ":" + part.fact().rowCount())
+                .containsExactly("all_0_0_0:10", "all_1_1_0:20", "all_2_2_0:30");
+        assertThat(a.table.storage().rowCount()).as("its own part is local").isEqualTo(10);
+    }
+
+    @Test
     void whatWasNotCommittedAndNobodyKnewGoesWithoutARestart() {
         ReplicaRig a = following(zooKeeper, "a");
         PartId gone = giveUp(a, MultiFault.DELAYED);
