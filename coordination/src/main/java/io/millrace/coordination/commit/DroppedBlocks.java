@@ -86,12 +86,17 @@ public final class DroppedBlocks {
 
     /** After a drop of one part. Only the log tells which blocks it had, so hashes that are older than the log stay. */
     public void forgetPart(PartFact part) {
+        forgetPart(part, List.of(part));
+    }
+
+    /** The same for the parts that it was merged from. Inserts between these, whose parts were dropped earlier, keep their hashes. */
+    public void forgetPart(PartFact part, List<PartFact> origins) {
         List<Hash> hashes = window();
         Map<EntryName, List<String>> logged;
         try {
-            logged = droppedOfLogged(part.minBlock() - 1, List.of(part));
+            logged = droppedOfLogged(part.minBlock() - 1, origins);
         } catch (LogTruncatedException e) {
-            logged = droppedOfLogged(e.firstKeptIndex() - 1, List.of(part));
+            logged = droppedOfLogged(e.firstKeptIndex() - 1, origins);
         }
         List<ZnodeOp> ops = new ArrayList<>();
         for (Hash hash : hashes) {

@@ -113,6 +113,17 @@ class DroppedBlocksTest {
     }
 
     @Test
+    void aMergedPartTakesOnlyTheHashesOfItsOrigins() {
+        PartFact first = part("a").at(insert(1, "a"));
+        insert(2, "a");
+        PartFact last = part("a").at(insert(3, "a"));
+        PartFact merged = new PartFact(new PartId(9, 9), "a", 2, 1, first.contentChecksum(), "", 1, first.minBlock(),
+                last.maxBlock(), 0, List.of());
+        blocks.forgetPart(merged, List.of(first, last));
+        assertThat(window()).containsExactly(2L);
+    }
+
+    @Test
     void oneOfSeveralPartsOfAnOverwriteTakesNoHashes() {
         PartFact first = part("a").at(insert(1, "a"));
         PartFact last = part("a").at(insert(2, "b"));

@@ -73,6 +73,11 @@ final class PartHistory {
         return copy;
     }
 
+    /** The parts of inserts and overwrites that went into this part. */
+    List<PartFact> originsOf(PartId part) {
+        return copyFor(part).steps.values().stream().filter(step -> step.sources().isEmpty()).map(Step::fact).toList();
+    }
+
     Optional<Step> find(PartId part) {
         return Optional.ofNullable(steps.get(part));
     }

@@ -207,8 +207,9 @@ final class PartRepair {
         repairs.declareLost(missing, part, what + "; " + why, () -> {
             requireUndeclared(part);
             // Before the entry: after a crash nobody would do it, and a repeated INSERT would be dropped as a duplicate.
-            fact.ifPresent(new DroppedBlocks(context.replicas().znodes(), context.replicas().fence(),
-                    replica.path())::forgetPart);
+            DroppedBlocks blocks = new DroppedBlocks(context.replicas().znodes(), context.replicas().fence(),
+                    replica.path());
+            fact.ifPresent(lost -> blocks.forgetPart(lost, history.originsOf(part)));
         });
         context.reach(RepairFailpoints.AFTER_LOSS);
     }
