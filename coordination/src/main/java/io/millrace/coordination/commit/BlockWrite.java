@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * The multi of a block commit for the targets that are still wanted (step 3). Used by one call on one thread. The
  * result is the log indexes of these targets, in order; of an entry that was truncated since, an index at or above its own.
  */
-final class BlockWrite implements FencedWrite<List<Long>> {
+final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
     /** What an operation of the multi is for. */
     sealed interface Role {
         record Ledger(LedgerAdvance advance) implements Role {}
@@ -133,27 +133,28 @@ final class BlockWrite implements FencedWrite<List<Long>> {
     }
 
     @Override
-    public List<Long> applied(List<String> paths) {
+    public List<TargetResult.Logged> applied(List<String> paths) {
         isAnswered = true;
-        List<Long> indexes = new ArrayList<>();
+        List<TargetResult.Logged> indexes = new ArrayList<>();
         for (int i = 0; i < roles.size(); i++) {
             if (roles.get(i) instanceof Role.Entry) {
-                indexes.add(LogIndexes.parse(generations.get(indexes.size()), paths.get(i)));
+                indexes.add(new TargetResult.Logged(LogIndexes.parse(generations.get(indexes.size()), paths.get(i))));
             }
         }
         return indexes;
     }
 
     /** The entries as ZooKeeper has them, given the result of the write. None if the reply was lost, as an index may be a bound then. */
-    List<WrittenEntry> written(List<Long> indexes) {
+    List<WrittenEntry> written(List<TargetResult.Logged> indexes) {
         return !isAnswered ? List.of()
                 : IntStream.range(0, wanted.size())
-                        .mapToObj(i -> new WrittenEntry(wanted.get(i).table(), indexes.get(i), entries.get(i)))
+                        .mapToObj(
+                                i -> new WrittenEntry(wanted.get(i).table(), indexes.get(i).logIndex(), entries.get(i)))
                         .toList();
     }
 
     @Override
-    public Optional<List<Long>> find() {
+    public Optional<List<TargetResult.Logged>> find() {
         if (wanted.isEmpty()) {
             // No entry to search for: the ledger's token is the proof. If another has written the ledger since, the
             // next attempt is fenced, which is the same to a caller that has no parts to keep.
@@ -180,20 +181,22 @@ final class BlockWrite implements FencedWrite<List<Long>> {
         }
         // Two targets in one table: their entries follow each other in the commit's order.
         Map<TablePath, Integer> taken = new HashMap<>();
-        List<Long> indexes = new ArrayList<>();
+        List<TargetResult.Logged> indexes = new ArrayList<>();
         boolean isFound = false;
         boolean isMissing = false;
         for (TargetCommit target : wanted) {
             LogSearch.Found found = byTable.get(target.table());
             if (found == null) { // the other logs decide for one that is gone
-                indexes.add(lowerBounds.getOrDefault(target.table(), -1L) + 1);
+                indexes.add(new TargetResult.Logged(lowerBounds.getOrDefault(target.table(), -1L) + 1));
                 continue;
             }
             int at = taken.merge(target.table(), 1, Integer::sum) - 1;
             boolean isThere = at < found.logIndexes().size();
             isFound |= isThere;
             isMissing |= !isThere;
-            indexes.add(isThere ? found.logIndexes().get(at) : found.decidedBy());
+            long entryCount = wanted.stream().filter(each -> each.table().equals(target.table())).count();
+            boolean hasAll = found.logIndexes().size() >= entryCount;
+            indexes.add(new TargetResult.Logged(isThere ? found.logIndexes().get(at) : found.decidedBy(), hasAll));
         }
         if (!isMissing) {
             return Optional.of(indexes);

@@ -248,7 +248,7 @@ public final class Committer {
 
         /** An earlier call ended with an unknown outcome, so the commit's entry may already be in the log. */
         private CommitOutcome resolveThenCommit() {
-            Optional<List<Long>> found = find();
+            Optional<List<TargetResult.Logged>> found = find();
             unresolved.remove(commit.token());
             return found.isPresent() ? committed(found.get()) : commitOnce();
         }
@@ -261,7 +261,7 @@ public final class Committer {
                 }
                 BlockWrite write = write(this::headOf);
                 try {
-                    List<Long> indexes = fence.write(write, deadline);
+                    List<TargetResult.Logged> indexes = fence.write(write, deadline);
                     failpoints.reach(CommitFailpoints.AFTER_MULTI);
                     write.written(indexes).forEach(onWritten);
                     return committed(indexes);
@@ -299,7 +299,7 @@ public final class Committer {
         }
 
         /** It reads no head again: a failure of that would be taken to mean that the commit is not applied. */
-        private Optional<List<Long>> find() {
+        private Optional<List<TargetResult.Logged>> find() {
             BlockWrite sent = write(table -> Objects.requireNonNullElseGet(usedHeads.get(table), () -> headOf(table)));
             return fence.settle(sent::find, deadline);
         }
@@ -391,7 +391,7 @@ public final class Committer {
                             (last, _) -> last);
         }
 
-        private CommitOutcome committed(List<Long> indexes) {
+        private CommitOutcome committed(List<TargetResult.Logged> indexes) {
             unresolved.remove(commit.token());
             Map<LedgerKey, Integer> versions = new HashMap<>();
             commit.ledgers().forEach(advance -> versions.put(advance.key(), advance.expectedVersion() + 1));
@@ -404,9 +404,9 @@ public final class Committer {
                     there.add(duplicate);
                     targets.add(duplicate);
                 } else {
-                    long index = indexes.get(next++);
-                    search.seen(commit.targets().get(i).table(), index);
-                    targets.add(new TargetResult.Logged(index));
+                    TargetResult.Logged logged = indexes.get(next++);
+                    search.seen(commit.targets().get(i).table(), logged.logIndex());
+                    targets.add(logged);
                 }
             }
             boolean isDuplicate = !targets.isEmpty() && there.size() == targets.size();

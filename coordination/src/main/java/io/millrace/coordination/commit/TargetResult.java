@@ -4,8 +4,16 @@ import java.util.List;
 
 /** What became of one target of a commit. */
 public sealed interface TargetResult {
-    /** The entry was written; if it was truncated before that was known, at this index or below. */
-    record Logged(long logIndex) implements TargetResult {}
+    /**
+     * The entry was written.
+     *
+     * @param isExact false if the log was truncated before that was known. The entry is at this index or below then
+     */
+    record Logged(long logIndex, boolean isExact) implements TargetResult {
+        public Logged(long logIndex) {
+            this(logIndex, true);
+        }
+    }
 
     /**
      * The target had the block before, so nothing was written to it; the prepared parts can be dropped.

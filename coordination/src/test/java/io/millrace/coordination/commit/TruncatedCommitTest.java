@@ -112,7 +112,7 @@ final class TruncatedCommitTest {
         send(block, MultiFault.LOST_AFTER_APPLY);
         long kept = truncate();
         assertThat(committer.commit(block)).isEqualTo(
-                new Committed(List.of(new Logged(kept - 1)), Map.of(LEDGER, ledger.version() + 1)));
+                new Committed(List.of(new Logged(kept - 1, false)), Map.of(LEDGER, ledger.version() + 1)));
     }
 
     @Test
@@ -120,7 +120,7 @@ final class TruncatedCommitTest {
         BlockCommit block = block(null, Optional.of(new BlockHash(1, 2)));
         send(block, MultiFault.LOST_AFTER_APPLY);
         long kept = truncate();
-        assertThat(committer.commit(block)).isEqualTo(new Committed(List.of(new Logged(kept - 1)), Map.of()));
+        assertThat(committer.commit(block)).isEqualTo(new Committed(List.of(new Logged(kept - 1, false)), Map.of()));
     }
 
     @Test

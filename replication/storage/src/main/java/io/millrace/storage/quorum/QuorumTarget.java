@@ -91,7 +91,7 @@ final class QuorumTarget {
         long first = Long.MAX_VALUE;
         long last = -1;
         for (PreparedParts.Placed each : placed) {
-            if (!(each.result() instanceof TargetResult.Logged(long logIndex)) || logIndex > lastMarked) {
+            if (!(each.result() instanceof TargetResult.Logged(long logIndex, _)) || logIndex > lastMarked) {
                 return table.markWholeLog(copyCount);
             }
             // After a lost reply the log index is only an upper bound. The part has the exact block number, unless it is merged already.

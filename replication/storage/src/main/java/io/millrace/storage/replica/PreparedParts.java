@@ -71,7 +71,7 @@ public final class PreparedParts implements AutoCloseable {
         }
 
         void loggedAt(long logIndex, boolean isExact) {
-            if (isExact) {
+            if (isExact) { // an upper bound must not become a block number
                 ids().forEach(part -> target.table().storage().loggedAt(part, logIndex));
             }
             target.table().comparison().committed(logIndex);
@@ -105,8 +105,6 @@ public final class PreparedParts implements AutoCloseable {
     /** A drop deletes the log that would have shown the outcome after a lost reply. */
     private boolean isTableGone;
     private boolean isVisible;
-    /** Whether ZooKeeper's reply came to this node. Otherwise a log index may be only an upper bound, and is no block number. */
-    private boolean hasExactIndexes;
     /** Once step 3 of the commit is done. */
     private CommitOutcome.@Nullable Committed committed;
 
@@ -274,7 +272,6 @@ public final class PreparedParts implements AutoCloseable {
         try {
             List<WrittenEntry> written = new ArrayList<>();
             CommitOutcome outcome = context.committer().commit(commit, () -> requireRegistered(wanted), written::add);
-            hasExactIndexes = !written.isEmpty();
             // Another node holds the parts of the other entries.
             written.removeIf(each -> !tables.containsKey(each.table()));
             SharedBatch batch = new SharedBatch(context.store(), context.ticker(), context.threads().newSignal(),
@@ -302,7 +299,7 @@ public final class PreparedParts implements AutoCloseable {
         discardDuplicates(wanted, results);
         for (int i = 0; i < wanted.size(); i++) {
             if (results.get(i) instanceof TargetResult.Logged logged) {
-                wanted.get(i).loggedAt(logged.logIndex(), hasExactIndexes);
+                wanted.get(i).loggedAt(logged.logIndex(), logged.isExact());
             }
         }
         committed = outcome;
@@ -367,7 +364,7 @@ public final class PreparedParts implements AutoCloseable {
     private void requireNewIndexes(List<OfTarget> wanted, List<TargetResult> results) {
         for (int i = 0; i < wanted.size(); i++) {
             OfTarget target = wanted.get(i);
-            if (results.get(i) instanceof TargetResult.Logged(long index) && index <= target.appliedBefore()) {
+            if (results.get(i) instanceof TargetResult.Logged(long index, _) && index <= target.appliedBefore()) {
                 RescueModeException rescue = context.fence()
                         .rescue()
                         .enter("ZooKeeper gave a new entry of " + target.target().table().path() + " the index " + index

@@ -178,6 +178,12 @@ final class Participant {
     // before step 4
     void committed(List<TargetResult> results) {
         isCommitted = true;
+        if (results.stream().anyMatch(result -> result instanceof TargetResult.Logged logged && !logged.isExact())) {
+            // It would take the index for a block number. Without the call, it learns the outcome from its table.
+            Objects.requireNonNull(call).close();
+            noteUnapplied(new RetriableException("its log was truncated before the outcome was known"));
+            return;
+        }
         unapplied = new ShardCommitMessage.Apply(results);
         try {
             tell(unapplied);

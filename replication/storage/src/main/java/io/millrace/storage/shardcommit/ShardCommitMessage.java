@@ -92,7 +92,7 @@ sealed interface ShardCommitMessage {
         }
     }
 
-    /** The participant has no use for the table partitions that were dropped. */
+    /** The participant has no use for the table partitions that were dropped. It gets only exact log indexes. */
     sealed interface SentResult {
         record Logged(long logIndex) implements SentResult {}
 
@@ -101,7 +101,7 @@ sealed interface ShardCommitMessage {
 
         static SentResult of(TargetResult result) {
             return switch (result) {
-                case TargetResult.Logged(long logIndex) -> new Logged(logIndex);
+                case TargetResult.Logged(long logIndex, _) -> new Logged(logIndex);
                 case TargetResult.AlreadyThere there -> new AlreadyThere(there.existingToken());
             };
         }

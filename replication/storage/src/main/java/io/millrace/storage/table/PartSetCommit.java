@@ -18,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -142,11 +143,12 @@ final class PartSetCommit {
     }
 
     private void reset(PartSetChange.Reset reset) {
+        Set<PartId> named = reset.partSet().stream().map(PartRecord::partId).collect(Collectors.toSet());
         for (PartRecord part : table.prepared()) {
             PartFact fact = part.fact();
             // A moved part has its blocks before it is logged. As a stand-in beside its source it would double the rows.
             if (fact.level() == 0 && !part.isRelocated() && fact.minBlock() != PartFact.OWN_LOG_INDEX
-                    && fact.minBlock() <= reset.logIndex()) {
+                    && fact.minBlock() <= reset.logIndex() && !named.contains(fact.partId())) {
                 cover.add(admit(fact, reset.replica()));
             }
         }

@@ -8,6 +8,7 @@ import io.millrace.coordination.commit.PlacementGuard;
 import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.BlockHash;
+import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.MemoryZooKeeper;
@@ -204,6 +205,32 @@ final class ParticipantsTest {
         awaitCalls(2);
 
         assertStored(0, 1, 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "2, " + PartFact.OWN_LOG_INDEX})
+    void afterALostReplyPartsGetABlockNumberOnlyIfTheLogStillHasTheirEntry(long firstKeptIndex, long block) {
+        try (PreparedParts parts = a.prepare(true, a, b)) {
+            AtomicInteger sent = new AtomicInteger();
+            a.rig.znodes
+                    .injectFaults(_ -> sent.getAndIncrement() == 0 ? MultiFault.LOST_AFTER_APPLY : MultiFault.NOT_SENT);
+            assertThatThrownBy(() -> parts.commit(List.of())).isInstanceOf(UnknownOutcomeException.class);
+            a.rig.znodes.injectFaults(_ -> MultiFault.NONE);
+            for (Node node : List.of(a, b)) {
+                node.rig.insert(1);
+                node.rig.insert(1);
+                assertThat((long) new TableLog(node.rig.znodes, node.rig.table.path()).truncateBelow(firstKeptIndex))
+                        .isEqualTo(firstKeptIndex);
+            }
+            assertThat(parts.commit(List.of())).isInstanceOf(CommitOutcome.Committed.class);
+        }
+        awaitCalls(1);
+
+        for (Node node : List.of(a, b)) {
+            assertThat(node.rig.table.storage().prepared()).filteredOn(part -> part.fact().rowCount() == ROWS)
+                    .extracting(part -> part.fact().minBlock())
+                    .containsExactly(block);
+        }
     }
 
     @ParameterizedTest

@@ -309,6 +309,20 @@ final class ReplicaMergesIT {
     }
 
     @Test
+    void aCloneCorrectsTheBlockNumberThatAWriterOfThePreviousReleaseHasSent() throws IOException {
+        try (Node a = new Node("a");
+                TableStorage table = TableStorage.open(a.node.store, new UUID(1, 1), TestNode.LAYOUT)) {
+            PartFact part = table.prepare("sent", TestNode.rows(0, 1)).getFirst();
+            table.loggedAt(part.partId(), 7);
+            table.change()
+                    .reset(List.of(new PartRecord(table.tableId(), part.at(3), PartState.LOCAL, "", "b", 0)), 8, "a")
+                    .commit();
+            assertThat(table.partSet()).extracting(each -> each.fact().name()).containsExactly("all_3_3_0");
+            assertThat(table.rowCount()).isOne();
+        }
+    }
+
+    @Test
     void aCommittedPartThatACloneSkipsStandsInForItsMerge() throws IOException {
         try (Node a = new Node("a");
                 TableStorage table = TableStorage.open(a.node.store, new UUID(1, 1), TestNode.LAYOUT)) {
