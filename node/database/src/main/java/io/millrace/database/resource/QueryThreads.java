@@ -62,6 +62,9 @@ public final class QueryThreads {
         @Override
         public void offer(BooleanSupplier turn) {
             threads.execute(() -> PoolSlot.occupy(QueryThreads.this::waiting, () -> serve(turn)));
+            if (!threads.getQueue().isEmpty()) {
+                threads.prestartCoreThread(); // a pool that has grown just before the task was queued has started no thread
+            }
         }
 
         private void serve(BooleanSupplier turn) {
