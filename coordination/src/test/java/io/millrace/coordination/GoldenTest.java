@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.commit.BlockCommit;
 import io.millrace.coordination.commit.Committer;
+import io.millrace.coordination.commit.LogPosition;
 import io.millrace.coordination.commit.TargetCommit;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.DdlProgress;
@@ -31,6 +32,7 @@ import io.millrace.coordination.log.LogEntryCodec;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
+import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.ManualTicker;
@@ -176,7 +178,8 @@ class GoldenTest {
         LogEntry.PartsAdded entry = new LogEntry.PartsAdded("tok-9", "r1", "", 0, Optional.of(new BlockHash(1, 2)),
                 List.of());
         new Committer(znodes, fence, Duration.ofSeconds(1), Failpoints.NONE)
-                .commit(new BlockCommit("tok-9", List.of(), List.of(new TargetCommit(table, entry))));
+                .commit(new BlockCommit("tok-9", List.of(),
+                        List.of(new TargetCommit(new LogPosition(table, "5f2c", TableLog.START), entry))));
         return List.of(Arguments.of("writer-level-8", service.dump().get("/writers/n1")),
                 Arguments.of("ddl-applied", service.dump().get("/ddl/applied/n1")),
                 Arguments.of("ddl-snapshot", service.dump().get("/ddl/snapshot")),

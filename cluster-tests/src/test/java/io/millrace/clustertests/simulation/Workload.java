@@ -190,7 +190,7 @@ final class Workload {
         if (some.isEmpty()) {
             some = List.of(parts.getFirst());
         }
-        TableChange change = new TableChange(target.path(),
+        TableChange change = new TableChange(process.table(target).position(),
                 new LogEntry.PartsDropped(token, process.node(), some, "simulated"), Map.of(), OptionalInt.empty(),
                 List.of());
         for (int i = 0; i < 5 && world.isChaos(); i++) {

@@ -68,7 +68,7 @@ final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
      * @param headOf    the log head of a table that is there
      */
     BlockWrite(BlockCommit commit, List<@Nullable TargetResult> results, SpreadHashes spread, ScopeDetail detail,
-            Function<TablePath, Versioned<LogHead>> headOf, Map<TablePath, Long> lowerBounds, LogSearch search,
+            Function<LogPosition, Versioned<LogHead>> headOf, Map<TablePath, Long> lowerBounds, LogSearch search,
             Function<String, Optional<Znode>> reader, Runnable beforeEachTry, Failpoints failpoints) {
         this.commit = commit;
         this.lowerBounds = lowerBounds;
@@ -96,7 +96,7 @@ final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
                                 ANY_VERSION));
                 continue;
             }
-            Versioned<LogHead> head = heads.computeIfAbsent(table, headOf);
+            Versioned<LogHead> head = heads.computeIfAbsent(table, _ -> headOf.apply(target.after()));
             LogEntry entry = target.entry().with(scopes.get(wanted.size()));
             wanted.add(target);
             entries.add(entry);
@@ -163,10 +163,10 @@ final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
         Map<TablePath, LogSearch.Found> byTable = new HashMap<>();
         boolean isWhole = true;
         TableGoneException gone = null;
-        for (TablePath table : wanted.stream().map(TargetCommit::table).distinct().toList()) {
+        for (TargetCommit target : wanted) {
             try {
-                LogSearch.Found found = search.find(table, lowerBounds.getOrDefault(table, -1L), commit.token());
-                byTable.put(table, found);
+                LogSearch.Found found = byTable.computeIfAbsent(target.table(),
+                        table -> search.find(target.after(), lowerBounds.getOrDefault(table, -1L), commit.token()));
                 isWhole &= found.isWhole();
             } catch (TableGoneException e) {
                 gone = e;
@@ -186,8 +186,8 @@ final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
         boolean isMissing = false;
         for (TargetCommit target : wanted) {
             LogSearch.Found found = byTable.get(target.table());
-            if (found == null) { // the other logs decide for one that is gone
-                indexes.add(new TargetResult.Logged(lowerBounds.getOrDefault(target.table(), -1L) + 1));
+            if (found == null) { // the other logs decide for one that is gone; it gets the next index that its writer would apply
+                indexes.add(new TargetResult.Logged(target.after().index() + 1));
                 continue;
             }
             int at = taken.merge(target.table(), 1, Integer::sum) - 1;

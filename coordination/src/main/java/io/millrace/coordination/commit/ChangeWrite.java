@@ -89,7 +89,7 @@ final class ChangeWrite implements FencedWrite<Long> {
 
     static Optional<Long> find(TableChange change, long lowerBound, LogSearch search) {
         try {
-            LogSearch.Found found = search.find(change.table(), lowerBound, change.entry().token());
+            LogSearch.Found found = search.find(change.after(), lowerBound, change.entry().token());
             if (found.logIndexes().isEmpty() && !found.isWhole()) {
                 throw new UnknownOutcomeException("the log of " + change.table() + " was truncated past where change "
                         + change.entry().token() + " would be: take the state of the table from a live replica");

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Commits blocks: step 3 of the commit. One per process; for any thread, each call blocking its own. What it remembers
- * between calls (log heads, lower bounds of searches, commits whose outcome is unknown) may be lost without harm to
+ * between calls (log heads, commits whose outcome is unknown) may be lost without harm to
  * what is committed, except that a commit without ledger and without hash must not be repeated after a restart: by then
  * the log says whether it was applied.
  */
@@ -68,14 +68,6 @@ public final class Committer {
         this.failpoints = failpoints;
         this.heads = new LogHeads(znodes);
         this.search = new LogSearch(znodes);
-    }
-
-    /**
-     * Records that this log index is in the table's log already. Optional: it shortens the search after a lost reply, and
-     * keeps it within what truncation leaves. The applier of the local replica calls this as it goes.
-     */
-    public void seen(TablePath table, long logIndex) {
-        search.seen(table, logIndex);
     }
 
     /** Nobody will try this commit again; what is remembered of it goes. */
@@ -121,10 +113,13 @@ public final class Committer {
         Deadline deadline = deadline();
         String token = change.entry().token();
         Unresolved asked = unresolved.get(token);
+        if (asked == null && headOf(change).isEmpty()) {
+            return new ChangeOutcome.TableGone();
+        }
         long lowerBound;
         try {
             lowerBound = asked != null ? asked.lowerBounds().getOrDefault(change.table(), TableLog.START)
-                    : search.lowerBound(change.table());
+                    : search.lowerBound(change.after());
         } catch (TableGoneException e) {
             return new ChangeOutcome.TableGone();
         }
@@ -150,7 +145,7 @@ public final class Committer {
     private ChangeOutcome appendOnce(TableChange change, long lowerBound, Deadline deadline) {
         Set<String> missingHashes = new HashSet<>();
         while (true) {
-            Optional<Versioned<LogHead>> head = heads.head(change.table());
+            Optional<Versioned<LogHead>> head = headOf(change);
             if (head.isEmpty()) {
                 return new ChangeOutcome.TableGone();
             }
@@ -174,10 +169,13 @@ public final class Committer {
         }
     }
 
+    private Optional<Versioned<LogHead>> headOf(TableChange change) {
+        return heads.head(change.after()).filter(change.after()::isIn);
+    }
+
     private ChangeOutcome appended(TableChange change, long logIndex) {
         failpoints.reach(CommitFailpoints.AFTER_CHANGE);
         unresolved.remove(change.entry().token());
-        search.seen(change.table(), logIndex);
         return new ChangeOutcome.Appended(logIndex);
     }
 
@@ -222,7 +220,8 @@ public final class Committer {
                     return resolveThenCommit();
                 }
                 for (TargetCommit target : commit.targets()) {
-                    lowerBounds.computeIfAbsent(target.table(), search::lowerBound);
+                    var _ = headOf(target.after());
+                    lowerBounds.computeIfAbsent(target.table(), _ -> search.lowerBound(target.after()));
                 }
                 return commitOnce();
             } catch (TableGoneException e) {
@@ -300,17 +299,21 @@ public final class Committer {
 
         /** It reads no head again: a failure of that would be taken to mean that the commit is not applied. */
         private Optional<List<TargetResult.Logged>> find() {
-            BlockWrite sent = write(table -> Objects.requireNonNullElseGet(usedHeads.get(table), () -> headOf(table)));
+            BlockWrite sent = write(known -> Objects.requireNonNull(usedHeads.get(known.table())));
             return fence.settle(sent::find, deadline);
         }
 
-        private Versioned<LogHead> headOf(TablePath table) {
-            Versioned<LogHead> head = heads.head(table).orElseThrow(() -> new TableGoneException(table));
+        private Versioned<LogHead> headOf(LogPosition known) {
+            TablePath table = known.table();
+            Versioned<LogHead> head = heads.head(known).orElseThrow(() -> new TableGoneException(table));
+            if (!known.isIn(head)) {
+                throw new StaleBlockException("the table at " + table + " was dropped, and another has its path");
+            }
             usedHeads.put(table, head);
             return head;
         }
 
-        private BlockWrite write(Function<TablePath, Versioned<LogHead>> headOf) {
+        private BlockWrite write(Function<LogPosition, Versioned<LogHead>> headOf) {
             return new BlockWrite(commit, results, spread, detail, headOf, lowerBounds, search,
                     znodes::read, beforeEachTry, failpoints);
         }
@@ -398,15 +401,12 @@ public final class Committer {
             List<TargetResult> targets = new ArrayList<>();
             List<TargetResult.AlreadyThere> there = new ArrayList<>();
             int next = 0;
-            for (int i = 0; i < results.size(); i++) {
-                TargetResult result = results.get(i);
+            for (TargetResult result : results) {
                 if (result instanceof TargetResult.AlreadyThere duplicate) {
                     there.add(duplicate);
                     targets.add(duplicate);
                 } else {
-                    TargetResult.Logged logged = indexes.get(next++);
-                    search.seen(commit.targets().get(i).table(), logged.logIndex());
-                    targets.add(logged);
+                    targets.add(indexes.get(next++));
                 }
             }
             boolean isDuplicate = !targets.isEmpty() && there.size() == targets.size();
@@ -418,7 +418,7 @@ public final class Committer {
             Set<TablePath> gone = new HashSet<>();
             for (TargetCommit target : commit.targets()) {
                 heads.forget(target.table());
-                if (heads.head(target.table()).isEmpty()) {
+                if (heads.head(target.after()).isEmpty()) {
                     gone.add(target.table());
                 }
             }

@@ -18,10 +18,11 @@ final class LogHeads {
         this.tables = new Tables(znodes);
     }
 
-    /** The head; empty when the table is gone. */
-    Optional<Versioned<LogHead>> head(TablePath table) {
+    /** The head at the path; empty when no table is there. That of another table than the wanted one has just been read. */
+    Optional<Versioned<LogHead>> head(LogPosition wanted) {
+        TablePath table = wanted.table();
         Versioned<LogHead> cached = known.get(table);
-        if (cached != null) {
+        if (cached != null && wanted.isIn(cached)) {
             return Optional.of(cached);
         }
         Optional<Versioned<LogHead>> read = tables.head(table);

@@ -4,41 +4,30 @@ import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.IndexedEntry;
 import io.millrace.coordination.log.LogReader;
 import io.millrace.coordination.log.LogTruncatedException;
+import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.znode.Znodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * Finds entries by token, and remembers per table a log index below which nothing new can appear. For any thread: the
- * remembered indexes only rise.
- */
+/** Finds entries by token. Stateless; for any thread. */
 final class LogSearch {
     private static final int BATCH = 256;
 
     private final Znodes znodes;
-    private final Map<TablePath, Long> lastSeen = new ConcurrentHashMap<>();
 
     LogSearch(Znodes znodes) {
         this.znodes = znodes;
     }
 
-    /** Everything up to this index is in the log already: an entry written from now on has a greater one. */
-    void seen(TablePath table, long logIndex) {
-        lastSeen.merge(table, logIndex, Math::max);
-    }
-
-    /** An index that any entry written from now on is above. */
-    long lowerBound(TablePath table) {
-        Long known = lastSeen.get(table);
-        if (known == null) {
-            known = new TableLog(znodes, table).lastIndex().orElse(TableLog.START);
-            seen(table, known);
-        }
-        return known;
+    /** An index that any entry written from now on is above. Read the log's head first, so that this is not of an earlier table. */
+    long lowerBound(LogPosition known) {
+        return known.index() != TableLog.START ? known.index()
+                : new TableLog(znodes, known.table()).lastIndex().orElse(TableLog.START);
     }
 
     /**
@@ -53,8 +42,20 @@ final class LogSearch {
         }
     }
 
-    /** The log indexes above {@code fromIndexExclusive} of the entries with the token, in order. */
-    Found find(TablePath table, long fromIndexExclusive, String token) {
+    /**
+     * The log indexes above {@code fromIndexExclusive} of the entries with the token, in order.
+     *
+     * @throws TableGoneException also if another table has the path now
+     */
+    Found find(LogPosition known, long fromIndexExclusive, String token) {
+        Found found = read(known.table(), fromIndexExclusive, token);
+        if (new Tables(znodes).head(known.table()).filter(known::isIn).isEmpty()) {
+            throw new TableGoneException(known.table());
+        }
+        return found;
+    }
+
+    private Found read(TablePath table, long fromIndexExclusive, String token) {
         LogReader log = new TableLog(znodes, table).newReader();
         List<Long> found = new ArrayList<>();
         boolean isWhole = true;

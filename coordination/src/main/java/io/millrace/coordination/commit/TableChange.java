@@ -20,16 +20,16 @@ import java.util.OptionalInt;
  * @param forgottenHashes       block hashes whose rows go with this fact, so that they can be inserted again
  * @param alongside             more operations of the multi. A conflict in one counts as a structure that has moved
  */
-public record TableChange(TablePath table, LogEntry entry, Map<String, Integer> structureVersions,
+public record TableChange(LogPosition after, LogEntry entry, Map<String, Integer> structureVersions,
         OptionalInt expectedSchemaVersion, List<BlockHash> forgottenHashes, List<ZnodeOp> alongside) {
 
-    public TableChange(TablePath table, LogEntry entry, Map<String, Integer> structureVersions,
+    public TableChange(LogPosition after, LogEntry entry, Map<String, Integer> structureVersions,
             OptionalInt expectedSchemaVersion, List<BlockHash> forgottenHashes) {
-        this(table, entry, structureVersions, expectedSchemaVersion, forgottenHashes, List.of());
+        this(after, entry, structureVersions, expectedSchemaVersion, forgottenHashes, List.of());
     }
 
     public TableChange {
-        Objects.requireNonNull(table, "table");
+        Objects.requireNonNull(after, "after");
         structureVersions = Map.copyOf(structureVersions);
         forgottenHashes = List.copyOf(forgottenHashes);
         alongside = List.copyOf(alongside);
@@ -38,5 +38,9 @@ public record TableChange(TablePath table, LogEntry entry, Map<String, Integer> 
             throw new IllegalArgumentException(
                     "parts are added by a block commit, and a schema change expects a schema version: " + entry);
         }
+    }
+
+    public TablePath table() {
+        return after.table();
     }
 }

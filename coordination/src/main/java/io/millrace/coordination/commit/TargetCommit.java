@@ -9,10 +9,14 @@ import java.util.Optional;
 /**
  * What a block does to one table. The entry's token must be the commit's; its block hash, if any, is what deduplicates.
  */
-public record TargetCommit(TablePath table, LogEntry.PartsAdded entry) {
+public record TargetCommit(LogPosition after, LogEntry.PartsAdded entry) {
     public TargetCommit {
-        Objects.requireNonNull(table, "table");
+        Objects.requireNonNull(after, "after");
         Objects.requireNonNull(entry, "entry");
+    }
+
+    public TablePath table() {
+        return after.table();
     }
 
     /** The key in the table's dedup window; empty when the target does not deduplicate. */

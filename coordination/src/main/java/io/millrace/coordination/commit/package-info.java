@@ -48,8 +48,8 @@
  * A retry of the block then inserts the rows of these alone, each partition under a hash of its own.
  *
  * <h2>After a lost reply</h2>
- * The fence is raised, then the logs of the targets are searched for the token above the indexes that were known before
- * sending. The other logs decide for a dropped one. For a commit without targets the ledger's token decides.
+ * The fence is raised, then the logs of the targets are searched for the token above their writers' {@code LogPosition}s.
+ * The other logs decide for a dropped one, also if another table has its path by now. For a commit without targets the ledger's token decides.
  * If this does not succeed in time the caller gets an
  * UnknownOutcomeException, deletes nothing, and calls commit again with the very same block commit. Where the log was truncated
  * past the place, a ledger or block hash with the token says that it was applied, and a ledger that only the multi, or only

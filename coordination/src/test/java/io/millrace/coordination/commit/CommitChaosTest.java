@@ -258,7 +258,8 @@ class CommitChaosTest {
             PartFact part = PartFact.inserted(new PartId(0, token.hashCode()), "all", 1, 1, new ContentChecksum(0, 0),
                     "", 0, ranges);
             LogEntry.PartsAdded entry = new LogEntry.PartsAdded(token, "r", "", 0, Optional.empty(), List.of(part));
-            return List.of(new TargetCommit(T1, entry), new TargetCommit(T2, entry));
+            return List.of(new TargetCommit(new LogPosition(T1, "i1", TableLog.START), entry),
+                    new TargetCommit(new LogPosition(T2, "i2", TableLog.START), entry));
         }
 
         private void commit(@Nullable BlockCommit fresh) {

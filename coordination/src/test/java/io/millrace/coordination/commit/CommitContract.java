@@ -329,6 +329,16 @@ public abstract class CommitContract extends CommitFixture {
     }
 
     @Test
+    void aTargetThatIsDroppedBeforeACommitIsRepeatedGetsANewIndex() {
+        String first = newToken();
+        long before = indexOf(committer.commit(new BlockCommit(first, List.of(), List.of(target(first, T2, -1)))), 0);
+        BlockCommit block = block(Shape.LEDGER_AND_HASHES);
+        committer.commit(block);
+        tables.drop(T2);
+        assertThat(indexOf(committer.commit(block), 1)).isGreaterThan(before);
+    }
+
+    @Test
     void aTableCreatedAnewAtTheSamePathDoesNotGetTheOldOnesBlocks() {
         committer.commit(block(Shape.HASH_ONLY));
         tables.drop(T1);
@@ -359,7 +369,7 @@ public abstract class CommitContract extends CommitFixture {
         BlockCommit insert = block(Shape.HASH_ONLY);
         committer.commit(insert);
         int structure = tables.structureVersion(T1, "all");
-        TableChange drop = new TableChange(T1, new LogEntry.PartsDropped(newToken(), "r1",
+        TableChange drop = new TableChange(endOf(T1), new LogEntry.PartsDropped(newToken(), "r1",
                 List.of(part(insert.token(), 1).partId()), "DROP PARTITION"), Map.of("all", structure),
                 OptionalInt.empty(), List.of(new BlockHash(0, 1), new BlockHash(0, 404)));
         assertThat(committer.append(drop)).isInstanceOf(ChangeOutcome.Appended.class);
@@ -374,7 +384,7 @@ public abstract class CommitContract extends CommitFixture {
         committer.commit(block(Shape.HASH_ONLY));
         int seen = tables.structureVersion(T1, "all");
         committer.append(drop(seen));
-        TableChange merge = new TableChange(T1,
+        TableChange merge = new TableChange(endOf(T1),
                 new LogEntry.PartsReplaced(newToken(), "r1", List.of(new PartId(1, 1)),
                         part("x", 1).at(0)),
                 Map.of("all", seen), OptionalInt.empty(), List.of());
@@ -385,11 +395,12 @@ public abstract class CommitContract extends CommitFixture {
     @Test
     void aSchemaChangeWritesTheSchemaAndTheFactTogether() {
         int version = tables.schema(T1).orElseThrow().version();
-        TableChange change = new TableChange(T1, new LogEntry.SchemaChanged(newToken(), "r1", 1, "a, b"), Map.of(),
+        TableChange change = new TableChange(endOf(T1), new LogEntry.SchemaChanged(newToken(), "r1", 1, "a, b"),
+                Map.of(),
                 OptionalInt.of(version), List.of());
         assertThat(committer.append(change)).isInstanceOf(ChangeOutcome.Appended.class);
         assertThat(tables.schema(T1).orElseThrow().value()).isEqualTo(new TableSchema(1, "a, b"));
-        TableChange late = new TableChange(T1, new LogEntry.SchemaChanged(newToken(), "r2", 1, "a, c"), Map.of(),
+        TableChange late = new TableChange(endOf(T1), new LogEntry.SchemaChanged(newToken(), "r2", 1, "a, c"), Map.of(),
                 OptionalInt.of(version), List.of());
         assertThat(committer.append(late)).isEqualTo(new ChangeOutcome.SchemaMoved());
         tables.drop(T1);

@@ -84,8 +84,15 @@ abstract class CommitFixture {
                 state.advanced(token, state.nextOffset() + messages, 1, new Counters(messages, messages, 0, 0, 0, 0)));
     }
 
-    static TargetCommit target(String token, TablePath table, long hash) {
-        return new TargetCommit(table, new LogEntry.PartsAdded(token, "r1", "", 0,
+    /** Of a writer that has followed the log to its end, or whose table is gone. */
+    LogPosition endOf(TablePath table) {
+        return tables.head(table)
+                .map(head -> new LogPosition(table, head.value().incarnation(), new TableLog(other, table).end()))
+                .orElseGet(() -> new LogPosition(table, "gone", TableLog.START));
+    }
+
+    TargetCommit target(String token, TablePath table, long hash) {
+        return new TargetCommit(endOf(table), new LogEntry.PartsAdded(token, "r1", "", 0,
                 hash < 0 ? Optional.empty() : Optional.of(new BlockHash(0, hash)), List.of(part(token, hash))));
     }
 
@@ -163,7 +170,7 @@ abstract class CommitFixture {
     }
 
     TableChange drop(int structure) {
-        return new TableChange(T1, new LogEntry.PartsDropped(newToken(), "r1", List.of(), "test"),
+        return new TableChange(endOf(T1), new LogEntry.PartsDropped(newToken(), "r1", List.of(), "test"),
                 Map.of("all", structure), OptionalInt.empty(), List.of());
     }
 }

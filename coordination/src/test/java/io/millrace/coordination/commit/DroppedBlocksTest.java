@@ -55,9 +55,10 @@ class DroppedBlocksTest {
 
     private TargetResult commit(long hash, String... partitions) {
         String token = "t" + ++ids;
-        CommitOutcome outcome = committer.commit(new BlockCommit(token, List.of(), List.of(new TargetCommit(TABLE,
-                new LogEntry.PartsAdded(token, "r1", "", 0, Optional.of(new BlockHash(0, hash)),
-                        Stream.of(partitions).map(this::part).toList())))));
+        CommitOutcome outcome = committer.commit(new BlockCommit(token, List.of(),
+                List.of(new TargetCommit(new LogPosition(TABLE, "i", TableLog.START),
+                        new LogEntry.PartsAdded(token, "r1", "", 0, Optional.of(new BlockHash(0, hash)),
+                                Stream.of(partitions).map(this::part).toList())))));
         return outcome instanceof CommitOutcome.Committed c ? c.targets().getFirst()
                 : ((CommitOutcome.Duplicate) outcome).targets().getFirst();
     }
@@ -127,7 +128,7 @@ class DroppedBlocksTest {
     void oneOfSeveralPartsOfAnOverwriteTakesNoHashes() {
         PartFact first = part("a").at(insert(1, "a"));
         PartFact last = part("a").at(insert(2, "b"));
-        var _ = committer.append(new TableChange(TABLE,
+        var _ = committer.append(new TableChange(new LogPosition(TABLE, "i", TableLog.START),
                 new LogEntry.PartsReplaced("overwrite", "r1", List.of(new PartId(1, 1)), List.of(first, last), true),
                 Map.of(), OptionalInt.empty(), List.of()));
         blocks.forgetPart(first);

@@ -76,8 +76,9 @@ class GatheredHashesTest {
                 hashes.add((int) insert, TABLE, view, new BlockHash(0, insert + 100L * targets.size()),
                         List.of(insert % 2 == 0 ? "even" : "odd"));
             }
-            targets.add(new TargetCommit(TABLE, new LogEntry.PartsAdded(token, "r1", view, 0, Optional.empty(),
-                    List.of(part("even"), part("odd")))));
+            targets.add(new TargetCommit(new LogPosition(TABLE, "i", TableLog.START),
+                    new LogEntry.PartsAdded(token, "r1", view, 0, Optional.empty(),
+                            List.of(part("even"), part("odd")))));
         }
         CommitOutcome outcome = node.commit(new BlockCommit(token, List.of(), targets, hashes::nextTry));
         return ((CommitOutcome.Committed) outcome).targets()

@@ -81,9 +81,11 @@ final class TruncatedCommitTest {
                 ledger == null ? List.of()
                         : List.of(new LedgerAdvance(LEDGER, ledger,
                                 ledger.value().advanced(token, 10, 1, new Counters(10, 10, 0, 0, 0, 0)))),
-                List.of(new TargetCommit(TABLE, new LogEntry.PartsAdded(token, "r1", "", 0, hash,
-                        List.of(PartFact.inserted(new PartId(tokens, 1), "all", 1, 1, new ContentChecksum(1, 1), "f", 0,
-                                List.of()))))));
+                List.of(new TargetCommit(new LogPosition(TABLE, "i1", TableLog.START),
+                        new LogEntry.PartsAdded(token, "r1", "", 0, hash,
+                                List.of(PartFact.inserted(new PartId(tokens, 1), "all", 1, 1, new ContentChecksum(1, 1),
+                                        "f", 0,
+                                        List.of()))))));
     }
 
     private void send(BlockCommit block, MultiFault fault) {

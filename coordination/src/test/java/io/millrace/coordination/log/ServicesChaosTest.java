@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.coordination.commit.BlockCommit;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.Committer;
+import io.millrace.coordination.commit.LogPosition;
 import io.millrace.coordination.commit.TargetCommit;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.IndexedStatement;
@@ -255,7 +256,8 @@ class ServicesChaosTest {
                     0, List.of());
             LogEntry.PartsAdded entry = new LogEntry.PartsAdded(token, "r", "", 0, Optional.empty(), List.of(part));
             CommitOutcome outcome = committer.commit(
-                    new BlockCommit(token, List.of(), List.of(new TargetCommit(LOGGED, entry))));
+                    new BlockCommit(token, List.of(),
+                            List.of(new TargetCommit(new LogPosition(LOGGED, "i", TableLog.START), entry))));
             assertThat(outcome).isInstanceOf(CommitOutcome.Committed.class);
         }
 

@@ -7,6 +7,7 @@ import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.CommitOutcome.Committed;
 import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.commit.LedgerAdvance;
+import io.millrace.coordination.commit.LogPosition;
 import io.millrace.coordination.commit.TargetCommit;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.RetriableException;
@@ -137,7 +138,7 @@ class EnsembleIT {
                 PartFact part = PartFact.inserted(new PartId(partition, next.nextOffset()), "all", 3, 1,
                         new ContentChecksum(0, 0), "", 0, List.of(range));
                 BlockCommit block = new BlockCommit(token, List.of(new LedgerAdvance(key, ledger, next)),
-                        List.of(new TargetCommit(TABLE,
+                        List.of(new TargetCommit(new LogPosition(TABLE, "i", TableLog.START),
                                 new LogEntry.PartsAdded(token, "r", "", 0, Optional.empty(), List.of(part)))));
                 Committed outcome = (Committed) commitUntilKnown(committer, block);
                 ledger = new Versioned<>(next, outcome.ledgerVersions().get(key));

@@ -5,6 +5,7 @@ import io.millrace.coordination.commit.BlockWindow;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.commit.LedgerAdvance;
+import io.millrace.coordination.commit.LogPosition;
 import io.millrace.coordination.commit.TargetCommit;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ephemeral.Ephemerals;
@@ -194,7 +195,7 @@ final class SimulatedNode {
     private TargetCommit prepare(String token, long rowCount, List<SourceRange> ranges) {
         PartFact part = PartFact.inserted(new PartId(name.hashCode(), tokens++), "all", rowCount, 4 << 20,
                 new ContentChecksum(1, tokens), "0123456789abcdef0123456789abcdef", 1, ranges);
-        return new TargetCommit(table,
+        return new TargetCommit(new LogPosition(table, "growth", appliedIndex),
                 new LogEntry.PartsAdded(token, name, "view", 1, Optional.empty(), List.of(part)));
     }
 
@@ -237,9 +238,6 @@ final class SimulatedNode {
             if (!each.entry().replica().equals(name)) {
                 fetch(each.entry().replica());
             }
-        }
-        if (!entries.isEmpty()) {
-            committer.seen(table, appliedIndex);
         }
         publish(done == 0);
         return done > 0;

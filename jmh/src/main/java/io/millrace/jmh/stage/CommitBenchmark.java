@@ -4,7 +4,9 @@ import io.millrace.coordination.commit.BlockCommit;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.commit.LedgerAdvance;
+import io.millrace.coordination.commit.LogPosition;
 import io.millrace.coordination.commit.TargetCommit;
+import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.ledger.Counters;
@@ -60,6 +62,7 @@ public class CommitBenchmark extends Throughput {
     private final Map<LedgerKey, Versioned<LedgerState>> ledgers = new LinkedHashMap<>();
     private Committer committer;
     private long blockNumber;
+    private long lastIndex = TableLog.START;
 
     @Setup
     public void open() throws IOException, InterruptedException {
@@ -126,10 +129,12 @@ public class CommitBenchmark extends Throughput {
                 new ContentChecksum(1, blockNumber), "0123456789abcdef0123456789abcdef", 1, ranges);
         LogEntry.PartsAdded entry = new LogEntry.PartsAdded(token, NODE, "", 0, hash, List.of(part));
         CommitOutcome outcome = committer.commit(
-                new BlockCommit(token, advances, List.of(new TargetCommit(TABLE, entry))));
+                new BlockCommit(token, advances,
+                        List.of(new TargetCommit(new LogPosition(TABLE, "jmh", lastIndex), entry))));
         if (!(outcome instanceof CommitOutcome.Committed committed)) {
             throw new IllegalStateException("nobody else is there, and yet " + outcome);
         }
+        lastIndex = ((TargetResult.Logged) committed.targets().getFirst()).logIndex();
         return committed;
     }
 }

@@ -295,7 +295,7 @@ final class MergePublisher {
         mayBeLogged = true;
         try {
             outcome = committer
-                    .append(new TableChange(replica.path(), entry, versions, OptionalInt.empty(), List.of(),
+                    .append(new TableChange(replica.position(), entry, versions, OptionalInt.empty(), List.of(),
                             alongside));
         } finally {
             committer.forget(entry.token());

@@ -139,9 +139,9 @@ public final class PreparedParts implements AutoCloseable {
     }
 
     /** Names the log entries for another node to commit. From now on only that node's answer, or a raised fence, removes the parts. */
-    public void handOver(BiConsumer<TableReplica, TargetCommit> taker) {
+    public List<TargetCommit> handOver() {
         fate = Fate.UNKNOWN;
-        wanted().forEach(each -> taker.accept(each.target().table(), targetCommit(each)));
+        return wanted().stream().map(this::targetCommit).toList();
     }
 
     /** Step 4 after {@link #handOver}. Throws as {@link #commit}, and may be called again. */
@@ -423,7 +423,7 @@ public final class PreparedParts implements AutoCloseable {
 
     private TargetCommit targetCommit(OfTarget t) {
         InsertTarget target = t.target();
-        return new TargetCommit(target.table().path(),
+        return new TargetCommit(target.table().position(),
                 new LogEntry.PartsAdded(token, target.table().replica(), target.viewPath(),
                         target.viewVersion(), target.hash(), t.parts()));
     }

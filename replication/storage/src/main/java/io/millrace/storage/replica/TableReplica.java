@@ -1,5 +1,6 @@
 package io.millrace.storage.replica;
 
+import io.millrace.coordination.commit.LogPosition;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
@@ -108,6 +109,11 @@ public final class TableReplica {
 
     public TablePath path() {
         return spec.path();
+    }
+
+    /** What a write to the table's log names. */
+    public LogPosition position() {
+        return new LogPosition(spec.path(), spec.tableId().toString(), state.progress().appliedIndex());
     }
 
     /** This node's name in the table. */
@@ -469,7 +475,6 @@ public final class TableReplica {
         entries.forEach(publisher::applied);
         application.lost().forEach(losses::applied);
         context.failpoints().reach(ReplicaFailpoints.AFTER_APPLY);
-        context.committer().seen(spec.path(), state.progress().appliedIndex());
         application.removed().forEach(part -> fetches.remove(this, part));
         application.added().forEach(added -> queueUnlessHere(added.fact(), added.origin(), added.loggedAtMs()));
     }
@@ -477,7 +482,6 @@ public final class TableReplica {
     private int cloneState() {
         return switch (clone.attempt(this)) {
             case StateClone.Outcome.Taken taken -> {
-                context.committer().seen(spec.path(), taken.appliedIndex());
                 stops.forEach(LogStop::skipped);
                 standing.setAwaitsPeer(false);
                 become(ReplicaPhase.FOLLOWING, "took the state of a peer at " + taken.appliedIndex() + " with "

@@ -1,6 +1,7 @@
 package io.millrace.storage.shardcommit;
 
 import io.millrace.coordination.commit.StaleBlockException;
+import io.millrace.coordination.commit.TargetCommit;
 import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.FenceToken;
@@ -41,7 +42,7 @@ final class Participant {
     private final String shard;
     private final Deque<NodeInfo> untried;
     private final List<String> refusals = new ArrayList<>();
-    private final List<ShardCommitMessage.Held> held = new ArrayList<>();
+    private final List<TargetCommit> held = new ArrayList<>();
     private @Nullable PeerCall call;
     /** Whether the present call is broken; set by a network thread. */
     private AtomicBoolean isBroken = new AtomicBoolean();
@@ -70,7 +71,7 @@ final class Participant {
         return shard;
     }
 
-    List<ShardCommitMessage.Held> held() {
+    List<TargetCommit> held() {
         return held;
     }
 
@@ -124,9 +125,6 @@ final class Participant {
                 ShardCommitMessage.Prepared prepared = (ShardCommitMessage.Prepared) receive(Allowance::checkCurrent);
                 fenceToken = prepared.fenceToken();
                 held.addAll(prepared.targets());
-                // The search after a lost reply begins there.
-                prepared.targets()
-                        .forEach(each -> context.committer().seen(each.target().table(), each.appliedIndex()));
                 pending = null;
             } catch (PeerLostException | RetriableException e) {
                 giveUpReplica(e);

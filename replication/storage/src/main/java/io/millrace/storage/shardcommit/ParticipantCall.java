@@ -1,6 +1,7 @@
 package io.millrace.storage.shardcommit;
 
 import io.millrace.coordination.commit.CommitOutcome;
+import io.millrace.coordination.commit.TargetCommit;
 import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
@@ -129,7 +130,6 @@ public final class ParticipantCall {
         taken.check().run();
         context.failpoints().reach(ShardCommitFailpoints.BEFORE_PREPARE);
         PreparedParts parts = inserter.prepare(token, taken.targets());
-        List<ShardCommitMessage.Held> held = new ArrayList<>();
         try {
             parts.forgetRows();
             Retry.every(PAUSE)
@@ -141,8 +141,7 @@ public final class ParticipantCall {
             parts.close();
             throw e;
         }
-        parts.handOver((table, target) -> held
-                .add(new ShardCommitMessage.Held(target, table.tableId(), table.view().appliedIndex())));
+        List<TargetCommit> held = parts.handOver();
         List<TableQuorum> tables = taken.quorums();
         batches.add(new Batch(parts, new QuorumInsert(parts, () -> tables, () -> quorum), taken.check(), held.size()));
         context.failpoints().reach(ShardCommitFailpoints.AFTER_PREPARE);

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -43,9 +44,6 @@ public final class Participants implements HeldParts {
     private final SortedMap<String, Participant> holders = new TreeMap<>();
     /** Null until the quorum is begun, and then the participants that have not confirmed it. */
     private @Nullable Deque<Participant> withoutCopies;
-    /** The checks of tables that ZooKeeper seems to have in another incarnation than their participants. */
-    private final Map<String, Participant> lives = new HashMap<>();
-    private @Nullable StaleBlockException stale;
 
     /** @param token of the commit */
     public Participants(ReplicaContext context, PeerCalls calls, String token) {
@@ -83,39 +81,17 @@ public final class Participants implements HeldParts {
         return holders.values()
                 .stream()
                 .flatMap(each -> each.held().stream())
-                .map(ShardCommitMessage.Held::target)
                 .toList();
     }
 
     @Override
     public List<ZnodeOp> ops(Map<TablePath, Versioned<LogHead>> heads) {
-        if (stale != null) {
-            throw stale;
-        }
-        List<ZnodeOp> ops = new ArrayList<>();
-        for (Participant holder : holders.values()) {
-            ops.add(holder.check());
-            for (ShardCommitMessage.Held held : holder.held()) {
-                Versioned<LogHead> head = heads.get(held.target().table());
-                String life = held.tableId().toString();
-                if (head != null && !head.value().incarnation().equals(life)) {
-                    // Either the head is outdated, and its own check fails first, or another table has taken the path.
-                    ZnodeOp check = new LogHead(life, head.value().generation(), false).sameLife(held.target().table());
-                    lives.put(check.path(), holder);
-                    ops.add(check);
-                }
-            }
-        }
-        return ops;
+        return holders.values().stream().map(Participant::check).toList();
     }
 
     @Override
     public void failed(String path) {
         holders.values().forEach(holder -> holder.failed(path));
-        Participant outlived = lives.get(path);
-        if (outlived != null) {
-            stale = outlived.lost("its table was dropped");
-        }
     }
 
     /**
@@ -127,12 +103,13 @@ public final class Participants implements HeldParts {
         for (Participant holder : holders.values()) {
             holder.doubt();
             ops.add(holder.check());
-            Map<TablePath, List<ShardCommitMessage.Held>> byLog = holder.held()
+            Map<TablePath, List<TargetCommit>> byLog = holder.held()
                     .stream()
-                    .collect(Collectors.groupingBy(each -> each.target().table(), TreeMap::new, Collectors.toList()));
-            byLog.forEach((log, held) -> ops.addAll(new JointCommit.Entries(log, held.getFirst().tableId(),
-                    Map.of(), held.stream().<LogEntry> map(each -> each.target().entry()).toList())
-                    .plan(context.znodes(), true)));
+                    .collect(Collectors.groupingBy(TargetCommit::table, TreeMap::new, Collectors.toList()));
+            byLog.forEach((log, held) -> ops
+                    .addAll(new JointCommit.Entries(log, UUID.fromString(held.getFirst().after().incarnation()),
+                            Map.of(), held.stream().<LogEntry> map(TargetCommit::entry).toList())
+                            .plan(context.znodes(), true)));
         }
         return ops;
     }

@@ -2,6 +2,7 @@ package io.millrace.storage.shardcommit;
 
 import io.millrace.coordination.codec.Stored;
 import io.millrace.coordination.codec.StoredAs;
+import io.millrace.coordination.commit.LogPosition;
 import io.millrace.coordination.commit.TargetCommit;
 import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.failure.CorruptionException;
@@ -32,14 +33,7 @@ sealed interface ShardCommitMessage {
 
     /** Step 2. */
     @Stored(tag = 'p')
-    record Prepared(FenceToken fenceToken, List<Held> targets) implements ShardCommitMessage {}
-
-    /**
-     * The parts for one log.
-     *
-     * @param appliedIndex their entry will be above it
-     */
-    record Held(TargetCommit target, UUID tableId, long appliedIndex) {}
+    record Prepared(FenceToken fenceToken, List<TargetCommit> targets) implements ShardCommitMessage {}
 
     /** Asks for a new fence token. The answer is a {@link Prepared} without targets. */
     @Stored(tag = 'R')
@@ -79,16 +73,17 @@ sealed interface ShardCommitMessage {
         }
     }
 
-    record SentTarget(TablePath table, String entry) {
+    record SentTarget(TablePath table, String entry, UUID tableId, long appliedIndex) {
         static SentTarget of(TargetCommit target) {
-            return new SentTarget(target.table(), LogEntryCodec.encode(target.entry()));
+            return new SentTarget(target.table(), LogEntryCodec.encode(target.entry()),
+                    UUID.fromString(target.after().incarnation()), target.after().index());
         }
 
         TargetCommit target() {
             if (!(LogEntryCodec.decode(entry, table.log()) instanceof LogEntry.PartsAdded added)) {
                 throw new CorruptionException("a holder's entry for " + table + " adds no parts");
             }
-            return new TargetCommit(table, added);
+            return new TargetCommit(new LogPosition(table, tableId.toString(), appliedIndex), added);
         }
     }
 

@@ -151,7 +151,7 @@ final class CutCluster extends MemoryCluster<CutCluster.Node> {
                             .prepare(token, new InsertRows(block.block(), RowPartitions.single("all"),
                                     SortKey.of(block.block(), MessageRecipe.LAYOUT.sortingKey()),
                                     List.of(new SourceRange("id", "topic", partition, first, first + count))));
-                    targets.add(new TargetCommit(holder.path(),
+                    targets.add(new TargetCommit(holder.position(),
                             new LogEntry.PartsAdded(token, holder.replica(), "", 0, Optional.empty(), parts)));
                 }
             }

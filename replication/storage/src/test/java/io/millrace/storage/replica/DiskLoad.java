@@ -164,12 +164,12 @@ final class DiskLoad {
                             .toList());
             prepared.add(parts);
             fenceTokens.add(holder.context.fence().fenceToken().check());
-            parts.handOver((table, target) -> {
+            parts.handOver().forEach(target -> {
                 targets.add(target);
                 content.put(target.entry().parts().getFirst().partId(), share);
                 if (ending.isApplied()) {
-                    int number = holder.tables.indexOf(table);
-                    logged.add(new Logged(table.path(), share.stream().map(value -> new Row(number, value)).toList(),
+                    int number = holder.tables.stream().map(TableReplica::path).toList().indexOf(target.table());
+                    logged.add(new Logged(target.table(), share.stream().map(value -> new Row(number, value)).toList(),
                             ending.isTold()));
                 }
             });
@@ -206,7 +206,7 @@ final class DiskLoad {
 
     private void append(DiskCluster.Node node, TableReplica table, LogEntry entry, Ending ending) {
         send(node, ending, () -> node.context.committer()
-                .append(new TableChange(table.path(), entry, Map.of(), OptionalInt.empty(), List.of())));
+                .append(new TableChange(table.position(), entry, Map.of(), OptionalInt.empty(), List.of())));
     }
 
     /** A mutation that deletes the rows with one remainder of five. */

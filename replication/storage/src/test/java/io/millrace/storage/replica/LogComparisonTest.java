@@ -77,7 +77,7 @@ final class LogComparisonTest {
                 first.minBlock(), second.maxBlock(), 0, List.of());
         LogEntry entry = new LogEntry.PartsReplaced("merge-" + id, rig.name, List.of(first.partId(), second.partId()),
                 result);
-        var _ = rig.context.committer().append(new TableChange(PATH, entry, Map.of(), OptionalInt.empty(), List.of()));
+        rig.log(rig.table, entry);
     }
 
     private static List<PartFact> partSet(ReplicaRig rig) {

@@ -61,8 +61,7 @@ final class OverwriteTest {
     }
 
     private void log(LogEntry entry) {
-        var _ = writer.context.committer()
-                .append(new TableChange(ReplicaRig.PATH, entry, Map.of(), OptionalInt.empty(), List.of()));
+        writer.log(writer.table, entry);
         reader.follow();
     }
 

@@ -139,7 +139,7 @@ final class RebuildPlansTest {
         PartFact source = table.storage().partSet().getFirst().fact();
         PartFact cold = coldCopy(table, source);
         var _ = node("a1").context.committer()
-                .append(new TableChange(table.path(),
+                .append(new TableChange(table.position(),
                         new LogEntry.PartsReplaced(PartRecord.RELOCATION_TOKEN_PREFIX + 1, "a1",
                                 List.of(source.partId()),
                                 cold),
@@ -191,7 +191,7 @@ final class RebuildPlansTest {
         PartFact old = table.storage().partSet().getFirst().fact();
         cluster.kill("a2");
         var _ = node("a1").context.committer()
-                .append(new TableChange(table.path(), new LogEntry.PartsReplaced(cluster.token(), "a1",
+                .append(new TableChange(table.position(), new LogEntry.PartsReplaced(cluster.token(), "a1",
                         List.of(old.partId()), List.of(coldCopy(table, old).advancedTo(old.maxBlock() + 100)), true),
                         Map.of(), OptionalInt.empty(), List.of()));
         cluster.killAll();

@@ -189,7 +189,11 @@ final class ReplicaRig {
 
     /** Another table of the same columns. */
     TableReplica open(UUID tableId) {
-        return replicas.open(new ReplicaSpec(tableId, TablePath.of(tableId, "01"), name, LAYOUT, "a UInt64"));
+        return open(tableId, TablePath.of(tableId, "01"));
+    }
+
+    TableReplica open(UUID tableId, TablePath path) {
+        return replicas.open(new ReplicaSpec(tableId, path, name, LAYOUT, "a UInt64"));
     }
 
     PreparedParts prepare(List<TableReplica> tables, BlockHash hash) {
@@ -296,9 +300,12 @@ final class ReplicaRig {
 
     /** Logs that parts are dropped. */
     void drop(List<PartId> gone) {
+        log(table, new LogEntry.PartsDropped("drop-" + name + ++tokens, name, gone, "test"));
+    }
+
+    void log(TableReplica replica, LogEntry entry) {
         var _ = context.committer()
-                .append(new TableChange(PATH, new LogEntry.PartsDropped("drop-" + name + ++tokens, name, gone, "test"),
-                        Map.of(), OptionalInt.empty(), List.of()));
+                .append(new TableChange(replica.position(), entry, Map.of(), OptionalInt.empty(), List.of()));
     }
 
     /** How often this node did what is of no table. */

@@ -194,7 +194,7 @@ final class SweepRoundsIT {
             PartId part = a.insertCold(0, 10);
             ColdCluster.await(mayGoOn::hasQueuedThreads);
             var _ = a.context.committer()
-                    .append(new TableChange(TestNode.PATH,
+                    .append(new TableChange(a.replica.position(),
                             new LogEntry.PartsDropped("drop", "a", List.of(part), "DROP PART"),
                             Map.of(), OptionalInt.empty(), List.of()));
             ColdCluster.await(() -> Stream.of(a, b).allMatch(node -> node.store.coldParts().needed().isEmpty()));

@@ -3,6 +3,7 @@ package io.millrace.storage.shardcommit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.coordination.commit.LogPosition;
 import io.millrace.coordination.commit.TargetCommit;
 import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.failure.CorruptionException;
@@ -31,13 +32,13 @@ final class ShardCommitCodecTest {
         UUID table = new UUID(1, 2);
         PartFact part = PartFact.inserted(new PartId(3, 4), "all", 5, 6, new ContentChecksum(7, 8), "sum", 9,
                 List.of());
-        TargetCommit target = new TargetCommit(TablePath.of(table, "02"),
+        TargetCommit target = new TargetCommit(new LogPosition(TablePath.of(table, "02"), table.toString(), 41),
                 new LogEntry.PartsAdded("token", "r1", "view", 1, Optional.empty(), List.of(part)));
         Quorum quorum = new Quorum(2, true);
         ByteWriter all = new ByteWriter(0);
         for (ShardCommitMessage message : List.of(new ShardCommitMessage.Prepare("token"),
                 new ShardCommitMessage.Prepared(new FenceToken("n2", 3),
-                        List.of(new ShardCommitMessage.Held(target, table, 41))),
+                        List.of(target)),
                 new ShardCommitMessage.Renew(),
                 new ShardCommitMessage.BeginQuorum(quorum, new TreeMap<>(Map.of("/kafka/g/t/0", 4L))),
                 new ShardCommitMessage.Apply(

@@ -241,7 +241,7 @@ final class RetentionTest {
         PartFact cold = PartFact.inserted(new PartId(9, 9), "200101", 1, 1, new ContentChecksum(0, 0), "", 0, List.of())
                 .placed(Optional.of(ColdPlace.of("away", "cluster", table().uuid())));
         var _ = context.committer()
-                .commit(new BlockCommit("cold", List.of(), List.of(new TargetCommit(replica.path(),
+                .commit(new BlockCommit("cold", List.of(), List.of(new TargetCommit(replica.position(),
                         new LogEntry.PartsAdded("cold", "n2", "", 0, Optional.empty(), List.of(cold))))));
         tableMerges().sync(TIMEOUT);
 
