@@ -3,6 +3,7 @@ package io.millrace.storage.replica;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.log.MutationList;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.log.TableLog;
 import io.millrace.storage.journal.TailPiece;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
@@ -49,7 +50,8 @@ record StateClone(AppliedState state, FetchQueue fetches, Failpoints failpoints)
                     + ", it says " + peer.stateHash());
         }
         PartSetChange change = state.change().setMutations(peer.mutations());
-        if (hasMissedMutation(table, peer.mutations())) {
+        boolean hasMissedMutation = hasMissedMutation(table, peer.mutations());
+        if (hasMissedMutation) {
             // Stand-ins could show deleted rows, and a repair would bring them back.
             state.partSet()
                     .stream()
@@ -59,7 +61,8 @@ record StateClone(AppliedState state, FetchQueue fetches, Failpoints failpoints)
         if (table.changes().context().znodes().exists(table.path().structure(PendingSwap.STRUCTURE))) {
             change.swapUpTo(peer.appliedIndex()); // the entries that are skipped may have a swap
         }
-        change.reset(List.copyOf(wanted.values()), peer.appliedIndex(), table.replica());
+        change.reset(List.copyOf(wanted.values()), hasMissedMutation ? TableLog.START : peer.appliedIndex(),
+                table.replica());
         List<PartId> gone = state.partSet()
                 .stream()
                 .map(PartRecord::partId)

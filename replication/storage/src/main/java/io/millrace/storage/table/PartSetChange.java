@@ -97,7 +97,7 @@ public final class PartSetChange {
         return this;
     }
 
-    /** Takes the part set of a later log index. {@code replica} is this node's. */
+    /** Takes a later part set. Prepared parts that were logged up to {@code logIndex} may become stand-ins. {@code replica} is this node's. */
     public PartSetChange reset(List<PartRecord> partSet, long logIndex, String replica) {
         ops.add(new Reset(List.copyOf(partSet), logIndex, replica));
         return this;

@@ -10,6 +10,10 @@ import io.millrace.coordination.commit.TruncatedOutcomeException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.BlockHash;
+import io.millrace.coordination.log.LogEntry;
+import io.millrace.coordination.log.MutationCommand;
+import io.millrace.coordination.log.MutationEvent;
+import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.memory.MemoryZooKeeper;
@@ -27,6 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What becomes of prepared parts, however their commit ended and whoever knows of it. */
@@ -157,6 +162,35 @@ final class UndecidedPartsTest {
         assertThat(a.table.storage().partSet()).extracting(part -> part.fact().name() + ":" + part.fact().rowCount())
                 .containsExactly("all_0_0_0:10", "all_1_1_0:20", "all_2_2_0:30");
         assertThat(a.table.storage().rowCount()).as("its own part is local").isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 10", "102, 0"})
+    void aCommittedPartStandsInAfterACloneUnlessTheOthersHaveForgottenAMutation(int mutationCount, int shownRows) {
+        ReplicaRig a = following(zooKeeper, "a");
+        ReplicaRig b = following(zooKeeper, "b");
+        b.drop(List.of()); // so a cannot apply its own entry without reading the log
+        a.insert(10);
+        b.follow();
+        PartFact source = b.table.storage().partSet().getFirst().fact();
+        for (int i = 0; i < mutationCount; i++) {
+            b.log(b.table, new LogEntry.MutationChanged("submit-" + i, "b",
+                    new MutationEvent.Submitted(new MutationCommand(List.of("DELETE"), List.of(), 0, false, ""))));
+            b.log(b.table, new LogEntry.MutationChanged("purge-" + i, "b",
+                    new MutationEvent.Purged(List.of(b.table.log().end()), List.of("b"))));
+        }
+        PartFact result = new PartFact(new PartId(9, 9), source.tablePartition(), 1, 1, source.contentChecksum(),
+                source.fileChecksum(), 1, source.minBlock(), source.maxBlock(), 0, List.of(), b.table.log().end());
+        b.log(b.table, new LogEntry.PartsReplaced("mutate", "b", List.of(source.partId()), result));
+        b.follow();
+        assertThat(b.table.log().truncateBelow(b.table.view().appliedIndex())).isPositive();
+
+        a.fetchFrom(b);
+        a.follow();
+
+        assertThat(a.onlyPart()).isEqualTo(result.partId());
+        assertThat(a.table.storage().rowCount()).isEqualTo(shownRows);
+        assertThat(a.table.storage().prepared()).isEmpty();
     }
 
     @Test
