@@ -36,6 +36,7 @@ public final class BlockWindow {
     private final Znodes znodes;
     private final Tables tables;
     private final TablePath table;
+    private final String incarnation;
     private final int maxHashes;
     private final Map<String, Age> ages = new HashMap<>();
 
@@ -47,13 +48,14 @@ public final class BlockWindow {
     }
 
     /** @param maxHashes how many of the newest are kept */
-    public BlockWindow(Znodes znodes, TablePath table, int maxHashes) {
+    public BlockWindow(Znodes znodes, TablePath table, String incarnation, int maxHashes) {
         if (maxHashes < 0) {
             throw new IllegalArgumentException("maxHashes=" + maxHashes);
         }
         this.znodes = znodes;
         this.tables = new Tables(znodes);
         this.table = table;
+        this.incarnation = incarnation;
         this.maxHashes = maxHashes;
     }
 
@@ -70,7 +72,7 @@ public final class BlockWindow {
     /** @param nowMs by this node's clock; a hash is too old only if ZooKeeper's clock agrees */
     public int prune(WindowLimits limits, long nowMs) {
         int keptCount = limits.maxHashes().orElse(maxHashes);
-        Optional<LogHead> head = tables.head(table).map(Versioned::value);
+        Optional<LogHead> head = tables.head(table, incarnation).map(Versioned::value);
         if (head.isEmpty()) {
             return 0;
         }

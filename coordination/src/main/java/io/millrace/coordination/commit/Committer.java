@@ -113,9 +113,6 @@ public final class Committer {
         Deadline deadline = deadline();
         String token = change.entry().token();
         Unresolved asked = unresolved.get(token);
-        if (asked == null && headOf(change).isEmpty()) {
-            return new ChangeOutcome.TableGone();
-        }
         long lowerBound;
         try {
             lowerBound = asked != null ? asked.lowerBounds().getOrDefault(change.table(), TableLog.START)
@@ -145,7 +142,7 @@ public final class Committer {
     private ChangeOutcome appendOnce(TableChange change, long lowerBound, Deadline deadline) {
         Set<String> missingHashes = new HashSet<>();
         while (true) {
-            Optional<Versioned<LogHead>> head = headOf(change);
+            Optional<Versioned<LogHead>> head = heads.head(change.after()).filter(change.after()::isIn);
             if (head.isEmpty()) {
                 return new ChangeOutcome.TableGone();
             }
@@ -167,10 +164,6 @@ public final class Committer {
                 requireTime(deadline, e);
             }
         }
-    }
-
-    private Optional<Versioned<LogHead>> headOf(TableChange change) {
-        return heads.head(change.after()).filter(change.after()::isIn);
     }
 
     private ChangeOutcome appended(TableChange change, long logIndex) {
@@ -220,7 +213,7 @@ public final class Committer {
                     return resolveThenCommit();
                 }
                 for (TargetCommit target : commit.targets()) {
-                    var _ = headOf(target.after());
+                    var _ = headOf(target.after()); // refuses another table, and keeps the head for a search
                     lowerBounds.computeIfAbsent(target.table(), _ -> search.lowerBound(target.after()));
                 }
                 return commitOnce();

@@ -8,8 +8,10 @@ import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.LogReader;
 import io.millrace.coordination.log.LogTruncatedException;
 import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
@@ -32,6 +34,7 @@ public final class DroppedBlocks {
     private final Znodes znodes;
     private final WriterFence fence;
     private final TablePath table;
+    private final String incarnation;
 
     private record Hash(String path, BlockRecord block, int version, long insertedTxn) {
         /** Where the block's rows were dropped; empty if its log entry is not among these. */
@@ -51,10 +54,11 @@ public final class DroppedBlocks {
         }
     }
 
-    public DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table) {
+    public DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, String incarnation) {
         this.znodes = znodes;
         this.fence = fence;
         this.table = table;
+        this.incarnation = incarnation;
     }
 
     /**
@@ -168,8 +172,12 @@ public final class DroppedBlocks {
     }
 
     private void write(List<ZnodeOp> ops) {
+        ZnodeOp sameLife = new Tables(znodes).head(table, incarnation)
+                .orElseThrow(() -> new TableGoneException(table))
+                .value()
+                .sameLife(table);
         try {
-            batches(ops).forEach(fence::writeOnce);
+            batches(ops).forEach(some -> fence.writeOnce(Stream.concat(Stream.of(sameLife), some.stream()).toList()));
         } catch (ZnodeConflictException | UnknownOutcomeException e) {
             throw new RetriableException("the dedup window of " + table + " could not be updated", e);
         }

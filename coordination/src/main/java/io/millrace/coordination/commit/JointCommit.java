@@ -58,8 +58,7 @@ public record JointCommit(Znodes znodes, WriterFence fence, TablePath home, Stri
 
         /** @param isInsert added rows have gone through the views of the table */
         public List<ZnodeOp> plan(Znodes znodes, boolean isInsert) {
-            Versioned<LogHead> head = new Tables(znodes).head(table)
-                    .filter(found -> found.value().incarnation().equals(tableId.toString()))
+            Versioned<LogHead> head = new Tables(znodes).head(table, tableId.toString())
                     .orElseThrow(() -> new TableGoneException(table));
             JobMarks jobs = head.value().jobs();
             // Rows that leave could come back, here or in another shard, and be read a second time.

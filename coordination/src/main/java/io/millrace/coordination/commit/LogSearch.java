@@ -24,10 +24,10 @@ final class LogSearch {
         this.znodes = znodes;
     }
 
-    /** An index that any entry written from now on is above. Read the log's head first, so that this is not of an earlier table. */
+    /** An index that any entry written from now on is above. */
     long lowerBound(LogPosition known) {
         return known.index() != TableLog.START ? known.index()
-                : new TableLog(znodes, known.table()).lastIndex().orElse(TableLog.START);
+                : new TableLog(znodes, known.table(), known.incarnation()).lastIndex().orElse(TableLog.START);
     }
 
     /**
@@ -49,7 +49,7 @@ final class LogSearch {
      */
     Found find(LogPosition known, long fromIndexExclusive, String token) {
         Found found = read(known.table(), fromIndexExclusive, token);
-        if (new Tables(znodes).head(known.table()).filter(known::isIn).isEmpty()) {
+        if (new Tables(znodes).head(known.table(), known.incarnation()).isEmpty()) {
             throw new TableGoneException(known.table());
         }
         return found;

@@ -48,8 +48,6 @@ public sealed interface LogTail {
     }
 
     private static Optional<LogHead> head(Znodes znodes, TablePath table, String incarnation) {
-        return new Tables(znodes).head(table)
-                .map(Versioned::value)
-                .filter(head -> head.incarnation().equals(incarnation));
+        return new Tables(znodes).head(table, incarnation).map(Versioned::value);
     }
 }

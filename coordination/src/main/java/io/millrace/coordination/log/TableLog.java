@@ -37,16 +37,27 @@ public final class TableLog {
 
     private final Znodes znodes;
     private final TablePath table;
+    private final Optional<String> incarnation;
     private final int rollAfterNumber;
 
     public TableLog(Znodes znodes, TablePath table) {
         this(znodes, table, ROLL_AFTER_NUMBER);
     }
 
+    /** The log of one incarnation. It counts as gone when another table has the path. */
+    public TableLog(Znodes znodes, TablePath table, String incarnation) {
+        this(znodes, table, Optional.of(incarnation), ROLL_AFTER_NUMBER);
+    }
+
     /** For tests that cannot wait for a thousand million entries. */
     TableLog(Znodes znodes, TablePath table, int rollAfterNumber) {
+        this(znodes, table, Optional.empty(), rollAfterNumber);
+    }
+
+    private TableLog(Znodes znodes, TablePath table, Optional<String> incarnation, int rollAfterNumber) {
         this.znodes = znodes;
         this.table = table;
+        this.incarnation = incarnation;
         this.rollAfterNumber = rollAfterNumber;
     }
 
@@ -333,7 +344,7 @@ public final class TableLog {
     /** The table's head as it was read. */
     LogHead requireHead(Optional<Znode> found) {
         return found.map(log -> LogHead.CODEC.parse(log.text(), table.log()))
-                .filter(head -> !head.isDropped())
+                .filter(head -> !head.isDropped() && incarnation.map(head.incarnation()::equals).orElse(true))
                 .orElseThrow(this::gone);
     }
 

@@ -18,6 +18,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,7 +78,7 @@ public final class Tables {
                     if (!found.isDropped()) {
                         return found.incarnation().equals(incarnation);
                     }
-                    drop(table); // the drop is finished first
+                    var _ = drop(table, found.incarnation()); // the drop is finished first
                 } else if (!deleteIfBare(table) && znodes.read(table.log()).isEmpty()) {
                     throw new ConflictException("the path " + table
                             + " in ZooKeeper holds other tables or something else; choose another path", e);
@@ -105,6 +106,11 @@ public final class Tables {
                 .map(
                         log -> new Versioned<>(LogHead.CODEC.parse(log.text(), table.log()), log.version()))
                 .filter(head -> !head.value().isDropped());
+    }
+
+    /** The same, unless another table than this incarnation has the path. */
+    public Optional<Versioned<LogHead>> head(TablePath table, String incarnation) {
+        return head(table).filter(head -> head.value().incarnation().equals(incarnation));
     }
 
     /** The table's schema, with the version that a change of it expects. */
@@ -165,7 +171,7 @@ public final class Tables {
      * @throws RetriableException interrupted: the table cannot be used any more, but is not all removed; call again
      */
     public void drop(TablePath table) {
-        dropMarked(table, markDropped(table, null).version());
+        dropMarked(table, markDropped(table, null).head());
     }
 
     /**
@@ -180,25 +186,32 @@ public final class Tables {
         if (marked.isAnother()) {
             return false;
         }
-        dropMarked(table, marked.version());
+        dropMarked(table, marked.head());
         return true;
     }
 
-    private void dropMarked(TablePath table, OptionalInt dropped) {
+    private void dropMarked(TablePath table, Optional<Versioned<LogHead>> dropped) {
         if (dropped.isEmpty()) {
             // What is below the path now, if anything, is not what was to be dropped: perhaps the next table.
             var _ = deleteIfBare(table);
             return;
         }
         // step 2: the head goes last, so that a half-deleted table is known as dropped
-        List<ZnodeOp> guard = List.of(new ZnodeOp.Check(table.log(), dropped.getAsInt()));
+        LogHead head = dropped.get().value();
+        List<ZnodeOp.Check> guard = new ArrayList<>();
+        if (znodes.exists(head.directory(table))) { // releases before 0.4 delete it earlier than the head
+            guard.add(head.sameLife(table));
+        } else if (markDropped(table, head.incarnation()).head().isEmpty()) {
+            return; // another node has finished the drop
+        }
+        guard.add(new ZnodeOp.Check(table.log(), dropped.get().version()));
         for (String path : ownPaths(table)) {
             deleteChildren(path, guard);
             if (!path.equals(table.log())) {
                 delete(List.of(path), guard);
             }
         }
-        deleteHead(table, dropped.getAsInt());
+        deleteHead(table, guard);
     }
 
     /** What there is of {@link #OWN}, in that order. */
@@ -208,17 +221,21 @@ public final class Tables {
         return OWN.stream().map(own -> own.apply(table)).filter(there::contains).toList();
     }
 
-    private void deleteHead(TablePath table, int version) {
-        ZnodeOp head = new ZnodeOp.Delete(table.log(), version);
+    private void deleteHead(TablePath table, List<ZnodeOp.Check> guard) {
+        List<ZnodeOp> head = guard.stream()
+                .<ZnodeOp> map(each -> new ZnodeOp.Delete(each.path(), each.expectedVersion()))
+                .toList();
         try {
             try {
-                znodes.multi(List.of(head, new ZnodeOp.Delete(table.path(), Znodes.ANY_VERSION)));
+                znodes.multi(
+                        Stream.concat(head.stream(), Stream.of(new ZnodeOp.Delete(table.path(), Znodes.ANY_VERSION)))
+                                .toList());
             } catch (ZnodeConflictException e) {
-                if (e.opIndex() == 0 || !ownPaths(table).equals(List.of(table.log()))) {
+                if (e.opIndex() < head.size() || !ownPaths(table).equals(List.of(table.log()))) {
                     throw e;
                 }
                 LOG.info("the path of dropped table {} is kept, because it contains other znodes", table);
-                znodes.multi(List.of(head));
+                znodes.multi(head);
             }
         } catch (ZnodeConflictException e) {
             if (e.kind() == Kind.NOT_EMPTY) {
@@ -249,24 +266,24 @@ public final class Tables {
     /**
      * What step 1 found.
      *
-     * @param version of the head that says dropped; empty if there is no head any more
+     * @param head that says dropped; empty if there is no head any more
      * @param isAnother the head is another incarnation's, and was left alone
      */
-    private record Marked(OptionalInt version, boolean isAnother) {}
+    private record Marked(Optional<Versioned<LogHead>> head, boolean isAnother) {}
 
     // step 1
     private Marked markDropped(TablePath table, @Nullable String incarnation) {
         while (true) {
             Optional<Znode> log = znodes.read(table.log());
             if (log.isEmpty()) {
-                return new Marked(OptionalInt.empty(), false);
+                return new Marked(Optional.empty(), false);
             }
             LogHead head = LogHead.CODEC.parse(log.get().text(), table.log());
             if (incarnation != null && !head.incarnation().equals(incarnation)) {
-                return new Marked(OptionalInt.empty(), true);
+                return new Marked(Optional.empty(), true);
             }
             if (head.isDropped()) {
-                return new Marked(OptionalInt.of(log.get().version()), false);
+                return new Marked(Optional.of(new Versioned<>(head, log.get().version())), false);
             }
             try {
                 znodes.multi(List.of(head.sameLife(table), new ZnodeOp.SetData(table.log(),
@@ -278,22 +295,23 @@ public final class Tables {
         }
     }
 
-    private void deleteChildren(String path, List<ZnodeOp> guard) {
+    private void deleteChildren(String path, List<ZnodeOp.Check> guard) {
         List<String> children = znodes.children(path).stream().map(child -> path + "/" + child).toList();
         if (!path.endsWith("/blocks")) {
             // Block hashes have no children; asking each would take a round trip.
             children.forEach(child -> deleteChildren(child, guard));
         }
-        for (int from = 0; from < children.size(); from += DELETE_BATCH) {
-            delete(children.subList(from, Math.min(children.size(), from + DELETE_BATCH)), guard);
-        }
+        children.stream()
+                .filter(child -> guard.stream().noneMatch(kept -> kept.path().equals(child)))
+                .gather(Gatherers.windowFixed(DELETE_BATCH))
+                .forEach(some -> delete(some, guard));
     }
 
     /**
-     * Deletes childless znodes. The guard is the version of the dropped head: a request that arrives late, when there
+     * Deletes childless znodes. The guard checks the dropped head and its directory: a request that arrives late, when there
      * is a new table at the path, does not fit it.
      */
-    private void delete(List<String> paths, List<ZnodeOp> guard) {
+    private void delete(List<String> paths, List<ZnodeOp.Check> guard) {
         List<ZnodeOp> ops = new ArrayList<>(guard);
         paths.forEach(path -> ops.add(new ZnodeOp.Delete(path, Znodes.ANY_VERSION)));
         try {

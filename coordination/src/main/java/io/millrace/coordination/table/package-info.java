@@ -14,8 +14,8 @@
  *
  * <h2>Steps of a drop</h2>
  * 1. Write {@code log} as dropped: its version changes, so no commit that has read the old one can succeed after this.
- * 2. Delete what is the table's own below its path, each time checking that version; last, in one multi, {@code log} and
- * the path.
+ * 2. Delete what is the table's own below its path, each time checking that version and the log's directory; last, in one multi, that
+ * directory, {@code log} and the path.
  *
  * <h2>Guarantees</h2>
  * Every change of a table's znodes checks that the directory of the log, whose name holds the incarnation, is there: a

@@ -26,7 +26,7 @@ class BlockWindowTest {
     private long serviceMs;
     private final MemoryZooKeeper service = new MemoryZooKeeper(() -> Instant.ofEpochMilli(serviceMs));
     private final MemoryZnodes znodes = service.connect();
-    private final BlockWindow window = new BlockWindow(znodes, TABLE, 2);
+    private final BlockWindow window = new BlockWindow(znodes, TABLE, "i", 2);
 
     @BeforeEach
     void table() {
@@ -61,7 +61,7 @@ class BlockWindowTest {
                 }
             }
         });
-        assertThat(new BlockWindow(late, TABLE, 2).prune()).isZero();
+        assertThat(new BlockWindow(late, TABLE, "i", 2).prune()).isZero();
         assertThat(znodes.children(TABLE.blocks())).containsExactlyInAnyOrder("c", "d");
     }
 

@@ -434,14 +434,14 @@ public abstract class CommitContract extends CommitFixture {
             String token = newToken();
             committer.commit(new BlockCommit(token, List.of(), List.of(target(token, T1, 9 - i))));
         }
-        BlockWindow window = new BlockWindow(other, T1, 3);
+        BlockWindow window = new BlockWindow(other, T1, "i1", 3);
         assertThat(window.prune()).isEqualTo(4);
         assertThat(window.prune()).isZero();
         assertThat(other.children(T1.blocks())).containsExactlyInAnyOrder(new BlockHash(0, 3).toString(),
                 new BlockHash(0, 4).toString(), new BlockHash(0, 5).toString());
         String token = newToken();
         committer.commit(new BlockCommit(token, List.of(), List.of(target(token, T1, 9))));
-        assertThat(new BlockWindow(other, T1, 3).prune()).isEqualTo(1);
+        assertThat(new BlockWindow(other, T1, "i1", 3).prune()).isEqualTo(1);
         assertThat(window.prune()).isZero();
         assertThat(other.children(T1.blocks())).contains(new BlockHash(0, 9).toString())
                 .doesNotContain(new BlockHash(0, 5).toString());

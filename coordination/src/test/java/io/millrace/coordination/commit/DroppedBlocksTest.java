@@ -1,6 +1,7 @@
 package io.millrace.coordination.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.codec.Fields;
 import io.millrace.coordination.codec.ValueFormat;
@@ -10,6 +11,7 @@ import io.millrace.coordination.log.ContentChecksum;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.memory.ManualTicker;
 import io.millrace.coordination.memory.MemoryZnodes;
@@ -41,7 +43,7 @@ class DroppedBlocksTest {
     private final MemoryZnodes znodes = new MemoryZooKeeper(InstantSource.fixed(Instant.EPOCH)).connect();
     private final WriterFence fence = WriterFence.open(znodes, new ManualTicker(), "n1", "disk", "run", TIMEOUT);
     private final Committer committer = new Committer(znodes, fence, TIMEOUT, _ -> {});
-    private final DroppedBlocks blocks = new DroppedBlocks(znodes, fence, TABLE);
+    private final DroppedBlocks blocks = new DroppedBlocks(znodes, fence, TABLE, "i");
     private int ids;
 
     @BeforeEach
@@ -73,6 +75,28 @@ class DroppedBlocksTest {
 
     private List<Long> window() {
         return znodes.children(TABLE.blocks()).stream().map(name -> BlockHash.parse(name).low()).sorted().toList();
+    }
+
+    private void replaceTheTableByOneWithAHash() {
+        new Tables(znodes).drop(TABLE);
+        new Tables(znodes).create(TABLE, "next", new TableSchema(0, ""));
+        znodes.multi(List.of(new ZnodeOp.Create(BlockRecord.path(TABLE, new BlockHash(0, 1)),
+                new BlockRecord("t", List.of("a"), List.of(), 7, "").encode(), ZnodeOp.CreateMode.PERSISTENT)));
+    }
+
+    @Test
+    void aLateTruncateLeavesTheHashesOfTheNextTableAtThePath() {
+        replaceTheTableByOneWithAHash();
+        assertThatThrownBy(() -> blocks.forgetPartition(Optional.empty(), 5, List.of()))
+                .isInstanceOf(TableGoneException.class);
+        assertThat(window()).containsExactly(1L);
+    }
+
+    @Test
+    void theWindowOfADroppedTableDoesNotLimitTheNextTableAtThePath() {
+        replaceTheTableByOneWithAHash();
+        assertThat(new BlockWindow(znodes, TABLE, "i", 0).prune()).isZero();
+        assertThat(window()).containsExactly(1L);
     }
 
     @Test
@@ -146,7 +170,7 @@ class DroppedBlocksTest {
         blocks.forgetPartition(Optional.of("a"), insert(2, "b"), List.of());
         assertThat(droppedOf(1)).containsExactly("a");
         assertThat(released.decode(znodes.read(path).orElseThrow().text(), path).string("token")).isEqualTo("old");
-        new BlockWindow(znodes, TABLE, 1).prune();
+        new BlockWindow(znodes, TABLE, "i", 1).prune();
         assertThat(window()).containsExactly(2L);
     }
 }

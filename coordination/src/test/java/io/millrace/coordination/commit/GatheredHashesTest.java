@@ -103,7 +103,7 @@ class GatheredHashesTest {
     @Test
     void aDroppedPartTakesOnlyTheHashesOfItsOwnInserts() {
         long second = commit(committer, List.of(1L, 2L, 3L), "v", "w").getLast();
-        new DroppedBlocks(znodes, fence, TABLE).forgetPart(part("odd").at(second));
+        new DroppedBlocks(znodes, fence, TABLE, "i").forgetPart(part("odd").at(second));
         assertThat(window()).containsExactly(1L, 2L, 3L, 102L);
     }
 
@@ -111,7 +111,7 @@ class GatheredHashesTest {
     void aBatchDuringATruncateKeepsItsHashes() {
         long start = commit(committer, List.of(1L, 2L), "").getFirst();
         commit(committer, List.of(3L, 4L), "");
-        new DroppedBlocks(znodes, fence, TABLE).forgetPartition(Optional.empty(), start, List.of());
+        new DroppedBlocks(znodes, fence, TABLE, "i").forgetPartition(Optional.empty(), start, List.of());
         assertThat(window()).containsExactly(3L, 4L);
     }
 

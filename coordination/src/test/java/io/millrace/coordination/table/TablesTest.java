@@ -10,11 +10,14 @@ import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.memory.MultiFault;
 import io.millrace.coordination.memory.Transit;
 import io.millrace.coordination.memory.ZnodeCall;
+import io.millrace.coordination.znode.ZnodeOp;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -168,6 +171,50 @@ class TablesTest {
         assertThat(tables.head(TABLE)).isEmpty();
         assertThat(tables.create(TABLE, "i2", new TableSchema(0, "b"))).isTrue();
         assertThat(tables.schema(TABLE).orElseThrow().value().text()).isEqualTo("b");
+    }
+
+    private void dropHalfway() {
+        tables.create(TABLE, "i1", new TableSchema(0, "a"));
+        znodes.failNextMulti(List.of(MultiFault.NONE, MultiFault.NOT_SENT));
+        assertThatThrownBy(() -> tables.drop(TABLE)).isInstanceOf(RetriableException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whoeverPausesInFinishingADropLeavesTheNextTableAlone(boolean isCreating) {
+        AtomicInteger calls = new AtomicInteger();
+        for (int pausedCall = 0; pausedCall <= calls.getAndSet(0); pausedCall++) {
+            dropHalfway();
+            int at = pausedCall;
+            List<String> next = new ArrayList<>();
+            Tables slow = new Tables(service.connect(new Transit() {
+                @Override
+                public void request(ZnodeCall call) {
+                    if (calls.getAndIncrement() == at) {
+                        tables.create(TABLE, "i2", new TableSchema(0, "b"));
+                        tables.structureVersion(TABLE, "all");
+                        // Its head now has the same version as the dropped one.
+                        znodes.multi(List.of(LogHead.mark(TABLE, tables.head(TABLE).orElseThrow(), JobMarks.NONE)));
+                        next.add(service.dump().toString());
+                    }
+                }
+            }));
+            try {
+                var _ = isCreating ? slow.create(TABLE, "i2", new TableSchema(0, "b")) : slow.drop(TABLE, "i1");
+            } catch (RetriableException e) {
+                assertThat(next).as("only an overtaken drop fails").isNotEmpty();
+            }
+            next.forEach(tree -> assertThat(service.dump()).as("paused at call %d", at).hasToString(tree));
+            tables.drop(TABLE);
+        }
+    }
+
+    @Test
+    void finishesADropThatHasDeletedTheLogsDirectoryAsEarlierReleasesDo() {
+        dropHalfway();
+        znodes.multi(List.of(new ZnodeOp.Delete(TABLE.log() + "/i1-0", 0)));
+        assertThat(tables.drop(TABLE, "i1")).isTrue();
+        assertThat(znodes.exists(TABLE.path())).isFalse();
     }
 
     @Test

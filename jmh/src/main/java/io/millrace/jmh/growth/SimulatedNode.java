@@ -118,7 +118,7 @@ final class SimulatedNode {
         log = new TableLog(znodes, table);
         reader = log.newReader();
         registry = new ReplicaRegistry(znodes, table);
-        window = new BlockWindow(znodes, table, BlockWindow.DEFAULT_MAX_HASHES);
+        window = new BlockWindow(znodes, table, "growth", BlockWindow.DEFAULT_MAX_HASHES);
         var _ = registry.register(name, name);
         var _ = registry.showAlive(ephemerals, name,
                 new ReplicaOwner(name, "installation-" + name, "instance-" + name));

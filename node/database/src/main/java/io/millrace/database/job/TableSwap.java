@@ -66,8 +66,9 @@ record TableSwap(JobServices shared, DdlService ddl, UUID job) {
                         .stream()
                         .noneMatch(column -> key != null && SyntaxTrees.mentions(key, column.name()));
         for (int i = 0; i < from.size(); i++) {
-            new BlockWindow(shared.node().znodes(), to.get(i), BlockWindow.DEFAULT_MAX_HASHES).copyFrom(from.get(i),
-                    hasSamePartitions);
+            new BlockWindow(shared.node().znodes(), to.get(i), pair.shadow().uuid().toString(),
+                    BlockWindow.DEFAULT_MAX_HASHES).copyFrom(from.get(i),
+                            hasSamePartitions);
         }
     }
 

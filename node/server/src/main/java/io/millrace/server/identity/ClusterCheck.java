@@ -150,8 +150,7 @@ public final class ClusterCheck implements Runnable {
         return KnownWriter.list(znodes).stream().anyMatch(node -> node.installationId().equals(fence.installationId()))
                 || applied.tables()
                         .anyMatch(table -> MergeTreeDefinition.path(table, macros)
-                                .flatMap(new Tables(znodes)::head)
-                                .filter(head -> head.value().incarnation().equals(table.uuid().toString()))
+                                .flatMap(path -> new Tables(znodes).head(path, table.uuid().toString()))
                                 .isPresent());
     }
 

@@ -32,7 +32,8 @@ public final class PartDrops {
         this.context = context;
         this.replica = replica;
         this.merges = merges;
-        this.blocks = new DroppedBlocks(context.replicas().znodes(), context.replicas().fence(), replica.path());
+        this.blocks = new DroppedBlocks(context.replicas().znodes(), context.replicas().fence(), replica.path(),
+                replica.tableId().toString());
     }
 
     /** @param partition empty for all */

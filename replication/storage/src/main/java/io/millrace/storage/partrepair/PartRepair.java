@@ -208,7 +208,7 @@ final class PartRepair {
             requireUndeclared(part);
             // Before the entry: after a crash nobody would do it, and a repeated INSERT would be dropped as a duplicate.
             DroppedBlocks blocks = new DroppedBlocks(context.replicas().znodes(), context.replicas().fence(),
-                    replica.path());
+                    replica.path(), replica.tableId().toString());
             fact.ifPresent(lost -> blocks.forgetPart(lost, history.originsOf(part)));
         });
         context.reach(RepairFailpoints.AFTER_LOSS);

@@ -101,7 +101,7 @@ public final class LogMaintenance implements AutoCloseable {
         }
         log.rollIfNeeded();
         windows.computeIfAbsent(replica.tableId(),
-                id -> new BlockWindow(context.znodes(), replica.path(), limits.maxHashes()))
+                id -> new BlockWindow(context.znodes(), replica.path(), id.toString(), limits.maxHashes()))
                 .prune(replicas.windowOf(replica.tableId()), context.clock().millis());
     }
 

@@ -102,8 +102,7 @@ final class ProgressPublisher {
     /** The replica was dropped while it had no session. Unregistered, it would insert parts that nobody can fetch. */
     private void registerAgain() {
         context.fence()
-                .readSettled(() -> new Tables(context.znodes()).head(spec.path()))
-                .filter(head -> head.value().incarnation().equals(spec.tableId().toString()))
+                .readSettled(() -> new Tables(context.znodes()).head(spec.path(), spec.tableId().toString()))
                 .ifPresent(_ -> registry.register(spec.replica(), context.fence().node()));
     }
 }

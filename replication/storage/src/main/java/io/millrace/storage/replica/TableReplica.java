@@ -87,7 +87,7 @@ public final class TableReplica {
         this.clone = new StateClone(state, fetches, context.failpoints());
         this.inbox = new PartInbox(state, storage.index(), loggedAtMs -> context.meters().replicate
                 .record(TimeUnit.MILLISECONDS.toNanos(context.clock().millis() - loggedAtMs)));
-        this.log = new TableLog(context.znodes(), spec.path());
+        this.log = new TableLog(context.znodes(), spec.path(), spec.tableId().toString());
         this.reader = log.newReader();
         this.registry = new ReplicaRegistry(context.znodes(), spec.path());
         this.undecided = new UndecidedParts(spec.path(), storage, context.fence(), log);

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.LogEntry;
+import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.memory.MultiFault;
 import io.millrace.coordination.table.Tables;
@@ -91,6 +92,21 @@ final class ReusedPathTest {
         a.drop(List.of());
 
         assertThat(next.log().entryCount()).isZero();
+    }
+
+    @Test
+    void aNodeThatMissedTheDropNeitherFollowsNorTruncatesTheNextLog() {
+        TableReplica next = replaceOn(b, NEXT);
+        for (int i = 0; i < 5; i++) {
+            b.insert(next, ReplicaRig.rows(i, 1));
+        }
+
+        a.table.lookSoon();
+        a.follow();
+
+        assertThat(a.table.view().phase()).isEqualTo(ReplicaPhase.GONE);
+        assertThatThrownBy(() -> a.table.log().truncateBelow(2)).isInstanceOf(TableGoneException.class);
+        assertThat(next.log().entryCount()).isEqualTo(5);
     }
 
     @Test

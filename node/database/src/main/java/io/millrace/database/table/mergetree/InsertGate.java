@@ -50,7 +50,7 @@ public final class InsertGate {
         this.minFreeRatio = number(entry, TableSetting.MIN_FREE_DISK_RATIO_TO_PERFORM_INSERT);
         int maxHashes = windowOf(entry).maxHashes().orElse(LARGEST_WINDOW);
         if (!isReplicated(entry) && maxHashes <= LARGEST_EXACT_WINDOW) {
-            exactWindow.set(new BlockWindow(context.znodes(), replica.path(), maxHashes));
+            exactWindow.set(new BlockWindow(context.znodes(), replica.path(), replica.tableId().toString(), maxHashes));
         }
     }
 
