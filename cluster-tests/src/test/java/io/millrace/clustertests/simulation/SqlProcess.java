@@ -204,7 +204,7 @@ final class SqlProcess implements AutoCloseable {
         });
         kept.push(lifecycle);
         DdlApplier applier = new DdlApplier(process.node(), log, progress, catalog, stored, lifecycle, position,
-                new DdlApplier.Hooks(Runnable::run, _ -> {}, topologies::enter, () -> Long.MAX_VALUE), node.threads(),
+                new DdlApplier.Hooks(Runnable::run, _ -> {}, topologies::enter, this::lastDdlIndex), node.threads(),
                 node.faults(), node.failpoints());
         DdlService ddl = new DdlService(process.node(), log, node.members(), new ClusterLevel(node.znodes()), catalog,
                 lifecycle, applier, node.ticker(), node.faults(), node.failpoints());
@@ -225,6 +225,12 @@ final class SqlProcess implements AutoCloseable {
         calls.followDdl(position::appliedIndex);
         untilDone.accept(topologies::enter);
         statements = statements(ddl, activity);
+    }
+
+    /** In a node, {@code ClusterQueueRunner} reads the topology here. No ON CLUSTER statement holds the DDL log back in these worlds. */
+    private long lastDdlIndex() {
+        var _ = topologies.current();
+        return Long.MAX_VALUE;
     }
 
     private StatementRunner statements(DdlService ddl, Activity activity) {
