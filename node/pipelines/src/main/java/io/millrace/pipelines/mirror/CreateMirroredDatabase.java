@@ -1,5 +1,7 @@
 package io.millrace.pipelines.mirror;
 
+import io.millrace.catalog.deadletter.DeadLetterTables;
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
@@ -41,6 +43,12 @@ public record CreateMirroredDatabase(Mirrors mirrors) implements StatementTask<D
                 call.context().currentDatabase());
         statements.run("CREATE DATABASE " + database);
         try {
+            if (hasWaitingLetters(node, create.name())) {
+                call.context()
+                        .notice("Dead letters of an earlier database " + database
+                                + " are waiting. The mirror reads their messages again, so a replay would store them twice. Delete them from "
+                                + DeadLetterTables.LETTERS + ".");
+            }
             statements.run(listing);
             requireBrokers(node, QualifiedName.of(create.name(), MirrorTables.TOPICS));
             statements.run("CREATE VIEW " + database + "." + MirrorTables.STATUS
@@ -59,6 +67,15 @@ public record CreateMirroredDatabase(Mirrors mirrors) implements StatementTask<D
             throw e;
         }
         return call.done();
+    }
+
+    /** Asks this shard only. */
+    private static boolean hasWaitingLetters(MirrorNode node, String database) {
+        return DeadLetterTables.areIn(node.catalog().get())
+                && new DefinerStatements(node.statements(), Principal.NODE, Catalog.DEFAULT_DATABASE)
+                        .count("SELECT count() FROM " + DeadLetterTables.LETTERS + " WHERE database = "
+                                + SqlText.string(database) + " AND letter_id NOT IN (SELECT letter_id FROM "
+                                + DeadLetterTables.REPLAYS + ")") > 0;
     }
 
     private static void requireBrokers(MirrorNode node, QualifiedName listing) {

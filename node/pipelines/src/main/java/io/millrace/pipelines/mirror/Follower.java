@@ -1,5 +1,6 @@
 package io.millrace.pipelines.mirror;
 
+import io.millrace.catalog.ddl.CurrentCatalog;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
@@ -196,7 +197,8 @@ final class Follower {
                 .allMatch(table -> catalog.entry(table.name())
                         .filter(now -> now.create().equals(table.create()))
                         .isPresent());
-        node.asDefinerOf(seen.view()).runIf(isAsSeen.and(alsoHolds), sql);
+        CurrentCatalog.onBehalfOf(seen.queue(),
+                () -> node.asDefinerOf(seen.view()).runIf(isAsSeen.and(alsoHolds), sql));
         Catalog catalog = node.catalog().get();
         mirror = MirrorTables.require(catalog.require(seen.queue().name()), catalog);
         if (!mirror.queue().uuid().equals(seen.queue().uuid()) || !MirrorSettings.of(mirror).equals(expected)) {

@@ -9,6 +9,8 @@ public final class MirrorFailpoints {
     /** One more statement of the plan has run. */
     public static final String AFTER_STATEMENT = "mirror.4.after";
     public static final String AFTER_PLAN = "mirror.5.after";
+    /** A new topic of a mirrored database is about to get its tables. */
+    public static final String BEFORE_CREATING = "discover.1.before";
 
     private MirrorFailpoints() {}
 }

@@ -55,6 +55,9 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
         Map<String, TableEntry> queues = queues();
         Map<String, String> problems = new TreeMap<>();
         for (String topic : found) {
+            if (!isAsSeen(node.catalog().get())) {
+                break;
+            }
             try {
                 TableEntry queue = queues.get(topic);
                 if (queue == null) {
@@ -70,6 +73,11 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
             }
         }
         return problems;
+    }
+
+    /** False once the settings have changed, or the database was dropped: another one may have its name by now. */
+    private boolean isAsSeen(Catalog catalog) {
+        return catalog.entry(topics.name()).filter(now -> now.create().equals(topics.create())).isPresent();
     }
 
     /** By topic. */
@@ -106,8 +114,9 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
         settings.put(GROUP, SqlText.string(listing.settings().group() + "-" + topic + "-"
                 + HexFormat.of().toHexDigits(node.context().threads().random().nextInt())));
         DdlStatement.Engine engine = topics.engine().orElseThrow();
+        node.context().failpoints().reach(MirrorFailpoints.BEFORE_CREATING);
         node.asDefinerOf(status)
-                .runIf(catalog -> queuesIn(catalog)
+                .runIf(catalog -> isAsSeen(catalog) && queuesIn(catalog)
                         .noneMatch(queue -> MirrorTables.setting(queue, TOPIC).equals(Optional.of(topic))),
                         design.queue(engineText(engine.argumentList()), settings));
         createRest(design);
@@ -158,7 +167,7 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
         DefinerStatements statements = node.asDefinerOf(status);
         BiConsumer<QualifiedName, String> create = (name, sql) -> {
             if (node.catalog().get().entry(name).isEmpty()) {
-                statements.run(sql);
+                statements.runIf(this::isAsSeen, sql);
             }
         };
         create.accept(design.names().local(), design.table());

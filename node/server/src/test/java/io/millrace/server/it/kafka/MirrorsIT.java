@@ -2,12 +2,14 @@ package io.millrace.server.it.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.millrace.ingest.consume.EmbeddedBroker;
 import io.millrace.server.main.AdminRun;
 import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -28,6 +30,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Mirrors on two shards, with messages like Debezium's. Many steps of a schema change fail after their statement, as if their node
@@ -397,6 +401,60 @@ final class MirrorsIT {
             assertThat(one.admin("s1r1", "failpoint", "disarm", "mirror.4.after").status()).isZero();
             alone.await("SELECT max(k) FROM copied", "9");
             assertThat(alone.ask("SELECT count() FROM copied")).isEqualTo("10");
+        }
+    }
+
+    private static String mirrorOf(String database, String topics) {
+        return "CREATE DATABASE " + database + " ENGINE = Debezium('" + broker.bootstrap() + "', '" + topics + "')";
+    }
+
+    @ParameterizedTest
+    @CsvSource({"discover.1.before, CREATE TABLE", "mirror.3.after, ALTER TABLE"})
+    void lateWorkOfADroppedMirrorLeavesTheNextDatabaseOfItsNameAlone(String failpoint, String statement,
+            @TempDir Path own) throws Exception {
+        for (String topic : List.of(failpoint + ".next.t", failpoint + ".first.a", failpoint + ".first.t")) {
+            broker.createTopic(topic, 1);
+            IntStream.range(0, 3).forEach(id -> send(topic, 'c', id, ""));
+        }
+        send(failpoint + ".first.t", "", 't', "null", "");
+        producer.flush();
+        try (ShardedCluster one = ShardedCluster.of(own,
+                "test: {failpoints: true, arm: ['" + failpoint + "=pause:600000@1']}\n", 1)) {
+            TestNode alone = one.node("s1r1");
+            alone.run(mirrorOf("again", failpoint + ".first.*"));
+            assertTimeoutPreemptively(Duration.ofMinutes(1), () -> {
+                while (!one.admin("s1r1", "failpoint", "list")
+                        .text()
+                        .matches("(?s).*" + failpoint + " +\\d+ +\\d+ +1 .*")) {
+                    Thread.sleep(20);
+                }
+            });
+            alone.run("DROP DATABASE again", mirrorOf("again", failpoint + ".next.*"));
+            alone.await("SELECT count() FROM again.t", "3");
+
+            assertThat(one.admin("s1r1", "failpoint", "disarm", failpoint).status()).isZero();
+
+            alone.await("SELECT count() FROM system.query_log WHERE exception_code = 236 AND startsWith(query, '"
+                    + statement + "')", "1");
+            assertThat(alone.ask("SELECT count() FROM again.t")).isEqualTo("3");
+            assertThat(alone.ask("SELECT count() FROM system.mirrors")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void aDatabaseWarnsOfTheDeadLettersThatAnEarlierOneOfItsNameHasLeft(@TempDir Path own) throws Exception {
+        broker.createTopic("left.t", 1);
+        send("left.t", 'c', 1, "'v':'a'");
+        send("left.t", 'u', 2, "'v':" + PLACEHOLDER);
+        producer.flush();
+        try (ShardedCluster one = ShardedCluster.of(own, "", 1)) {
+            TestNode alone = one.node("s1r1");
+            alone.run(mirrorOf("again", "left.*"));
+            alone.await("SELECT count() FROM system.dead_letter_queue", "1");
+            alone.run("DROP DATABASE again", mirrorOf("again", "left.*"));
+            alone.await(
+                    "SELECT count() FROM system.query_log WHERE toString(notices) LIKE '%Dead letters of an earlier database%'",
+                    "1");
         }
     }
 
