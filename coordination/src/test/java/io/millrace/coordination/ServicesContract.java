@@ -39,6 +39,7 @@ import io.millrace.coordination.table.TableSchema;
 import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.znode.Versioned;
+import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 import java.time.Duration;
 import java.util.List;
@@ -49,6 +50,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ledgers, members, replicas, leases and the DDL log; run in memory and against a real ZooKeeper. */
 public abstract class ServicesContract extends ServicesFixture {
@@ -177,6 +179,20 @@ public abstract class ServicesContract extends ServicesFixture {
         assertThatThrownBy(() -> first.readSettled(() -> "read")).isInstanceOf(SupersededException.class);
         assertThat(second.readSettled(() -> "read")).isEqualTo("read");
         assertThat(second.node() + second.installationId() + second.instanceId()).isEqualTo("n1inst2run2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRemovedNodeNoticesThatAnotherHasItsName(boolean hasHigherVersion) {
+        if (hasHigherVersion) {
+            WriterFence.open(znodes, ticker, "n1", "inst", "run0", TIMEOUT);
+        }
+        WriterFence removed = WriterFence.open(znodes, ticker, "n1", "inst", "run1", TIMEOUT);
+        assertThat(removed.difference()).isEmpty();
+        znodes.multi(List.of(new ZnodeOp.Delete("/writers/n1", Znodes.ANY_VERSION)));
+        WriterFence next = WriterFence.open(znodes, ticker, "n1", "inst2", "run2", TIMEOUT);
+        assertThat(removed.difference()).get().asString().contains("another data directory");
+        assertThat(next.difference()).isEmpty();
     }
 
     @ParameterizedTest

@@ -126,14 +126,18 @@ public final class WriterFence {
         return found.get().version() + 1;
     }
 
-    /** Describes the difference if ZooKeeper's fence is lower than this process raised it. A lagging server can cause that too. */
+    /** Describes the difference if ZooKeeper's fence has gone back since this process raised it. A lagging server can cause that too. */
     public Optional<String> difference() {
         int raised = version.get();
-        return znodes.read(path)
-                .filter(seen -> seen.version() < raised
-                        && WriterRecord.CODEC.parse(seen.text(), path).installationId().equals(installationId()))
-                .map(seen -> "ZooKeeper has the fence of node " + node + " at version " + seen.version()
-                        + ", although it was raised to " + raised + ": ZooKeeper was restored from an older copy");
+        return znodes.read(path).filter(seen -> seen.version() <= raised).flatMap(seen -> {
+            if (!WriterRecord.CODEC.parse(seen.text(), path).installationId().equals(installationId())) {
+                return Optional.of("ZooKeeper has node " + node
+                        + " with another data directory. If this node was removed and replaced, stop it");
+            }
+            return Optional.of("ZooKeeper has the fence of node " + node + " at version " + seen.version()
+                    + ", although it was raised to " + raised + ": ZooKeeper was restored from an older copy")
+                    .filter(_ -> seen.version() < raised);
+        });
     }
 
     /** Sets the listener that is notified of each write from now on. */
