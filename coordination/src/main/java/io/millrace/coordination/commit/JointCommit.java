@@ -73,7 +73,7 @@ public record JointCommit(Znodes znodes, WriterFence fence, TablePath home, Stri
         /** For a job, whatever marks the head has. It gets these marks in the same transaction. */
         public List<ZnodeOp> plan(Versioned<LogHead> head, JobMarks marks) {
             List<ZnodeOp> ops = new ArrayList<>();
-            ops.add(marks.equals(head.value().jobs()) ? new ZnodeOp.Check(table.log(), head.version())
+            ops.addAll(marks.equals(head.value().jobs()) ? List.of(new ZnodeOp.Check(table.log(), head.version()))
                     : LogHead.mark(table, head, marks));
             structureVersions.forEach(
                     (partition, version) -> ops.add(new ZnodeOp.SetData(table.structure(partition), "", version)));

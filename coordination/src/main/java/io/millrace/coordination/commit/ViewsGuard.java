@@ -68,7 +68,7 @@ public record ViewsGuard(Znodes znodes, Ticker ticker, long ddlIndex, String job
     /** The commit checks the version before this write. So it fails once, and never succeeds while the mark is there. */
     private void removeOnlyWriter(TablePath log, Versioned<LogHead> head) {
         try {
-            znodes.multi(List.of(LogHead.mark(log, head, head.value().jobs().withOnlyWriter(""))));
+            znodes.multi(LogHead.mark(log, head, head.value().jobs().withOnlyWriter("")));
         } catch (ZnodeConflictException e) {
             LOG.debug("The head of {} has changed: {}", log, e.getMessage());
         } catch (UnknownOutcomeException e) {
@@ -85,7 +85,7 @@ public record ViewsGuard(Znodes znodes, Ticker ticker, long ddlIndex, String job
             throw new RetriableException("the wait for a job that has frozen " + log + " was interrupted");
         }
         try {
-            znodes.multi(List.of(LogHead.mark(log, frozen, frozen.value().jobs().thawed())));
+            znodes.multi(LogHead.mark(log, frozen, frozen.value().jobs().thawed()));
             LOG.warn("A job has kept inserts out of {} for {} s. They go on, and it will try again", log,
                     JobMarks.LONGEST_FREEZE.toSeconds());
         } catch (ZnodeConflictException | UnknownOutcomeException e) {

@@ -5,6 +5,7 @@ import io.millrace.coordination.codec.Stored;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
+import java.util.List;
 
 /**
  * The value of a table's {@code log} znode. Every commit checks its version.
@@ -33,12 +34,12 @@ public record LogHead(String incarnation, int generation, boolean isDropped,
         return new LogHead(incarnation, generation + 1, isDropped, jobs);
     }
 
-    /** The operation that gives a head other marks, if it is still as it was read. */
-    public static ZnodeOp mark(TablePath table, Versioned<LogHead> read, JobMarks marks) {
+    /** The operations that give a head other marks, if it is still as it was read. */
+    public static List<ZnodeOp> mark(TablePath table, Versioned<LogHead> read, JobMarks marks) {
         LogHead head = read.value();
-        return new ZnodeOp.SetData(table.log(),
+        return List.of(new ZnodeOp.SetData(table.log(),
                 new LogHead(head.incarnation, head.generation, head.isDropped, marks).encode(),
-                read.version());
+                read.version()), head.sameLife(table));
     }
 
     /** The directory of one generation. */

@@ -20,6 +20,7 @@ import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.memory.MultiFault;
+import io.millrace.coordination.table.JobMarks;
 import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TableSchema;
 import io.millrace.coordination.znode.Versioned;
@@ -336,6 +337,19 @@ public abstract class CommitContract extends CommitFixture {
         committer.commit(block);
         tables.drop(T2);
         assertThat(indexOf(committer.commit(block), 1)).isGreaterThan(before);
+    }
+
+    @Test
+    void aLateWriterDoesNotPutTheOldHeadOverThatOfTheNextTable() {
+        Runnable populate = () -> other
+                .multi(LogHead.mark(T1, tables.head(T1).orElseThrow(), JobMarks.NONE.withOnlyWriter("job")));
+        populate.run();
+        Versioned<LogHead> old = tables.head(T1).orElseThrow();
+        tables.drop(T1);
+        tables.create(T1, "next", new TableSchema(0, ""));
+        populate.run();
+        assertThat(new ViewsGuard(other, ticker, 0, "").ops(Map.of(T1, old))).isEmpty();
+        assertThat(tables.head(T1, "next")).isPresent();
     }
 
     @Test

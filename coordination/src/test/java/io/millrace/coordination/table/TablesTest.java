@@ -194,7 +194,7 @@ class TablesTest {
                         tables.create(TABLE, "i2", new TableSchema(0, "b"));
                         tables.structureVersion(TABLE, "all");
                         // Its head now has the same version as the dropped one.
-                        znodes.multi(List.of(LogHead.mark(TABLE, tables.head(TABLE).orElseThrow(), JobMarks.NONE)));
+                        znodes.multi(LogHead.mark(TABLE, tables.head(TABLE).orElseThrow(), JobMarks.NONE));
                         next.add(service.dump().toString());
                     }
                 }

@@ -70,11 +70,11 @@ final class Batches {
      * @param rows     gives them, joined unless the writer takes pieces. Any thread may ask, once
      * @param readRows how many count for the rate
      * @param heldBytes what the reader holds for them of the allowance
-     * @param advance  the operation that moves the cursor past them; empty once it is no longer before them
+     * @param advance  the operations that move the cursor past them; empty once it is no longer before them
      * @param next     empty at the end of the round
      */
     record Batch(Supplier<List<Block>> rows, long readRows, long heldBytes,
-            Function<HistoryWriter.Written, Optional<ZnodeOp>> advance,
+            Function<HistoryWriter.Written, Optional<List<ZnodeOp>>> advance,
             Optional<Reader> next) {}
 
     private record WrittenBatch(Batch batch, Optional<HistoryWriter.Prepared> parts) {}
@@ -238,15 +238,16 @@ final class Batches {
         shared.reach(JobFailpoints.BEFORE_BATCH);
         HistoryWriter.Written written = parts.map(HistoryWriter.Prepared::written)
                 .orElse(new HistoryWriter.Written(0, 0));
-        Supplier<Optional<ZnodeOp>> advance = () -> batch.advance()
+        Supplier<Optional<List<ZnodeOp>>> advance = () -> batch.advance()
                 .apply(written)
                 .filter(_ -> JobScene.isAtWorkIn(shared.catalog().applied().get(), scene.job().id()));
-        parts.ifPresent(each -> each.commit(_ -> List.of(advance.get()
+        parts.ifPresent(each -> each.commit(_ -> advance.get()
                 .orElseThrow(
-                        () -> new StaleBlockException("the job has ended, or another node has gone on with it")))));
+                        () -> new StaleBlockException("the job has ended, or another node has gone on with it"))));
         // Without parts there was no transaction.
-        for (Optional<ZnodeOp> op = advance.get(); op.isPresent() && !shared.znodes().write(op.stream());) {
-            op = advance.get();
+        for (Optional<List<ZnodeOp>> ops = advance.get(); ops.isPresent()
+                && !shared.znodes().write(ops.get().stream());) {
+            ops = advance.get();
         }
         shared.reach(JobFailpoints.AFTER_BATCH);
     }

@@ -47,8 +47,8 @@ record JobZnodes(Znodes znodes, WriterFence fence) {
         Stream<ZnodeOp> marking(UnaryOperator<JobMarks> change) {
             return byLog.entrySet()
                     .stream()
-                    .map(head -> LogHead.mark(head.getKey(), head.getValue(),
-                            change.apply(head.getValue().value().jobs())));
+                    .flatMap(head -> LogHead.mark(head.getKey(), head.getValue(),
+                            change.apply(head.getValue().value().jobs())).stream());
         }
     }
 

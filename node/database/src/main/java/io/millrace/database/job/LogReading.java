@@ -49,8 +49,10 @@ record LogReading(JobServices shared, Batches batches, String job) {
                 .with(JobCursor.start(job, shared.storage().nodeName()))
                 .withViewsSince(running.value().terms().ddlIndex());
         var _ = shared.znodes()
-                .write(Stream.of(shared.znodes().replacement(running, running.value().withLogs(Stream.of(seen.log()))),
-                        LogHead.mark(seen.log(), seen.head(), marks)));
+                .write(Stream.concat(
+                        Stream.of(
+                                shared.znodes().replacement(running, running.value().withLogs(Stream.of(seen.log())))),
+                        LogHead.mark(seen.log(), seen.head(), marks).stream()));
     }
 
     /** Step 2. A round without log entries is over at once. */
@@ -78,7 +80,7 @@ record LogReading(JobServices shared, Batches batches, String job) {
     /** If the head has changed, nothing is written, and the next step decides anew. */
     private void write(Seen seen, JobCursor next) {
         if (!seen.marks().cursorOf(job).equals(Optional.of(next))) {
-            var _ = shared.znodes().write(Stream.of(LogHead.mark(seen.log(), seen.head(), seen.marks().with(next))));
+            var _ = shared.znodes().write(LogHead.mark(seen.log(), seen.head(), seen.marks().with(next)).stream());
         }
     }
 
@@ -105,7 +107,8 @@ record LogReading(JobServices shared, Batches batches, String job) {
         };
     }
 
-    private Optional<ZnodeOp> advance(TablePath log, JobCursor cursor, JobBatch batch, HistoryWriter.Written written) {
+    private Optional<List<ZnodeOp>> advance(TablePath log, JobCursor cursor, JobBatch batch,
+            HistoryWriter.Written written) {
         Versioned<LogHead> head = shared.znodes().head(log);
         JobMarks marks = head.value().jobs();
         return marks.cursorOf(job)

@@ -86,11 +86,11 @@ final class LogRounds {
         for (var now = running.get(); now.isPresent()
                 && shared.znodes().head(seen.log()).version() == seen.head().version(); now = running.get()) {
             var _ = shared.znodes()
-                    .write(Stream.of(
+                    .write(Stream.concat(Stream.of(
                             shared.znodes()
                                     .replacement(now.get(),
-                                            now.get().value().withTotals(seen.log().path(), List.of(totals))),
-                            LogHead.mark(seen.log(), seen.head(), seen.marks().with(cursor.notNear()))));
+                                            now.get().value().withTotals(seen.log().path(), List.of(totals)))),
+                            LogHead.mark(seen.log(), seen.head(), seen.marks().with(cursor.notNear())).stream()));
         }
     }
 
@@ -110,7 +110,7 @@ final class LogRounds {
             return Duration.ZERO;
         }
         if (!freeze.isEmpty() && thawAt.isPassed()) {
-            var _ = shared.znodes().write(Stream.of(LogHead.mark(seen.log(), seen.head(), seen.marks().thawed())));
+            var _ = shared.znodes().write(LogHead.mark(seen.log(), seen.head(), seen.marks().thawed()).stream());
         }
         return JobTask.INTERVAL; // the node that finishes last goes on for all, and that changes this head
     }

@@ -121,14 +121,14 @@ record Reprocessing(JobServices shared, LogReading log, TopicBatches topics) {
         JobCursor start = JobCursor.start(job.mark(), "");
         List<ZnodeOp> ops = new ArrayList<>();
         targets.byLog()
-                .forEach((path, head) -> ops.add(
+                .forEach((path, head) -> ops.addAll(
                         LogHead.mark(path, head,
                                 head.value()
                                         .jobs()
                                         .thawed()
                                         .with(start.roundUpTo(log.look(path).end(), "").afterRound(false)))));
         sources.byLog()
-                .forEach((path, head) -> ops.add(
+                .forEach((path, head) -> ops.addAll(
                         LogHead.mark(path, head, head.value().jobs().with(start.roundUpTo(log.look(path).end(), "")))));
         Map<String, TopicShare> shares = new TreeMap<>(job.progress().shares());
         Map<String, Versioned<LedgerState>> ledgers = shared.node()

@@ -240,7 +240,7 @@ final class TopicBatches implements AutoCloseable {
         }
     }
 
-    private Optional<ZnodeOp> advance(UUID job, TopicShare before, List<TopicShare.Cursor> next, long skipped,
+    private Optional<List<ZnodeOp>> advance(UUID job, TopicShare before, List<TopicShare.Cursor> next, long skipped,
             HistoryWriter.Written written) {
         return shared.znodes()
                 .read(job)
@@ -249,7 +249,8 @@ final class TopicBatches implements AutoCloseable {
                         .replacement(now,
                                 now.value()
                                         .withShare(shard(), shareOf(now.value()).advanced(next, skipped, written,
-                                                shared.storage().nodeName(), batches.isRoundShort()))));
+                                                shared.storage().nodeName(), batches.isRoundShort()))))
+                .map(List::of);
     }
 
     @Override

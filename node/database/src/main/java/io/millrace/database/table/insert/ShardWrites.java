@@ -120,7 +120,7 @@ public final class ShardWrites {
             Retry.every(Duration.ofMillis(10))
                     .call(Deadline.after(storage.ticker(), GIVE_UP_TIMEOUT), List.of(ZnodeConflictException.class,
                             UnknownOutcomeException.class, RetriableException.class), () -> {
-                                new Tables(storage.context().znodes()).head(log)
+                                new Tables(storage.context().znodes()).head(log, former.uuid().toString())
                                         .filter(head -> head.value()
                                                 .jobs()
                                                 .cursorOf(job.toString())
@@ -129,11 +129,11 @@ public final class ShardWrites {
                                         .ifPresent(head -> {
                                             storage.context()
                                                     .fence()
-                                                    .writeOnce(List.of(LogHead.mark(log, head,
+                                                    .writeOnce(LogHead.mark(log, head,
                                                             head.value()
                                                                     .jobs()
                                                                     .with(JobCursor.mirroring(job.toString())
-                                                                            .broken(reason)))));
+                                                                            .broken(reason))));
                                             LOG.warn("The rebuild of {} can no longer be rolled back: {}",
                                                     former.name(), cause.describe());
                                         });
