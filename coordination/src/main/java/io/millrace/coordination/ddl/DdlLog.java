@@ -194,6 +194,11 @@ public final class DdlLog {
         return znodes.read(path(index)).map(znode -> LoggedStatement.decode(znode.text(), path(index)).token());
     }
 
+    /** The same for the ZooKeeper transaction that has written it. */
+    public Optional<Long> txnAt(long index) {
+        return znodes.read(path(index)).map(Znode::writtenTxn);
+    }
+
     /** Whether the log has, or has had, a statement at this index. */
     public boolean hasReached(long index) {
         return znodes.exists(path(index)) || firstKeptIndex() > index;

@@ -59,8 +59,12 @@ public final class ZnodeMap {
     public ZnodeMap(Znodes znodes, WriterFence fence, UUID id) {
         this.znodes = znodes;
         this.fence = fence;
-        this.root = "/keeper-maps/" + id;
+        this.root = rootOf(id);
         this.rows = root + "/rows";
+    }
+
+    public static String rootOf(UUID id) {
+        return "/keeper-maps/" + id;
     }
 
     public List<MapKey> keys() {

@@ -53,7 +53,7 @@ final class TableEntries {
                             + " either ENGINE or an existing table in a TO clause");
         }
         QualifiedName inner = innerName(Objects.requireNonNull(s.name().database()), Objects.requireNonNull(s.uuid()));
-        UUID uuid = UUID.nameUUIDFromBytes(("inner/" + s.uuid()).getBytes(StandardCharsets.UTF_8));
+        UUID uuid = TableEntry.innerIdOf(Objects.requireNonNull(s.uuid()));
         TableEntry table = table(DdlStatement.CreateTable.of(inner, uuid, s.definition(), s.storage()));
         return List.of(table, view(s, inner));
     }

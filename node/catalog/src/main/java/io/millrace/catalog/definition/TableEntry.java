@@ -7,6 +7,7 @@ import io.millrace.sql.syntax.RefreshClause;
 import io.millrace.sql.syntax.ViewSecurity;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -217,5 +218,10 @@ public record TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn
 
     TableEntry with(History other) {
         return new TableEntry(create, kind, columns, nextColumnId, schemaVersion, isDetached, unread, other);
+    }
+
+    /** The UUID of a materialized view's hidden table. */
+    public static UUID innerIdOf(UUID view) {
+        return UUID.nameUUIDFromBytes(("inner/" + view).getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -53,6 +53,7 @@ import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.Consumption;
 import io.millrace.database.table.KeyExpiry;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.ReusedUuids;
 import io.millrace.database.table.TableLifecycle;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
 import io.millrace.database.table.definition.KafkaServices;
@@ -158,6 +159,9 @@ final class TableWiring {
                 () -> FirstCatalog.load(cluster.stored, log, new DdlSnapshots(cluster.znodes, cluster.fence), progress))
                 .orElse(cluster.onDisk));
         position = new DdlPosition(catalog.catalog().ddlIndex());
+        storage.replicas()
+                .findLaterTablesBy(
+                        new ReusedUuids(cluster.znodes, log, () -> catalog.catalog().ddlIndex())::isOfLaterTable);
         cluster.check.follow(catalog::catalog, storage.replicas()::all);
         start.store().damageReports().nameTablesBy(this::nameOf);
         topologies = new Topologies(cluster.znodes, Ticker.SYSTEM,

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +48,7 @@ public final class Replicas implements AutoCloseable {
     private final Map<UUID, Running> tables = new ConcurrentHashMap<>();
     private final Map<UUID, WindowLimits> windows = new ConcurrentHashMap<>();
     private final MetaSpace drops;
+    private volatile BiPredicate<UUID, String> laterTables = (_, _) -> false;
     private final Placements placements;
 
     /** A replica and the thread that owns it. */
@@ -136,6 +138,9 @@ public final class Replicas implements AutoCloseable {
 
     /** Opens a table's replica, which then follows the table's log by itself, as soon as ZooKeeper answers. */
     public TableReplica open(ReplicaSpec spec) {
+        if (drops.get(spec.tableId().toString()) != null) {
+            drops.delete(spec.tableId().toString()); // of an earlier table with this id; registering finishes a drop that has begun
+        }
         TableReplica replica = new TableReplica(spec, context, fetches, new PollInterval(tables::size));
         Running running = new Running(replica, context.faults());
         if (tables.putIfAbsent(spec.tableId(), running) != null) {
@@ -195,19 +200,37 @@ public final class Replicas implements AutoCloseable {
         return AppliedState.stored(store, tableId, replica);
     }
 
+    /** Sets what answers {@link #isOfLaterTable}. Call it before the first drop. */
+    public void findLaterTablesBy(BiPredicate<UUID, String> search) {
+        laterTables = search;
+    }
+
+    /** Whether a znode of a dropped table belongs to a later table with the same id by now. */
+    public boolean isOfLaterTable(UUID dropped, String path) {
+        return laterTables.test(dropped, path);
+    }
+
     /** Removes from ZooKeeper what was dropped while it could not be reached. */
     public void finishDrops() {
         drops.scan("").forEach((tableId, path) -> {
             try {
                 TablePath dropped = new TablePath(new String(path, StandardCharsets.UTF_8));
-                if (!new Tables(context.znodes()).drop(dropped, tableId)) {
+                UUID id = UUID.fromString(tableId);
+                boolean isPlacementLater = isOfLaterTable(id, Placements.path(id));
+                boolean isLogLater = isOfLaterTable(id, dropped.path());
+                if (drops.get(tableId) == null) {
+                    return; // another thread has finished the drop, or opened a later table
+                }
+                if (isLogLater || !new Tables(context.znodes()).drop(dropped, tableId)) {
                     LOG.info("Table {} was dropped; its path {} is kept, because another table uses it now", tableId,
                             dropped);
                 }
                 context.store()
                         .looseFiles()
-                        .ifPresent(files -> new DetachedParts(files, UUID.fromString(tableId)).deleteAll());
-                placements.delete(UUID.fromString(tableId));
+                        .ifPresent(files -> new DetachedParts(files, id).deleteAll());
+                if (!isPlacementLater) {
+                    placements.delete(id);
+                }
                 drops.delete(tableId);
             } catch (RetriableException e) {
                 LOG.info("Dropped table {} is still in ZooKeeper, trying again later: {}", tableId, e.getMessage());

@@ -3,6 +3,7 @@ package io.millrace.database.table.engine;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.KeeperMapDefinition;
 import io.millrace.catalog.definition.TableEntry;
+import io.millrace.coordination.keyvalue.ZnodeMap;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
@@ -53,7 +54,8 @@ record KeeperMapEngine(TableEntry entry, ServerDefaults server, StorageServices 
     @Override
     public void dropShared(Catalog after) {
         UUID id = KeeperMapDefinition.of(entry).mapId();
-        if (KeeperMapDefinition.allOf(after).noneMatch(other -> other.mapId().equals(id))) {
+        if (KeeperMapDefinition.allOf(after).noneMatch(other -> other.mapId().equals(id))
+                && !storage.replicas().isOfLaterTable(id, ZnodeMap.rootOf(id))) {
             rows().drop();
         }
     }

@@ -291,6 +291,7 @@ final class LostZooKeeperIT {
             try (TestNode a = start("a")) {
                 awaitReadiness(a, "Ok.");
                 assertThat(a.ask("SELECT count() FROM system.warnings")).isEqualTo("0");
+                a.await(ROWS, "[3]");
             }
         }
     }

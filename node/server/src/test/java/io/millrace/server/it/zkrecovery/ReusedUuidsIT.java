@@ -1,0 +1,92 @@
+package io.millrace.server.it.zkrecovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.server.health.ProcessEnd;
+import io.millrace.server.main.AdminRun;
+import io.millrace.server.main.DoctorRun;
+import io.millrace.server.main.SavedDirectory;
+import io.millrace.server.main.TestNode;
+import io.millrace.storage.rocks.StoreOptions;
+import io.millrace.storage.store.PartStore;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node comes late to a cluster in which a table's UUID was used again. */
+final class ReusedUuidsIT {
+    private static final String NAME = "t UUID '00000000-0000-4000-8000-000000000001' (k UInt8) ";
+    private static final String TABLE = "TABLE " + NAME + "ORDER BY k";
+    private static final String ROWS = "SELECT arraySort(groupArray(k)) FROM t";
+
+    @TempDir
+    private Path dir;
+    private FragileZooKeeper zooKeeper;
+
+    @BeforeEach
+    void startZooKeeper() throws IOException {
+        zooKeeper = new FragileZooKeeper(dir.resolve("zookeeper"));
+    }
+
+    @AfterEach
+    void stopZooKeeper() {
+        zooKeeper.close();
+    }
+
+    private TestNode start(String name, String shard) throws Exception {
+        TestNode node = TestNode.named(dir.resolve(name), name,
+                zooKeeper.keys("/millrace") + "macros: {shard: '" + shard + "'}\n");
+        LostZooKeeperIT.awaitReadiness(node, "Ok.");
+        return node;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CREATE " + TABLE, "CREATE OR REPLACE " + TABLE,
+        "CREATE TABLE " + NAME + "ENGINE = KeeperMap('/t') PRIMARY KEY k",
+        "CREATE MATERIALIZED VIEW " + NAME + "ENGINE = MergeTree ORDER BY k AS SELECT k FROM source"})
+    void aNewNodeThatReplaysTheDropLeavesTheRowsOfTheLaterTable(String create) throws Exception {
+        try (TestNode a = start("a", "01")) {
+            a.run("CREATE TABLE source (k UInt8) ENGINE = Null", create, "INSERT INTO t VALUES (1)");
+            if (!create.contains("REPLACE")) {
+                a.run("DROP TABLE t");
+            }
+            a.run(create, "INSERT INTO t VALUES (2)");
+            try (TestNode b = start("b", "01")) {
+                assertThat(b.ask(ROWS)).isEqualTo("[2]");
+                b.run("INSERT INTO t VALUES (3)");
+                a.await(ROWS, "[2,3]");
+            }
+        }
+    }
+
+    @Test
+    void aShardThatWasAwayDropsItsOwnRowsAndKeepsTheLaterPlacement() throws Exception {
+        String placements = "SELECT count() FROM system.zookeeper WHERE path = '/cluster/placements'";
+        try (TestNode a = start("a", "01")) {
+            try (TestNode b = start("b", "02")) {
+                b.run("CREATE " + TABLE, "INSERT INTO t VALUES (1)");
+            }
+            a.run("DROP TABLE t SYNC", "CREATE " + TABLE,
+                    "CREATE TABLE whole AS t ENGINE = Distributed(default, default, t, k)");
+            // It makes the placement, which gives all keys to the shard that still has rows.
+            assertThat(a.ask("INSERT INTO whole VALUES (2)")).contains("shard 02 cannot take rows");
+            assertThat(a.ask(placements)).isEqualTo("1");
+            try (TestNode b = start("b", "02")) {
+                assertThat(b.ask("SELECT groupArray(k) FROM whole")).isEqualTo("[]");
+                assertThat(b.ask(placements)).isEqualTo("1");
+            }
+        }
+    }
+}
