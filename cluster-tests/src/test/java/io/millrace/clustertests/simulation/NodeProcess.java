@@ -264,8 +264,9 @@ final class NodeProcess {
         MaintenanceLimits limits = new MaintenanceLimits(Duration.ofMillis(dice.between(700, 4_000)),
                 world.plan().keptEntries(),
                 world.plan().hashWindow());
-        kept.push(untilDone(() -> new LogMaintenance(all, context, new Leases(znodes, ephemerals), "", limits,
-                () -> {})));
+        kept.push(
+                untilDone(() -> new LogMaintenance(all, context, new Leases(znodes, ephemerals), "", limits, () -> true,
+                        () -> {})));
         // Each round checks all parts, as the judge expects after the calm. A tiny part counts as 64 KiB.
         kept.push(new Scrub(all, context, new ScrubLimits(Duration.ofMillis(1_500), 1 << 28)));
         if (isStopping) {

@@ -306,8 +306,11 @@ final class TableWiring {
                 config.test().maintenance().keptEntries());
         cluster.unlessRescued(
                 () -> new LogMaintenance(replicas, context, new Leases(cluster.znodes, cluster.ephemerals),
-                        config.macros().getOrDefault("shard", ""), config.test().maintenance(), () -> {
-                            ddl.freeExpired(Instant.now());
+                        config.macros().getOrDefault("shard", ""), config.test().maintenance(), position::hasCaughtUp,
+                        () -> {
+                            if (position.hasCaughtUp()) { // a table may have been brought back, and dropped again
+                                ddl.freeExpired(Instant.now());
+                            }
                             truncation.run(() -> CatalogSnapshot.of(catalog.catalog()));
                             refreshes.sweep();
                             orders.sweep();

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,15 +42,18 @@ public final class LogMaintenance implements AutoCloseable {
     /** The applied index at which each table was maintained last. */
     private final Map<UUID, Long> tidiedAt = new HashMap<>();
     private final Map<UUID, LogRetention> retentions = new HashMap<>();
+    private final BooleanSupplier hasAllDefinitions;
     private final Loop loop;
 
     /**
      * @param shard of this node: the lease owner maintains the tables that it has replicas of, so each shard has a lease of its own
+     * @param hasAllDefinitions false while the node catches up with the DDL log, where a later statement may enlarge a dedup window
      * @param clusterMaintenance maintenance that belongs to no table; may fail as that of a table does, and several nodes may do it at once
      */
     public LogMaintenance(Replicas replicas, ReplicaContext context, Leases leases, String shard,
             MaintenanceLimits limits,
-            Runnable clusterMaintenance) {
+            BooleanSupplier hasAllDefinitions, Runnable clusterMaintenance) {
+        this.hasAllDefinitions = hasAllDefinitions;
         this.limits = limits;
         this.clusterMaintenance = clusterMaintenance;
         this.replicas = replicas;
@@ -100,9 +104,11 @@ public final class LogMaintenance implements AutoCloseable {
             }
         }
         log.rollIfNeeded();
-        windows.computeIfAbsent(replica.tableId(),
-                id -> new BlockWindow(context.znodes(), replica.path(), id.toString(), limits.maxHashes()))
-                .prune(replicas.windowOf(replica.tableId()), context.clock().millis());
+        if (hasAllDefinitions.getAsBoolean()) {
+            windows.computeIfAbsent(replica.tableId(),
+                    id -> new BlockWindow(context.znodes(), replica.path(), id.toString(), limits.maxHashes()))
+                    .prune(replicas.windowOf(replica.tableId()), context.clock().millis());
+        }
     }
 
     private LogRetention retentionOf(TableReplica replica) {

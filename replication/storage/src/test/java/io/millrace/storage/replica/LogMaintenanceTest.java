@@ -4,10 +4,12 @@ import static io.millrace.storage.replica.ReplicaRig.following;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.coordination.commit.WindowLimits;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.lease.Leases;
+import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.memory.ZnodeCall;
 import io.millrace.coordination.table.LogHead;
@@ -17,7 +19,12 @@ import io.millrace.storage.memory.MemoryDisk;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Who does the chores of which tables, and what a lost connection does to them. */
 final class LogMaintenanceTest {
@@ -42,6 +49,19 @@ final class LogMaintenanceTest {
 
     private static int logged(ReplicaRig rig) {
         return rig.table.log().entryCount();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 1"})
+    void onlyANodeWithAllDefinitionsPrunesBlockHashes(boolean hasAllDefinitions, int hashesLeft) {
+        ReplicaRig a = rig("a", "01");
+        a.hasAllDefinitions = hasAllDefinitions;
+        a.replicas.limitWindow(ReplicaRig.TABLE, new WindowLimits(OptionalInt.of(0), Optional.empty()));
+        try (PreparedParts insert = a.prepare(List.of(a.table), new BlockHash(1, 2)); var _ = a.maintenance(KEPT)) {
+            insert.commit(List.of());
+            a.threads.run("chores", 1);
+        }
+        assertThat(a.znodes.children(ReplicaRig.PATH.blocks())).hasSize(hashesLeft);
     }
 
     @Test

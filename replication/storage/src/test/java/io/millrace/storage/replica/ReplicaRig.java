@@ -310,6 +310,7 @@ final class ReplicaRig {
 
     /** How often this node did what is of no table. */
     int clusterChores;
+    boolean hasAllDefinitions = true;
 
     LogMaintenance maintenance(int keptEntries) {
         return maintenance(keptEntries, "");
@@ -317,6 +318,7 @@ final class ReplicaRig {
 
     LogMaintenance maintenance(int keptEntries, String shard) {
         return new LogMaintenance(replicas, context, new Leases(znodes, ephemerals), shard,
-                new MaintenanceLimits(Duration.ofSeconds(1), keptEntries, 1000), () -> clusterChores++);
+                new MaintenanceLimits(Duration.ofSeconds(1), keptEntries, 1000), () -> hasAllDefinitions,
+                () -> clusterChores++);
     }
 }
