@@ -43,12 +43,7 @@ public record CreateMirroredDatabase(Mirrors mirrors) implements StatementTask<D
                 call.context().currentDatabase());
         statements.run("CREATE DATABASE " + database);
         try {
-            if (hasWaitingLetters(node, create.name())) {
-                call.context()
-                        .notice("Dead letters of an earlier database " + database
-                                + " are waiting. The mirror reads their messages again, so a replay would store them twice. Delete them from "
-                                + DeadLetterTables.LETTERS + ".");
-            }
+            warnOfWaitingLetters(node, create.name(), call.context());
             statements.run(listing);
             requireBrokers(node, QualifiedName.of(create.name(), MirrorTables.TOPICS));
             statements.run("CREATE VIEW " + database + "." + MirrorTables.STATUS
@@ -70,12 +65,22 @@ public record CreateMirroredDatabase(Mirrors mirrors) implements StatementTask<D
     }
 
     /** Asks this shard only. */
-    private static boolean hasWaitingLetters(MirrorNode node, String database) {
-        return DeadLetterTables.areIn(node.catalog().get())
-                && new DefinerStatements(node.statements(), Principal.NODE, Catalog.DEFAULT_DATABASE)
-                        .count("SELECT count() FROM " + DeadLetterTables.LETTERS + " WHERE database = "
-                                + SqlText.string(database) + " AND letter_id NOT IN (SELECT letter_id FROM "
-                                + DeadLetterTables.REPLAYS + ")") > 0;
+    private static void warnOfWaitingLetters(MirrorNode node, String database, QueryContext context) {
+        String waiting = "SELECT count() FROM " + DeadLetterTables.LETTERS + " WHERE database = "
+                + SqlText.string(database) + " AND letter_id NOT IN (SELECT letter_id FROM " + DeadLetterTables.REPLAYS
+                + ")";
+        try {
+            if (DeadLetterTables.areIn(node.catalog().get())
+                    && new DefinerStatements(node.statements(), Principal.NODE, database).count(waiting) > 0) {
+                context.notice(
+                        "Dead letters of an earlier database of this name are waiting. The mirror reads their messages again,"
+                                + " so a replay would store them twice. Delete them from " + DeadLetterTables.LETTERS
+                                + ".");
+            }
+        } catch (UserException e) {
+            context.notice("It is not known whether an earlier database of this name has left dead letters: "
+                    + e.getMessage());
+        }
     }
 
     private static void requireBrokers(MirrorNode node, QualifiedName listing) {
