@@ -11,8 +11,6 @@ import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.znode.Znodes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Finds entries by token. Stateless; for any thread. */
 final class LogSearch {

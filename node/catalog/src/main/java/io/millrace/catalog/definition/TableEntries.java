@@ -9,7 +9,6 @@ import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,7 +1,6 @@
 package io.millrace.pipelines.mirror;
 
 import io.millrace.catalog.deadletter.DeadLetterTables;
-import io.millrace.catalog.definition.Catalog;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;

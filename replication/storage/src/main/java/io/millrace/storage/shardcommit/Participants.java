@@ -2,7 +2,6 @@ package io.millrace.storage.shardcommit;
 
 import io.millrace.coordination.commit.JointCommit;
 import io.millrace.coordination.commit.LedgerAdvance;
-import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.commit.TargetCommit;
 import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.log.LogEntry;
@@ -22,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;

@@ -2,22 +2,9 @@ package io.millrace.server.it.zkrecovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.coordination.time.Deadline;
-import io.millrace.coordination.time.Ticker;
-import io.millrace.server.health.ProcessEnd;
-import io.millrace.server.main.AdminRun;
-import io.millrace.server.main.DoctorRun;
-import io.millrace.server.main.SavedDirectory;
 import io.millrace.server.main.TestNode;
-import io.millrace.storage.rocks.StoreOptions;
-import io.millrace.storage.store.PartStore;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
