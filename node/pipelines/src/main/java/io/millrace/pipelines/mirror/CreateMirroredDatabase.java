@@ -1,9 +1,9 @@
 package io.millrace.pipelines.mirror;
 
-import io.millrace.catalog.deadletter.DeadLetterTables;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
+import io.millrace.database.statement.define.ReuseNotices;
 import io.millrace.database.table.mirror.MirrorTables;
 import io.millrace.formats.debezium.ChangeColumns;
 import io.millrace.formats.debezium.DebeziumDecoder;
@@ -42,7 +42,8 @@ public record CreateMirroredDatabase(Mirrors mirrors) implements StatementTask<D
                 call.context().currentDatabase());
         statements.run("CREATE DATABASE " + database);
         try {
-            warnOfWaitingLetters(node, create.name(), call.context());
+            new ReuseNotices(node.tables(), node.services(), call.context()).warnOfLetters("database",
+                    "database = " + SqlText.string(create.name()), node.catalog().get());
             statements.run(listing);
             requireBrokers(node, QualifiedName.of(create.name(), MirrorTables.TOPICS));
             statements.run("CREATE VIEW " + database + "." + MirrorTables.STATUS
@@ -61,25 +62,6 @@ public record CreateMirroredDatabase(Mirrors mirrors) implements StatementTask<D
             throw e;
         }
         return call.done();
-    }
-
-    /** Asks this shard only. */
-    private static void warnOfWaitingLetters(MirrorNode node, String database, QueryContext context) {
-        String waiting = "SELECT count() FROM " + DeadLetterTables.LETTERS + " WHERE database = "
-                + SqlText.string(database) + " AND letter_id NOT IN (SELECT letter_id FROM " + DeadLetterTables.REPLAYS
-                + ")";
-        try {
-            if (DeadLetterTables.areIn(node.catalog().get())
-                    && new DefinerStatements(node.statements(), Principal.NODE, database).count(waiting) > 0) {
-                context.notice(
-                        "Dead letters of an earlier database of this name are waiting. The mirror reads their messages again,"
-                                + " so a replay would store them twice. Delete them from " + DeadLetterTables.LETTERS
-                                + ".");
-            }
-        } catch (UserException e) {
-            context.notice("It is not known whether an earlier database of this name has left dead letters: "
-                    + e.getMessage());
-        }
     }
 
     private static void requireBrokers(MirrorNode node, QualifiedName listing) {

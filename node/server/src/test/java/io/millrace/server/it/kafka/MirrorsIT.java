@@ -452,9 +452,12 @@ final class MirrorsIT {
             alone.run(mirrorOf("again", "left.*"));
             alone.await("SELECT count() FROM system.dead_letter_queue", "1");
             alone.run("DROP DATABASE again", mirrorOf("again", "left.*"));
-            alone.await(
-                    "SELECT count() FROM system.query_log WHERE toString(notices) LIKE '%Dead letters of an earlier database%'",
-                    "1");
+            for (String kind : List.of("database", "table")) {
+                alone.await(
+                        "SELECT count() FROM system.query_log WHERE toString(notices) LIKE '%Dead letters of an earlier "
+                                + kind + "%'",
+                        "1");
+            }
         }
     }
 

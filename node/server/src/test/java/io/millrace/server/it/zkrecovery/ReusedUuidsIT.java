@@ -50,6 +50,8 @@ final class ReusedUuidsIT {
                 a.run("DROP TABLE t");
             }
             a.run(create, "INSERT INTO t VALUES (2)");
+            a.await("SELECT count() FROM system.query_log WHERE toString(notices) LIKE '%had this UUID%'",
+                    create.contains("VIEW") ? "0" : "2");
             try (TestNode b = start("b", "01")) {
                 assertThat(b.ask(ROWS)).isEqualTo("[2]");
                 b.run("INSERT INTO t VALUES (3)");
