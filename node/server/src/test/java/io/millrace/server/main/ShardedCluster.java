@@ -1,5 +1,7 @@
 package io.millrace.server.main;
 
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.time.Ticker;
@@ -8,11 +10,13 @@ import io.millrace.coordination.zookeeper.CuratorZnodes;
 import io.millrace.coordination.zookeeper.ZooKeeperConfig;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /**
  * Nodes of several shards in the test's process, on one ZooKeeper. After each start and stop, all running nodes have seen it. For the
@@ -115,6 +119,16 @@ public final class ShardedCluster implements AutoCloseable {
                 .findFirst()
                 .orElseThrow();
         return AdminRun.at(Integer.parseInt(address.replaceFirst(".*:", "")), arguments);
+    }
+
+    /** Returns when a thread of the node is paused at the failpoint. */
+    public void awaitPaused(String name, String failpoint) {
+        Pattern paused = Pattern.compile(Pattern.quote(failpoint) + " +\\d+ +\\d+ +1 ");
+        assertTimeoutPreemptively(Duration.ofSeconds(90), () -> {
+            while (!paused.matcher(admin(name, "failpoint", "list").text()).find()) {
+                Thread.sleep(20);
+            }
+        }, name + " does not pause at " + failpoint);
     }
 
     /** ZooKeeper delivers a session's events before its later answers, so one read on each node is enough. */

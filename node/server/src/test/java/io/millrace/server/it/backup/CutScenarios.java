@@ -2,12 +2,9 @@ package io.millrace.server.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.coordination.time.Deadline;
-import io.millrace.coordination.time.Ticker;
 import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
 import io.millrace.storage.cut.CutFailpoints;
-import java.time.Duration;
 
 /** What {@link BackupIT} shows of the instant of a backup. */
 record CutScenarios(ShardedCluster cluster) {
@@ -23,10 +20,7 @@ record CutScenarios(ShardedCluster cluster) {
         assertThat(cluster.admin("s1r1", "failpoint", "arm", PAUSE + "=pause:60000").status()).isZero();
         assertThat(node.ask("BACKUP DATABASE instant TO File('instant') SETTINGS id = 'instant' ASYNC"))
                 .endsWith("CREATING_BACKUP");
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, Duration.ofMinutes(1));
-        while (!isPaused()) {
-            assertThat(!deadline.isPassed() && deadline.sleep(Duration.ofMillis(20))).as("the cut pauses").isTrue();
-        }
+        cluster.awaitPaused("s1r1", PAUSE);
 
         node.run("ALTER TABLE instant.t ADD COLUMN v String", "INSERT INTO instant.all VALUES (1, 'a'), (2, 'b')");
         assertThat(cluster.admin("s1r1", "failpoint", "disarm", PAUSE).status()).isZero();
@@ -36,12 +30,5 @@ record CutScenarios(ShardedCluster cluster) {
         assertThat(node.ask("SELECT k, v FROM instant2.all ORDER BY k")).isEqualTo("1\ta\n2\tb");
         assertThat(cluster.node("s2r1").ask("SELECT k FROM instant2.shared")).isEqualTo("7");
         assertThat(cluster.znodes().children("/cluster/cuts")).isEmpty();
-    }
-
-    private boolean isPaused() {
-        return cluster.admin("s1r1", "failpoint", "list")
-                .text()
-                .lines()
-                .anyMatch(line -> line.matches(".*" + PAUSE + " +\\d+ +\\d+ +1 .*"));
     }
 }

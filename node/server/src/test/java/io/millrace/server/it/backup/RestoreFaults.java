@@ -3,13 +3,9 @@ package io.millrace.server.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.backup.restore.RestoreFailpoints;
-import io.millrace.coordination.time.Deadline;
-import io.millrace.coordination.time.Ticker;
 import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
-import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The tests of {@link RestoreIT} in which something comes between the plan and the publishing. */
@@ -60,11 +56,7 @@ record RestoreFaults(ShardedCluster cluster) {
         assertThat(one()
                 .ask("RESTORE TABLE met.t AS met." + table + " FROM File('met') SETTINGS id = '" + table + "' ASYNC"))
                 .endsWith("RESTORING");
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, Duration.ofSeconds(90));
-        Pattern held = Pattern.compile(RestoreFailpoints.BEFORE_PUBLISHING + " +\\d+ +\\d+ +1 ");
-        while (!held.matcher(cluster.admin("s1r1", "failpoint", "list").text()).find()) {
-            assertThat(deadline.isPassed() || !deadline.sleep(Duration.ofMillis(20))).isFalse();
-        }
+        cluster.awaitPaused("s1r1", RestoreFailpoints.BEFORE_PUBLISHING);
     }
 
     private String end(String table) throws Exception {

@@ -2,14 +2,12 @@ package io.millrace.server.it.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.millrace.ingest.consume.EmbeddedBroker;
 import io.millrace.server.main.AdminRun;
 import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -422,13 +420,7 @@ final class MirrorsIT {
                 "test: {failpoints: true, arm: ['" + failpoint + "=pause:600000@1']}\n", 1)) {
             TestNode alone = one.node("s1r1");
             alone.run(mirrorOf("again", failpoint + ".first.*"));
-            assertTimeoutPreemptively(Duration.ofMinutes(1), () -> {
-                while (!one.admin("s1r1", "failpoint", "list")
-                        .text()
-                        .matches("(?s).*" + failpoint + " +\\d+ +\\d+ +1 .*")) {
-                    Thread.sleep(20);
-                }
-            });
+            one.awaitPaused("s1r1", failpoint);
             alone.run("DROP DATABASE again", mirrorOf("again", failpoint + ".next.*"));
             alone.await("SELECT count() FROM again.t", "3");
 
