@@ -75,7 +75,9 @@ public final class Distribution {
 
     /** The command line that makes an archive of the listed classes, for the processes of {@link #command}. */
     List<String> archiveCommand(Path classList, Path archive) {
-        return List.of(java().toString(), "-Xshare:dump", "-XX:+UseSerialGC", "--enable-native-access=ALL-UNNAMED",
+        // Without -Xmixed, a dump loads the classes in the interpreter.
+        return List.of(java().toString(), "-Xshare:dump", "-Xmixed", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
+                "--enable-native-access=ALL-UNNAMED",
                 "-XX:SharedClassListFile=" + classList, "-XX:SharedArchiveFile=" + archive, "-cp", jar.toString());
     }
 
