@@ -29,6 +29,7 @@ final class Cells {
         all.addAll(AsyncInsertCells.all());
         all.addAll(OutboxCells.all());
         all.addAll(FreshReadCells.all());
+        all.addAll(DiscoveryCells.all());
         all.addAll(TtlCells.all());
         all.addAll(LossCells.all());
         return all;
