@@ -453,7 +453,7 @@ public abstract class ServicesContract extends ServicesFixture {
         registry.register("r1", "n1");
         Ephemerals keeper = ephemerals(znodes);
         Hold alive = registry.showAlive(keeper, "r1", new ReplicaOwner("n1", "inst", "run"));
-        tables.drop(TABLE);
+        tables.drop(TABLE, "i");
         keeper.round();
         assertThat(alive.state()).isEqualTo(HoldState.PENDING);
         assertThat(znodes.exists(TABLE.path())).isFalse();

@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -164,21 +163,11 @@ public final class Tables {
     }
 
     /**
-     * Removes the table with its log, replicas and block hashes. Harmless to repeat, and to run on several nodes at
-     * once.
+     * Removes the table with its log, replicas and block hashes, if it is still the one that was created with this incarnation. Harmless
+     * to repeat, and to run on several nodes at once.
      *
+     * @return false when another table is at the path, which stays
      * @throws RetriableException interrupted: the table cannot be used any more, but is not all removed; call again
-     */
-    public void drop(TablePath table) {
-        dropMarked(table, markDropped(table, null).head());
-    }
-
-    /**
-     * Removes the table if it is still the one that was created with this incarnation. Another one at the path, created since,
-     * stays.
-     *
-     * @return false when another table is at the path
-     * @throws RetriableException as above
      */
     public boolean drop(TablePath table, String incarnation) {
         Marked marked = markDropped(table, incarnation);
@@ -271,14 +260,14 @@ public final class Tables {
     private record Marked(Optional<Versioned<LogHead>> head, boolean isAnother) {}
 
     // step 1
-    private Marked markDropped(TablePath table, @Nullable String incarnation) {
+    private Marked markDropped(TablePath table, String incarnation) {
         while (true) {
             Optional<Znode> log = znodes.read(table.log());
             if (log.isEmpty()) {
                 return new Marked(Optional.empty(), false);
             }
             LogHead head = LogHead.CODEC.parse(log.get().text(), table.log());
-            if (incarnation != null && !head.incarnation().equals(incarnation)) {
+            if (!head.incarnation().equals(incarnation)) {
                 return new Marked(Optional.empty(), true);
             }
             if (head.isDropped()) {

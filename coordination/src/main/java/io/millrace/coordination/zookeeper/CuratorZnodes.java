@@ -83,15 +83,10 @@ public final class CuratorZnodes implements Znodes {
      * kept and renewed until {@link #close}.
      */
     public static CuratorZnodes connect(ZooKeeperConfig config, Ticker ticker) {
-        return connect(config, ticker, () -> false);
+        return connect(config, ticker, () -> false, new RescueMode());
     }
 
-    /** @param isEnding whether the process ends: then no call waits for a connection any more */
-    public static CuratorZnodes connect(ZooKeeperConfig config, Ticker ticker, BooleanSupplier isEnding) {
-        return connect(config, ticker, isEnding, new RescueMode());
-    }
-
-    /** @param rescue when this mode is entered, the session ends for good */
+    /** No call waits for a connection while {@code isEnding} is true. When the rescue mode is entered, the session ends for good. */
     public static CuratorZnodes connect(ZooKeeperConfig config, Ticker ticker, BooleanSupplier isEnding,
             RescueMode rescue) {
         CuratorZnodes znodes = new CuratorZnodes(config, ticker, isEnding, rescue);

@@ -223,8 +223,8 @@ public abstract class CommitContract extends CommitFixture {
             committer.commit(new BlockCommit(between, List.of(), List.of(target(between, T1, -1))));
             assertAppliedOnce(block, committer.commit(block));
             assertThat(znodes.deliverDelayed()).doesNotContain(true);
-            tables.drop(T1);
-            tables.drop(T2);
+            tables.drop(T1, tables.head(T1).orElseThrow().value().incarnation());
+            tables.drop(T2, tables.head(T2).orElseThrow().value().incarnation());
             tables.create(T1, newToken(), new TableSchema(0, ""));
             tables.create(T2, newToken(), new TableSchema(0, ""));
         }
@@ -295,7 +295,7 @@ public abstract class CommitContract extends CommitFixture {
     @Test
     void nothingIsCommittedToADroppedTable() {
         committer.commit(block(Shape.HASH_ONLY));
-        tables.drop(T1);
+        tables.drop(T1, "i1");
         BlockCommit block = kafkaBlock(own(P0), 5);
         assertThat(committer.commit(block)).isEqualTo(new CommitOutcome.TableGone(Set.of(T1)));
         assertThat(log(T2)).isEmpty();
@@ -309,7 +309,7 @@ public abstract class CommitContract extends CommitFixture {
         cutConnectionAfter(MultiFault.LOST_AFTER_APPLY);
         assertThatThrownBy(() -> committer.commit(block)).isInstanceOf(UnknownOutcomeException.class);
         znodes.clearFaults();
-        tables.drop(T1);
+        tables.drop(T1, "i1");
         // This makes the committer forget the log's head.
         assertThat(committer.commit(block(Shape.HASH_ONLY))).isInstanceOf(CommitOutcome.TableGone.class);
         assertThatThrownBy(() -> committer.commit(block)).isInstanceOf(UnknownOutcomeException.class);
@@ -325,7 +325,7 @@ public abstract class CommitContract extends CommitFixture {
         cutConnectionAfter(MultiFault.LOST_AFTER_APPLY);
         assertThatThrownBy(() -> committer.commit(block)).isInstanceOf(UnknownOutcomeException.class);
         znodes.clearFaults();
-        tables.drop(T2);
+        tables.drop(T2, "i2");
         assertThat(indexOf(committer.commit(block), 1)).isGreaterThan(before);
     }
 
@@ -335,7 +335,7 @@ public abstract class CommitContract extends CommitFixture {
         long before = indexOf(committer.commit(new BlockCommit(first, List.of(), List.of(target(first, T2, -1)))), 0);
         BlockCommit block = block(Shape.LEDGER_AND_HASHES);
         committer.commit(block);
-        tables.drop(T2);
+        tables.drop(T2, "i2");
         assertThat(indexOf(committer.commit(block), 1)).isGreaterThan(before);
     }
 
@@ -345,7 +345,7 @@ public abstract class CommitContract extends CommitFixture {
                 .multi(LogHead.mark(T1, tables.head(T1).orElseThrow(), JobMarks.NONE.withOnlyWriter("job")));
         populate.run();
         Versioned<LogHead> old = tables.head(T1).orElseThrow();
-        tables.drop(T1);
+        tables.drop(T1, "i1");
         tables.create(T1, "next", new TableSchema(0, ""));
         populate.run();
         assertThat(new ViewsGuard(other, ticker, 0, "").ops(Map.of(T1, old))).isEmpty();
@@ -355,7 +355,7 @@ public abstract class CommitContract extends CommitFixture {
     @Test
     void aTableCreatedAnewAtTheSamePathDoesNotGetTheOldOnesBlocks() {
         committer.commit(block(Shape.HASH_ONLY));
-        tables.drop(T1);
+        tables.drop(T1, "i1");
         tables.create(T1, "i1-anew", new TableSchema(0, ""));
         // The committer still knows the old head; it has the same version as the new one.
         String token = newToken();
@@ -417,7 +417,7 @@ public abstract class CommitContract extends CommitFixture {
         TableChange late = new TableChange(endOf(T1), new LogEntry.SchemaChanged(newToken(), "r2", 1, "a, c"), Map.of(),
                 OptionalInt.of(version), List.of());
         assertThat(committer.append(late)).isEqualTo(new ChangeOutcome.SchemaMoved());
-        tables.drop(T1);
+        tables.drop(T1, "i1");
         assertThat(committer.append(late)).isEqualTo(new ChangeOutcome.TableGone());
     }
 

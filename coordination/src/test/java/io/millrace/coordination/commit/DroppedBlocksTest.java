@@ -78,7 +78,7 @@ class DroppedBlocksTest {
     }
 
     private void replaceTheTableByOneWithAHash() {
-        new Tables(znodes).drop(TABLE);
+        new Tables(znodes).drop(TABLE, "i");
         new Tables(znodes).create(TABLE, "next", new TableSchema(0, ""));
         znodes.multi(List.of(new ZnodeOp.Create(BlockRecord.path(TABLE, new BlockHash(0, 1)),
                 new BlockRecord("t", List.of("a"), List.of(), 7, "").encode(), ZnodeOp.CreateMode.PERSISTENT)));

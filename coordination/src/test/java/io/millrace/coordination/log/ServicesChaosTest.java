@@ -334,7 +334,9 @@ class ServicesChaosTest {
             if (world.random.nextBoolean()) {
                 tables.create(CONTESTED, incarnation, new TableSchema(0, incarnation));
             } else if (world.random.nextBoolean()) {
-                tables.drop(CONTESTED);
+                tables.drop(CONTESTED, znodes.read(CONTESTED.log()) // also a table that is half dropped, or none
+                        .map(log -> LogHead.CODEC.parse(log.text(), CONTESTED.log()).incarnation())
+                        .orElse(incarnation));
             } else {
                 Optional<Versioned<LogHead>> head = tables.head(CONTESTED);
                 if (head.isPresent()) {

@@ -207,7 +207,7 @@ class TableLogTest {
         append(10);
         znodes.failNextMulti(List.of(MultiFault.DELAYED, MultiFault.NOT_SENT));
         assertThatThrownBy(() -> log.truncateBelow(5)).isInstanceOf(RetriableException.class);
-        new Tables(znodes).drop(TABLE);
+        new Tables(znodes).drop(TABLE, "i");
         new Tables(znodes).create(TABLE, "next", new TableSchema(0, ""));
         assertThat(service.deliverDelayed()).isZero();
         assertThat(log.firstKeptIndex()).isZero();
@@ -215,7 +215,7 @@ class TableLogTest {
 
     @Test
     void aDroppedTableHasNoLog() {
-        new Tables(znodes).drop(TABLE);
+        new Tables(znodes).drop(TABLE, "i");
         assertThatThrownBy(() -> read(TableLog.START, 1)).isInstanceOf(TableGoneException.class)
                 .hasMessageContaining(TABLE.path());
         assertThatThrownBy(log::rollIfNeeded).isInstanceOf(TableGoneException.class);
@@ -287,7 +287,7 @@ class TableLogTest {
         assertThat(indexes(reader.read(101, 10))).containsExactly(base, base + 1);
         append(1);
         assertThat(indexes(reader.read(base + 1, 10))).containsExactly(base + 2);
-        new Tables(znodes).drop(TABLE);
+        new Tables(znodes).drop(TABLE, "i");
         assertThatThrownBy(() -> reader.read(base + 2, 10)).isInstanceOf(TableGoneException.class);
         new Tables(znodes).create(TABLE, "next", new TableSchema(0, ""));
         append(1);

@@ -90,7 +90,7 @@ class TablesTest {
         assertThat(service.dump()).containsKeys(TABLE.blocks(), TABLE.replicas(), TABLE.schema(),
                 TABLE.log() + "/i2-0");
         assertThat(tables.drop(TABLE, "i2")).isTrue();
-        afterFirstRead(() -> tables.create(TABLE, "i3", new TableSchema(0, "c"))).drop(TABLE);
+        afterFirstRead(() -> tables.create(TABLE, "i3", new TableSchema(0, "c"))).drop(TABLE, "i2");
         assertThat(service.dump()).containsKeys(TABLE.blocks(), TABLE.replicas(), TABLE.schema(),
                 TABLE.log() + "/i3-0");
     }
@@ -114,7 +114,7 @@ class TablesTest {
             assertThatThrownBy(() -> tables.create(new TablePath(path), "i2", new TableSchema(0, "b")))
                     .isInstanceOf(ConflictException.class)
                     .hasMessageContaining("choose another path");
-            tables.drop(new TablePath("/clickhouse/tables"));
+            tables.drop(new TablePath("/clickhouse/tables"), "i1");
             assertThat(service.dump()).hasToString(before);
         }
     }
@@ -123,7 +123,7 @@ class TablesTest {
     void aDropTakesOnlyWhatIsTheTablesOwn() {
         tables.create(TABLE, "i1", new TableSchema(0, "a"));
         znodes.ensurePath(TABLE.path() + "/other/x");
-        tables.drop(TABLE);
+        tables.drop(TABLE, "i1");
         assertThat(znodes.children(TABLE.path())).containsExactly("other");
         assertThat(znodes.exists(TABLE.path() + "/other/x")).isTrue();
     }
@@ -131,7 +131,7 @@ class TablesTest {
     private void dropUntilDone() {
         for (int i = 0; i < 100; i++) {
             try {
-                tables.drop(TABLE);
+                tables.drop(TABLE, "i1");
                 return;
             } catch (RetriableException e) {
                 assertThat(tables.head(TABLE)).isEmpty();
@@ -150,7 +150,7 @@ class TablesTest {
         int[] count = {0};
         znodes.injectFaults(_ -> {
             if (++count[0] == 3) {
-                other.drop(TABLE);
+                other.drop(TABLE, "i1");
             }
             return MultiFault.NONE;
         });
@@ -165,7 +165,7 @@ class TablesTest {
         tables.create(TABLE, "i1", new TableSchema(0, "a"));
         tables.structureVersion(TABLE, "all");
         znodes.failNextMulti(List.of(MultiFault.NONE, MultiFault.NONE, MultiFault.NOT_SENT));
-        assertThatThrownBy(() -> tables.drop(TABLE))
+        assertThatThrownBy(() -> tables.drop(TABLE, "i1"))
                 .isInstanceOf(RetriableException.class);
         assertThat(znodes.exists(TABLE.log())).isTrue();
         assertThat(tables.head(TABLE)).isEmpty();
@@ -176,7 +176,7 @@ class TablesTest {
     private void dropHalfway() {
         tables.create(TABLE, "i1", new TableSchema(0, "a"));
         znodes.failNextMulti(List.of(MultiFault.NONE, MultiFault.NOT_SENT));
-        assertThatThrownBy(() -> tables.drop(TABLE)).isInstanceOf(RetriableException.class);
+        assertThatThrownBy(() -> tables.drop(TABLE, "i1")).isInstanceOf(RetriableException.class);
     }
 
     @ParameterizedTest
@@ -205,7 +205,7 @@ class TablesTest {
                 assertThat(next).as("only an overtaken drop fails").isNotEmpty();
             }
             next.forEach(tree -> assertThat(service.dump()).as("paused at call %d", at).hasToString(tree));
-            tables.drop(TABLE);
+            tables.drop(TABLE, "i2");
         }
     }
 

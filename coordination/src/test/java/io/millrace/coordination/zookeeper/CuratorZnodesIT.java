@@ -9,6 +9,7 @@ import io.millrace.coordination.failure.NotConnectedException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.zkrecovery.RescueMode;
 import io.millrace.coordination.znode.SessionState;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.ZnodeOp.CreateMode;
@@ -132,7 +133,7 @@ class CuratorZnodesIT extends ZnodesContract {
         gone.close();
         try (CuratorZnodes client = CuratorZnodes.connect(
                 ZooKeeperConfig.of(address).withTimeouts(Duration.ofSeconds(2), Duration.ofMinutes(10)), Ticker.SYSTEM,
-                () -> true)) {
+                () -> true, new RescueMode())) {
             assertTimeout(Duration.ofMinutes(1), () -> assertThatThrownBy(() -> client.read("/a"))
                     .isInstanceOf(NotConnectedException.class));
         }

@@ -138,7 +138,7 @@ final class LogComparisonTest {
     void anInsertAtAnIndexThatWasAppliedBeforeIsNotAcknowledged() {
         ReplicaRig a = withInserts(zooKeeper, "a", 2);
         Tables tables = new Tables(zooKeeper.connect());
-        tables.drop(PATH);
+        tables.drop(PATH, TABLE.toString());
         assertThat(tables.create(PATH, TABLE.toString(), new TableSchema(0, "a UInt64"))).isTrue();
         assertThatThrownBy(() -> a.insert(5)).isInstanceOf(UnknownOutcomeException.class)
                 .hasMessageContaining("the index 0, although this node has applied that log up to 1");
@@ -167,7 +167,7 @@ final class LogComparisonTest {
         ReplicaRig a = following(zooKeeper, "a");
         a.insert(10);
         Tables tables = new Tables(zooKeeper.connect());
-        tables.drop(PATH);
+        tables.drop(PATH, TABLE.toString());
         assertThat(tables.create(PATH, TABLE.toString(), new TableSchema(0, "a UInt64"))).isTrue();
         a.table.standing().compareWithLog();
         assertThat(a.table.standing().foreignLog().orElseThrow()).contains("ends before entry 0");

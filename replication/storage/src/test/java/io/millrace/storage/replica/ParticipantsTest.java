@@ -318,7 +318,7 @@ final class ParticipantsTest {
     void anotherTableAtThePathDoesNotGetTheParts() {
         TablePath path = b.rig.table.path();
         try (PreparedParts parts = a.prepare(false, a, b)) {
-            new Tables(c.rig.znodes).drop(path);
+            new Tables(c.rig.znodes).drop(path, b.rig.table.tableId().toString());
             assertThat(new Tables(c.rig.znodes).create(path, "another", new TableSchema(0, "a UInt64"))).isTrue();
 
             assertThatThrownBy(() -> parts.commit(List.of())).isInstanceOf(StaleBlockException.class);

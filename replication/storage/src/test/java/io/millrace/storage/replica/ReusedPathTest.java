@@ -40,7 +40,7 @@ final class ReusedPathTest {
     private static TableReplica replaceOn(ReplicaRig node, UUID tableId) {
         node.table.close(true);
         node.replicas.close(ReplicaRig.TABLE);
-        new Tables(node.znodes).drop(PATH);
+        new Tables(node.znodes).drop(PATH, ReplicaRig.TABLE.toString());
         TableReplica next = node.open(tableId, PATH);
         ReplicaRig.follow(next);
         return next;
