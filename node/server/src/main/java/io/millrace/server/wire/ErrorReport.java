@@ -1,5 +1,6 @@
 package io.millrace.server.wire;
 
+import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.database.session.UserErrors;
@@ -25,13 +26,15 @@ public record ErrorReport(int code, String text) {
         return new ErrorReport(user.code().number(), text.append('\n').toString());
     }
 
-    /** Logs a failed statement. Only a bug is an error: the other failures are the user's, or the state of the system. */
+    /** Logs a failed statement. Only a bug or damage is an error: the other failures are the user's, or the state of the system. */
     public static void log(Logger log, String queryId, Throwable failure) {
         if (failure instanceof UserException
                 || failure instanceof StackOverflowError
                 || failure instanceof RetriableException
                 || failure instanceof UnknownOutcomeException) {
             log.debug("query {} failed", queryId, failure);
+        } else if (failure instanceof CorruptionException) {
+            log.error("query {} failed on damaged data", queryId, failure);
         } else {
             log.error("query {} failed with an internal error", queryId, failure);
         }
