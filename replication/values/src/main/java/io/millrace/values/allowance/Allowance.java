@@ -177,9 +177,9 @@ public final class Allowance implements AutoCloseable {
         return result;
     }
 
-    /** Whether this thread works for a statement whose time is up, so that it should wait for nothing. */
+    /** Whether this thread works for a statement that is cancelled or whose time is up, so that it should wait for nothing. */
     public static boolean isCurrentOver() {
-        return CURRENT.isBound() && CURRENT.get().isTimeUp();
+        return CURRENT.isBound() && (CURRENT.get().isTimeUp() || CURRENT.get().isCancelled());
     }
 
     /** What all statements of its user together may use. */
