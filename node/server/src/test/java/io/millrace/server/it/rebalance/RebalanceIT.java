@@ -2,6 +2,7 @@ package io.millrace.server.it.rebalance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.catalog.ddl.DdlFailpoints;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Placements;
 import io.millrace.coordination.time.Deadline;
@@ -73,6 +74,27 @@ final class RebalanceIT {
 
             assertThat(staying.ask("SELECT state, length(removed_shards) FROM system.rebalance")).isEqualTo("DONE\t1");
             staying.await("SELECT sum(c), (SELECT count() FROM source) FROM sums", rowCount + "\t" + rowCount);
+        }
+    }
+
+    @Test
+    void aRunnerThatLacksATableRemovesNoShard() throws Exception {
+        try (ShardedCluster started = ShardedCluster.of(directory, "test: {failpoints: true}\n", 1, 1)) {
+            TestNode runner = started.node("s1r1");
+            TestNode leaving = started.node("s2r1");
+            leaving.inside().storage().context().ephemerals().resign(true);
+            started.admin("s1r1", "failpoint", "arm", DdlFailpoints.BEFORE_STORE + "=pause:120000").expect(0);
+            assertThat(leaving.ask("distributed_ddl_task_timeout=1", "CREATE TABLE t (n UInt8) ORDER BY n"))
+                    .startsWith("Code: 159.");
+            leaving.await("EXISTS TABLE t", "1");
+            leaving.run("INSERT INTO t VALUES (7)", "SYSTEM START SHARD REBALANCE REMOVE SHARD '02'");
+
+            runner.await("SELECT state = 'DONE' OR waiting_for LIKE '%DDL log%' FROM system.rebalance", "1");
+            String removedEarly = runner.ask("SELECT length(removed_shards) FROM system.rebalance");
+            started.admin("s1r1", "failpoint", "disarm", DdlFailpoints.BEFORE_STORE).expect(0);
+            assertThat(removedEarly).isEqualTo("0");
+            runner.await("SELECT state, length(removed_shards) FROM system.rebalance", "DONE\t1");
+            runner.await("SELECT n FROM t", "7");
         }
     }
 
