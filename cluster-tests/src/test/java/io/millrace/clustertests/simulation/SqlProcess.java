@@ -148,7 +148,7 @@ final class SqlProcess implements AutoCloseable {
                 new StorageServices(process.replicas(), inserter,
                         MergeServices.of(process.merges(), world.mergeWork().limits(), Meters.NONE), retention, macros,
                         calls,
-                        topologies),
+                        topologies, position::hasCaughtUp),
                 new KafkaServices(new SimulatedSetup(brokers), KafkaTableSettings.SessionDefaults.CLICKHOUSE, 100,
                         ledgers,
                         Meters.NONE));

@@ -91,7 +91,7 @@ final class ScratchNode implements AutoCloseable {
                         new Retention(context, merges,
                                 new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY)),
                         new Macros(Map.of("replica", NAME)), NodeCalls.alone(context.fence().node()),
-                        Topologies.of(context.znodes(), context.ticker(), context.fence(), "01")),
+                        Topologies.of(context.znodes(), context.ticker(), context.fence(), "01"), () -> true),
                 new KafkaServices(() -> KafkaSection.EMPTY, KafkaTableSettings.SessionDefaults.CLICKHOUSE, 0,
                         new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()), Meters.NONE)));
         teardown.add(new TableLifecycle(tables));

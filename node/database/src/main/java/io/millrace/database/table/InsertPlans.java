@@ -225,11 +225,11 @@ public final class InsertPlans {
     public BlockReplay replay() {
         KeyReplay keys = new KeyReplay();
         return (table, ranges, committedAt, taker) -> {
+            boolean hasAllViews = services.storage().hasAllDefinitions().getAsBoolean();
             Catalog catalog = tables.catalog();
             return new ViewReplay(catalog, this::writable, tables, services.server(), services.storage().nodeName(),
-                    table,
-                    shards.router(), services.storage().macros().shard(), kafka -> deduplicatorOf(kafka, catalog), keys)
-                    .run(ranges, committedAt, taker);
+                    table, shards.router(), services.storage().macros().shard(),
+                    kafka -> deduplicatorOf(kafka, catalog), keys).run(ranges, committedAt, taker, hasAllViews);
         };
     }
 

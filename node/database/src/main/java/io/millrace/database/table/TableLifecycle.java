@@ -311,6 +311,9 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
         consumption.stop(entry.uuid());
         TableEngine table = engines.remove(entry.uuid());
         if (table != null) {
+            if (!entry.isDetached()) { // dropped, and kept for UNDROP
+                OutboxEngine.outboxOf(table).ifPresent(Outbox::beginDrop);
+            }
             table.detach();
         }
     }

@@ -58,8 +58,8 @@ record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, Ta
             .sorted(Comparator.comparingInt(Math::abs))
             .toList();
 
-    /** See {@link BlockReplay}. */
-    boolean run(List<SourceRange> ranges, Instant committedAt, Predicate<InsertRows> taker) {
+    /** See {@link BlockReplay}. A node that may have missed a view tries those that it has, but gives no part up. */
+    boolean run(List<SourceRange> ranges, Instant committedAt, Predicate<InsertRows> taker, boolean hasAllViews) {
         List<RuntimeException> failures = new ArrayList<>();
         List<TableEntry> detached = new ArrayList<>();
         List<TableEntry> sources = catalog.tables()
@@ -76,6 +76,9 @@ record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, Ta
             } catch (RetriableException | UserException e) {
                 failures.addFirst(e); // this table may still have the rows
             }
+        }
+        if (!hasAllViews) {
+            throw new RetriableException("this node has not caught up with the DDL log");
         }
         if (!detached.isEmpty()) {
             throw new RetriableException("table " + detached.getFirst().name() + " is detached");

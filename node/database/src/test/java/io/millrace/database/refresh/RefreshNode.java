@@ -107,7 +107,7 @@ final class RefreshNode implements AutoCloseable {
                 new StorageServices(replicas, new BlockInserter(context, TIMEOUT),
                         MergeServices.of(merges, limits, Meters.NONE), new Retention(context, merges, current),
                         new Macros(Map.of("shard", "01", "replica", name)), NodeCalls.alone(context.fence().node()),
-                        Topologies.of(context.znodes(), context.ticker(), context.fence(), "01")),
+                        Topologies.of(context.znodes(), context.ticker(), context.fence(), "01"), () -> true),
                 new KafkaServices(() -> KafkaSection.EMPTY, null, 100, null, Meters.NONE)));
         TableLifecycle lifecycle = new TableLifecycle(tables);
         pieces = List.of(lifecycle, merges, replicas, ephemerals, znodes, store);

@@ -16,6 +16,7 @@ import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ephemeral.Ephemerals;
 import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.log.SourceRange;
@@ -64,6 +65,7 @@ import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.mergescheduler.MergeLimits;
 import io.millrace.storage.mergescheduler.Merges;
 import io.millrace.storage.part.ContentHash;
+import io.millrace.storage.partrepair.NotRebuildableException;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.ReplicaPhase;
@@ -97,6 +99,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -129,6 +132,7 @@ final class DeadLettersIT {
     private final MergeLimits limits = MergeLimits.of(1, 64 << 20);
     private final Merges merges = new Merges(context, limits, MemoryBudget.ofHeap());
     private volatile Catalog catalog = Catalogs.after(DeadLetterTables.STATEMENTS.toArray(String[]::new));
+    private volatile boolean hasAllDefinitions = true;
     private final TableServices services = new TableServices(
             new ServerDefaults(() -> TableFixture.CONTEXTS.get().withNow(NOW).withSettings(profile), TableFixture.ZONE,
                     FormatSettings.defaults(TableFixture.ZONE), Path.of("user_files")),
@@ -136,7 +140,7 @@ final class DeadLettersIT {
                     MergeServices.of(merges, limits, Meters.NONE),
                     new Retention(context, merges, new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> catalog)),
                     new Macros(Map.of("shard", "01", "replica", "n1")), NodeCalls.alone(context.fence().node()),
-                    Topologies.of(context.znodes(), context.ticker(), context.fence(), "01")),
+                    Topologies.of(context.znodes(), context.ticker(), context.fence(), "01"), () -> hasAllDefinitions),
             new KafkaServices(() -> KafkaSection.EMPTY,
                     new KafkaTableSettings.SessionDefaults(false, TIMEOUT, TIMEOUT, 1000, 1000), 100,
                     new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()), Meters.NONE));
@@ -369,6 +373,17 @@ final class DeadLettersIT {
         tables.follow(catalog);
         assertThat(replay()).isEqualTo(new LetterReplay.Report(1, 0, ""));
         assertThat(all("id", "t")).isEqualTo("[0,1]");
+    }
+
+    @Test
+    void aNodeThatMayHaveMissedAViewGivesNoPartUp() {
+        start("CREATE TABLE t (id UInt64)" + STORED);
+        ThrowingCallable rebuild = () -> tables.inserts()
+                .replay()
+                .replay(Catalogs.table(catalog, "t").uuid(), block(true, "1,a").ranges(), NOW, _ -> true);
+        assertThatThrownBy(rebuild).isInstanceOf(NotRebuildableException.class);
+        hasAllDefinitions = false;
+        assertThatThrownBy(rebuild).isInstanceOf(RetriableException.class).hasMessageContaining("DDL log");
     }
 
     private static List<String> rowHashes(Block rows) {

@@ -146,7 +146,7 @@ final class LiveTablesTest {
                                     new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY)),
                             new Macros(Map.of("shard", "01", "replica", "n1")),
                             NodeCalls.alone(context.fence().node()),
-                            Topologies.of(context.znodes(), context.ticker(), context.fence(), "01")),
+                            Topologies.of(context.znodes(), context.ticker(), context.fence(), "01"), () -> true),
                     new KafkaServices(() -> kafka,
                             new KafkaTableSettings.SessionDefaults(false, TIMEOUT, TIMEOUT, 1000, 1000), 100,
                             new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()),

@@ -11,14 +11,17 @@ import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.tier.StoragePolicies;
+import java.util.function.BooleanSupplier;
 
 /**
  * What a table with parts needs of the node, to open its replica, write to it and have it merged.
  *
  * @param macros name the shard and the replica that this node is
+ * @param hasAllDefinitions false until the tables have the statements that this node missed while it was stopped or cut off
  */
 public record StorageServices(Replicas replicas, BlockInserter inserter, MergeServices merging,
-        TableRetention retention, Macros macros, PeerCalls calls, Topologies topologies) {
+        TableRetention retention, Macros macros, PeerCalls calls, Topologies topologies,
+        BooleanSupplier hasAllDefinitions) {
 
     public ReplicaContext context() {
         return inserter.context();

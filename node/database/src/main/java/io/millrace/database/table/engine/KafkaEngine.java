@@ -321,6 +321,7 @@ public final class KafkaEngine implements OutboxEngine {
 
     @Override
     public void drop() {
+        Optional.ofNullable(outbox).ifPresent(Outbox::beginDrop);
         detach();
         Outbox.drop(entry, services.storage());
     }

@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -55,6 +56,7 @@ public final class Outbox {
 
     private final UUID id;
     private final StorageServices storage;
+    private final AtomicInteger waitingDrops = new AtomicInteger();
     private volatile OutboxDestination destination;
     private volatile @Nullable OutboxWorker worker;
     private volatile @Nullable OutboxTable table;
@@ -127,6 +129,11 @@ public final class Outbox {
 
     Optional<OutboxTable> table() {
         return Optional.ofNullable(table);
+    }
+
+    /** A statement that this node has missed may change the destination, unless the table is being dropped. */
+    boolean knowsDestination() {
+        return storage.hasAllDefinitions().getAsBoolean() || waitingDrops.get() > 0;
     }
 
     /** The table has a new definition or configuration. */
@@ -302,12 +309,23 @@ public final class Outbox {
         }
     }
 
+    /** Lets the last parts leave, also on a node that is still catching up with the DDL log. */
+    public void beginDrop() {
+        waitingDrops.incrementAndGet();
+        Optional.ofNullable(worker).ifPresent(running -> running.changes().raise());
+    }
+
     /** Before a DROP: waits briefly for the committed parts to be sent, and throws if some are left. */
     public void requireSent() {
-        if (!drains(destination.kind().dropTimeout)) {
-            throw new UserException(ErrorCode.TABLE_WAS_NOT_DROPPED, "Nothing was dropped. " + backlog()
-                    + ". Try again later, or discard them with "
-                    + destination.kind().howToDiscard(destination.table()));
+        beginDrop();
+        try {
+            if (!drains(destination.kind().dropTimeout)) {
+                throw new UserException(ErrorCode.TABLE_WAS_NOT_DROPPED, "Nothing was dropped. " + backlog()
+                        + ". Try again later, or discard them with "
+                        + destination.kind().howToDiscard(destination.table()));
+            }
+        } finally {
+            waitingDrops.decrementAndGet();
         }
     }
 
@@ -360,11 +378,12 @@ public final class Outbox {
         OutboxRules rules = destination.rules();
         PartIndex.Totals waiting = open.totals();
         Duration delay = open.ageOf(first);
+        String reason = !first.state().hasBytes() ? "the next block is not fetched from " + first.origin() + " yet"
+                : knowsDestination() ? running.lastError()
+                        : "this node has not caught up with the DDL log in ZooKeeper";
         return Optional.of(new OutboxStatus(delivery, running.isSender(), waiting.partCount(), waiting.rowCount(),
                 waiting.sizeBytes(), rules.isFull(waiting), Math.max(0, delay.toSeconds()),
-                Math.max(0, delay.minus(rules.gatherTime()).toSeconds()), first.state().hasBytes() ? running.lastError()
-                        : "the next block is not fetched from " + first.origin() + " yet",
-                destination.details()));
+                Math.max(0, delay.minus(rules.gatherTime()).toSeconds()), reason, destination.details()));
     }
 
     /** Takes no more rows, and may send for a short time what is left. The rest stays for ATTACH or UNDROP. */

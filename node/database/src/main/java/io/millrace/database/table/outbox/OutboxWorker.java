@@ -156,6 +156,10 @@ final class OutboxWorker implements Loop.Step {
         if (first.isEmpty()) {
             return false;
         }
+        if (!outbox.knowsDestination()) {
+            resign();
+            return false;
+        }
         LeasedSender now = sender;
         if (now == null || !now.isFor(outbox.destination())) {
             resign();

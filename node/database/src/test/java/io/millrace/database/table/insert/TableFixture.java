@@ -47,7 +47,7 @@ public final class TableFixture implements TableResolver {
     /** Enough for engines that are not opened. */
     private static final TableServices SERVICES = new TableServices(
             new ServerDefaults(CONTEXTS, ZONE, null, Path.of("user_files")),
-            new StorageServices(null, null, null, null, new Macros(Map.of()), NodeCalls.alone("n1"), null),
+            new StorageServices(null, null, null, null, new Macros(Map.of()), NodeCalls.alone("n1"), null, () -> true),
             new KafkaServices(null, new KafkaTableSettings.SessionDefaults(false, Duration.ofSeconds(1),
                     Duration.ofSeconds(1), 1000, 1000), 100, null, Meters.NONE));
 

@@ -130,7 +130,7 @@ final class RetentionTest {
                             MergeServices.of(merges, limits, Meters.NONE), retention,
                             new Macros(Map.of("shard", "01", "replica", "n1")),
                             NodeCalls.alone(context.fence().node()),
-                            Topologies.of(context.znodes(), context.ticker(), context.fence(), "01")),
+                            Topologies.of(context.znodes(), context.ticker(), context.fence(), "01"), () -> true),
                     new KafkaServices(() -> KafkaSection.EMPTY, null, 100, null, Meters.NONE)));
     private final TableLifecycle lifecycle = new TableLifecycle(tables);
 
