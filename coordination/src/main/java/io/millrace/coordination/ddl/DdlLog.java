@@ -65,12 +65,7 @@ public final class DdlLog {
         return append(statement, List.of(), deadline);
     }
 
-    /** The same, but only while the log {@linkplain #endsAt ends at} this index. Empty if another statement has come first. */
-    public Optional<Long> appendInPlace(long index, LoggedStatement statement, Deadline deadline) {
-        return appendInPlace(index, statement, List.of(), deadline);
-    }
-
-    /** The same in one transaction with other operations. Also empty if one of them does not fit. */
+    /** The same with other operations, and only while the log {@linkplain #endsAt ends at} this index. Empty if either fails. */
     public Optional<Long> appendInPlace(long index, LoggedStatement statement, List<ZnodeOp> alongside,
             Deadline deadline) {
         try {

@@ -32,8 +32,4 @@ public record DdlGuard(BiConsumer<Catalog, CatalogStep> check, Predicate<DdlStat
         return new DdlGuard(check.andThen(further.check), needsInPlace.or(further.needsInPlace),
                 Stream.concat(alongside.stream(), further.alongside.stream()).toList());
     }
-
-    public DdlGuard and(BiConsumer<Catalog, CatalogStep> further) {
-        return new DdlGuard(check.andThen(further), needsInPlace, alongside);
-    }
 }

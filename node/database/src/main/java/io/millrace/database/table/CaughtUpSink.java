@@ -2,32 +2,13 @@ package io.millrace.database.table;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.ingest.block.BlockSink;
-import io.millrace.ingest.block.FlushDelay;
-import io.millrace.ingest.block.KeptMessage;
+import io.millrace.ingest.block.ForwardingSink;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.SourceBlock;
-import io.millrace.values.type.Block;
-import java.time.Duration;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /** Holds blocks while the node may not know all views. A block is committed once, so a view that it misses never gets its rows. */
-record CaughtUpSink(BlockSink views, BooleanSupplier hasCaughtUp) implements BlockSink {
-    @Override
-    public Set<String> requiredColumns() {
-        return views.requiredColumns();
-    }
-
-    @Override
-    public Duration leastBlockAge() {
-        return views.leastBlockAge();
-    }
-
-    @Override
-    public FlushDelay flushDelay() {
-        return views.flushDelay();
-    }
-
+record CaughtUpSink(BlockSink views, BooleanSupplier hasCaughtUp) implements ForwardingSink {
     @Override
     public PreparedInsert prepare(SourceBlock block) {
         if (!hasCaughtUp.getAsBoolean()) {
@@ -35,10 +16,5 @@ record CaughtUpSink(BlockSink views, BooleanSupplier hasCaughtUp) implements Blo
                     "this node was stopped or cut off from ZooKeeper, and has not reached the end of the DDL log since");
         }
         return views.prepare(block);
-    }
-
-    @Override
-    public void check(KeptMessage message, Block rows) {
-        views.check(message, rows);
     }
 }

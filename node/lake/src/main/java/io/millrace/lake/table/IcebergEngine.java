@@ -13,10 +13,7 @@ import io.millrace.database.table.outbox.Outbox;
 import io.millrace.database.table.outbox.OutboxRules;
 import io.millrace.ingest.block.FlushDelay;
 import io.millrace.lake.api.LakeTable;
-import io.millrace.sql.table.BlockStream;
-import io.millrace.sql.table.QueryContext;
-import io.millrace.sql.table.ScanRequest;
-import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.ScannedTable;
 import io.millrace.sql.table.TableSource;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.s3.S3UriStyle;
@@ -128,21 +125,12 @@ public final class IcebergEngine implements OutboxEngine {
 
     @Override
     public TableSource rows() {
-        TableDefinition definition = describe();
-        return new TableSource() {
-            @Override
-            public TableDefinition definition() {
-                return definition;
-            }
-
-            @Override
-            public BlockStream scan(ScanRequest request, QueryContext context) {
-                throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Iceberg table " + entry.name()
-                        + " can only be written."
-                        + " Read it with Spark, Trino, DuckDB, pyiceberg or ClickHouse. To query the same rows here,"
-                        + " add a view that writes them to a MergeTree table too");
-            }
-        };
+        return new ScannedTable(describe(), (_, _) -> {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Iceberg table " + entry.name()
+                    + " can only be written."
+                    + " Read it with Spark, Trino, DuckDB, pyiceberg or ClickHouse. To query the same rows here,"
+                    + " add a view that writes them to a MergeTree table too");
+        });
     }
 
     @Override

@@ -32,10 +32,8 @@ import io.millrace.ingest.settings.DeduplicationSettings;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.ColumnDefinition;
-import io.millrace.sql.table.QueryContext;
-import io.millrace.sql.table.ScanRequest;
+import io.millrace.sql.table.ScannedTable;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
 import io.millrace.storage.part.TableLayout;
@@ -276,23 +274,15 @@ public final class KafkaEngine implements OutboxEngine {
     @Override
     public TableSource rows() {
         TableDefinition definition = describe();
-        return new TableSource() {
-            @Override
-            public TableDefinition definition() {
-                return definition;
+        return new ScannedTable(definition, (request, context) -> {
+            if (!context.settings().get(QuerySettings.STREAM_LIKE_ENGINE_ALLOW_DIRECT_SELECT)) {
+                throw new UserException(ErrorCode.QUERY_NOT_ALLOWED,
+                        "Direct select is not allowed. To enable use setting"
+                                + " `stream_like_engine_allow_direct_select`. Or create a materialized view that reads from "
+                                + definition.fullName() + " into a table, and select from that one");
             }
-
-            @Override
-            public BlockStream scan(ScanRequest request, QueryContext context) {
-                if (!context.settings().get(QuerySettings.STREAM_LIKE_ENGINE_ALLOW_DIRECT_SELECT)) {
-                    throw new UserException(ErrorCode.QUERY_NOT_ALLOWED,
-                            "Direct select is not allowed. To enable use setting"
-                                    + " `stream_like_engine_allow_direct_select`. Or create a materialized view that reads from "
-                                    + definition.fullName() + " into a table, and select from that one");
-                }
-                return access().select(request, context);
-            }
-        };
+            return access().select(request, context);
+        });
     }
 
     @Override

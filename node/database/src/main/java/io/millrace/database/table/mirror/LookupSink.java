@@ -2,7 +2,7 @@ package io.millrace.database.table.mirror;
 
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.ErrorPolicy;
-import io.millrace.ingest.block.FlushDelay;
+import io.millrace.ingest.block.ForwardingSink;
 import io.millrace.ingest.block.KeptMessage;
 import io.millrace.ingest.block.PoisonException;
 import io.millrace.ingest.block.PreparedInsert;
@@ -12,30 +12,13 @@ import io.millrace.ingest.settings.DebeziumSettings;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
-import java.time.Duration;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /** Completes the blocks of a mirror before its views get them. Any thread. */
-public record LookupSink(BlockSink views, LastVersions versions) implements BlockSink {
-
-    @Override
-    public Set<String> requiredColumns() {
-        return views.requiredColumns();
-    }
-
-    @Override
-    public Duration leastBlockAge() {
-        return views.leastBlockAge();
-    }
-
-    @Override
-    public FlushDelay flushDelay() {
-        return views.flushDelay();
-    }
+public record LookupSink(BlockSink views, LastVersions versions) implements ForwardingSink {
 
     @Override
     public PreparedInsert prepare(SourceBlock source) {

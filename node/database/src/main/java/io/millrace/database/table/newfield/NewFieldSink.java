@@ -7,38 +7,20 @@ import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.formats.unknown.UnknownField;
 import io.millrace.ingest.block.BlockSink;
-import io.millrace.ingest.block.FlushDelay;
-import io.millrace.ingest.block.KeptMessage;
+import io.millrace.ingest.block.ForwardingSink;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.Rejection;
 import io.millrace.ingest.block.SourceBlock;
 import io.millrace.ingest.settings.NewFieldSettings;
-import io.millrace.values.type.Block;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /** Holds back the blocks of one Kafka table that need new columns, and counts the unknown fields of the others. Any thread. */
 record NewFieldSink(BlockSink views, TableEntry table, NewFieldSettings settings,
-        NewFields fields) implements BlockSink {
+        NewFields fields) implements ForwardingSink {
     /** Long enough for a refusal. Not for the ALTER of the Kafka table, which itself waits for the caller's consumer to stop. */
     private static final Duration WAIT = Duration.ofMillis(200);
-
-    @Override
-    public Set<String> requiredColumns() {
-        return views.requiredColumns();
-    }
-
-    @Override
-    public Duration leastBlockAge() {
-        return views.leastBlockAge();
-    }
-
-    @Override
-    public FlushDelay flushDelay() {
-        return views.flushDelay();
-    }
 
     @Override
     public PreparedInsert prepare(SourceBlock block) {
@@ -51,11 +33,6 @@ record NewFieldSink(BlockSink views, TableEntry table, NewFieldSettings settings
             return new ReadAgain();
         }
         return new Counted(views.prepare(block), () -> fields.count(table, unknown));
-    }
-
-    @Override
-    public void check(KeptMessage message, Block rows) {
-        views.check(message, rows);
     }
 
     /** Makes the consumer drop its block, without counting that as a failure. */
