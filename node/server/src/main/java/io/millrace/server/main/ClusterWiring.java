@@ -66,7 +66,7 @@ final class ClusterWiring {
         rescue.whenEntered(() -> rescue.message().ifPresent(start.readiness()::inRescueMode));
         connection = ZooKeeperConnection.of(config, servers, OPERATION_TIMEOUT);
         CuratorZnodes session = CuratorZnodes.connect(connection, Ticker.SYSTEM,
-                () -> start.isStopping() || Allowance.isCurrentOver(), rescue);
+                () -> start.isStopping() || Allowance.isCurrentTimeUp(), rescue);
         inspector = new ZooKeeperInspector(session, servers, InstantSource.system());
         znodes = start.keep(new MeasuredZnodes(session, Ticker.SYSTEM, InstantSource.system(), start.meters()));
         fence = new WriterFence(znodes, Ticker.SYSTEM, config.nodeName(), installationId, UUID.randomUUID().toString(),

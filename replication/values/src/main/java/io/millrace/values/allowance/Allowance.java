@@ -179,7 +179,12 @@ public final class Allowance implements AutoCloseable {
 
     /** Whether this thread works for a statement that is cancelled or whose time is up, so that it should wait for nothing. */
     public static boolean isCurrentOver() {
-        return CURRENT.isBound() && (CURRENT.get().isTimeUp() || CURRENT.get().isCancelled());
+        return isCurrentTimeUp() || (CURRENT.isBound() && CURRENT.get().isCancelled());
+    }
+
+    /** For waits that a cancelled statement still needs, to clean up. */
+    public static boolean isCurrentTimeUp() {
+        return CURRENT.isBound() && CURRENT.get().isTimeUp();
     }
 
     /** What all statements of its user together may use. */
