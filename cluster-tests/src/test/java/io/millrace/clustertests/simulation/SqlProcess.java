@@ -236,7 +236,8 @@ final class SqlProcess implements AutoCloseable {
     private StatementRunner statements(DdlService ddl, Activity activity) {
         TableServices services = tables.services();
         AsyncInserts queues = new AsyncInserts(memory, activity.asyncInserts(), Meters.NONE);
-        Inserts inserts = new Inserts(catalog, tables, services.server(), ExternalSchemas.NONE, queues);
+        Inserts inserts = new Inserts(catalog, tables, services.server(), services.storage(), ExternalSchemas.NONE,
+                queues);
         LoggedDdl logged = new LoggedDdl(catalog, ddl, tables, services, inserts, () -> config, List.of());
         StatementTasks tasks = new StatementTasks();
         jobs.addStatements(tasks, logged);

@@ -287,6 +287,7 @@ public final class Consumption implements AutoCloseable {
 
     /** SYSTEM REPLAY DEAD LETTERS. */
     public LetterReplay.Report replayLetters(QualifiedName table, Allowance allowance) {
+        services.storage().awaitDefinitions();
         long replayed = 0;
         while (true) {
             if (catalog.require(table).kind() != TableKind.KAFKA

@@ -386,6 +386,20 @@ final class DeadLettersIT {
         assertThatThrownBy(rebuild).isInstanceOf(RetriableException.class).hasMessageContaining("DDL log");
     }
 
+    @Test
+    void aNodeThatMayHaveMissedAViewReplaysNoLetters() {
+        start("CREATE TABLE t (id UInt64, CONSTRAINT c CHECK id > 0)" + STORED,
+                "CREATE MATERIALIZED VIEW v TO t AS SELECT id FROM q" + LETTERS);
+        assertThat(commit(block(true, "0,a"))).hasSize(1);
+        apply("ALTER TABLE default.t DROP CONSTRAINT c");
+        hasAllDefinitions = false;
+        try (Allowance second = new Allowance(MemoryBudget.ofHeap(), 0, Duration.ofSeconds(1).toNanos(), false)) {
+            assertThatThrownBy(() -> second.during(this::replay)).hasMessageContaining("DDL");
+        }
+        hasAllDefinitions = true;
+        assertThat(replay()).isEqualTo(new LetterReplay.Report(1, 0, ""));
+    }
+
     private static List<String> rowHashes(Block rows) {
         return IntStream.range(0, rows.rowCount())
                 .mapToObj(row -> ContentHash.of(rows.slice(row, row + 1)).toString())

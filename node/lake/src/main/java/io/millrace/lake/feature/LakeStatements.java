@@ -60,10 +60,18 @@ record LakeStatements(LiveTables tables, TableServices services) implements DdlH
     public Guard guard(DdlStatement statement, QueryContext context) {
         FeedChanges feeds = new FeedChanges(statement, tables, services, context);
         return new Guard() {
+            private boolean hasLake;
+
             @Override
             public void check(Catalog before, CatalogStep step) {
+                hasLake = before.tables().anyMatch(table -> table.kind() == TableKind.ICEBERG);
                 reach(before, step, context.settings());
                 feeds.check(before, step);
+            }
+
+            @Override
+            public boolean needsInPlace() {
+                return hasLake;
             }
 
             @Override

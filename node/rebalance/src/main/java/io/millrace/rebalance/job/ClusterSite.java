@@ -1,10 +1,8 @@
 package io.millrace.rebalance.job;
 
-import io.millrace.catalog.ddl.CurrentCatalog;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
-import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.NodeBehind;
@@ -24,7 +22,6 @@ import io.millrace.rebalance.job.RebalanceJob.RemovedShard;
 import io.millrace.rebalance.job.RebalanceMessages.Survey;
 import io.millrace.rebalance.move.MoveRequest;
 import io.millrace.rebalance.move.MoveWatch;
-import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
@@ -57,8 +54,7 @@ final class ClusterSite implements RebalanceSite {
     public RebalancePlan plan(List<UUID> only, MoveWatch watch) {
         requireUpgraded(); // for a job that began before the upgrade; its status shows the refusal
         // A shard would look empty if all its rows were of tables that this node does not know yet.
-        ReplicaContext node = storage.context();
-        var _ = new CurrentCatalog(new DdlLog(node.znodes(), node.fence()), node.fence(), catalog).require();
+        var _ = storage.currentOf(catalog).require();
         return plan(only, storage.topologies().fresh().shards(), shard -> shard.state() == ShardState.LEAVING, watch);
     }
 

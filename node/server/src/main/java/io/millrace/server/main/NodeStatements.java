@@ -165,7 +165,7 @@ final class NodeStatements {
     void addNodeCommands(ConfigInForce config, NodeSchemas schemas, Replicas replicas) {
         tasks.add(Set.of(SystemAction.SYNC_REPLICA), new SyncReplica(catalog, replicas, ticker));
         tasks.add(Set.of(SystemAction.DROP_REPLICA),
-                new DropReplica(catalog::catalog, storage));
+                new DropReplica(storage.currentOf(catalog::catalog)::require, storage));
         tasks.add(Set.of(SystemAction.RELOAD_CONFIG, SystemAction.RELOAD_USERS), new ReloadConfig(config));
         tasks.add(Set.of(SystemAction.DROP_FORMAT_SCHEMA_CACHE, SystemAction.DROP_FORMAT_SCHEMA_CACHE_FOR_PROTOBUF,
                 SystemAction.CLEAR_FORMAT_SCHEMA_CACHE), (_, call) -> {

@@ -181,7 +181,8 @@ final class NodeWiring {
         CatalogHolder catalog = parts.catalog;
         LiveTables tables = parts.live;
         Supplier<DatabaseConfig> inForce = () -> start.inForce().get().database();
-        Inserts inserts = new Inserts(catalog, tables, parts.services.server(), schemas, opened.asyncInserts());
+        Inserts inserts = new Inserts(catalog, tables, parts.services.server(), parts.services.storage(), schemas,
+                opened.asyncInserts());
         TargetTables targets = new TargetTables(tables, parts.services.storage(), parts.retention.catalog());
         ShardChanges changes = new ShardChanges(
                 new AlterParts(targets, tables, parts.retention,

@@ -17,6 +17,7 @@ import io.millrace.database.table.definition.DecodedData;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.SmallRows;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TargetColumns;
 import io.millrace.database.table.distributed.ShardChoice;
 import io.millrace.database.table.file.SpilledInput;
@@ -66,18 +67,22 @@ import org.jspecify.annotations.Nullable;
 /** INSERT. Stateless; any thread. */
 public final class Inserts implements StatementTask<Statement.Insert> {
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(60);
+    private static final Set<TableKind> WITHOUT_ZOOKEEPER = Set.of(TableKind.MEMORY, TableKind.FILE, TableKind.KAFKA,
+            TableKind.REDIS);
 
     private final CatalogHolder catalog;
     private final LiveTables tables;
     private final ServerDefaults server;
+    private final StorageServices storage;
     private final ExternalSchemas schemas;
     private final AsyncInserts queues;
 
-    public Inserts(CatalogHolder catalog, LiveTables tables, ServerDefaults server, ExternalSchemas schemas,
-            AsyncInserts queues) {
+    public Inserts(CatalogHolder catalog, LiveTables tables, ServerDefaults server, StorageServices storage,
+            ExternalSchemas schemas, AsyncInserts queues) {
         this.catalog = catalog;
         this.tables = tables;
         this.server = server;
+        this.storage = storage;
         this.schemas = schemas;
         this.queues = queues;
     }
@@ -106,7 +111,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
         if (temporary.isPresent()) {
             writer = new TemporaryWriter(temporary.get(), context);
         } else {
-            TableEntry table = catalog.catalog().require(call.fullName(name));
+            TableEntry table = target(call.fullName(name));
             context.usage().addTable(table.name());
             queues.flushAnswered(table);
             writer = FileInsert.around(writer(table, lenient.options(options(insert.source(), settings)), settings),
@@ -165,7 +170,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
         if (temporary.isPresent()) {
             return new TemporaryWriter(temporary.get(), context);
         }
-        TableEntry table = catalog.catalog().require(name.inDatabase(context.currentDatabase()));
+        TableEntry table = target(name.inDatabase(context.currentDatabase()));
         context.usage().addTable(table.name());
         SettingValues settings = context.settings();
         TableWriter.Options options = options(source, settings);
@@ -177,6 +182,13 @@ public final class Inserts implements StatementTask<Statement.Insert> {
         TableWriter writer = writer(table, options, settings);
         writer.setNotices(context::notice);
         return FileInsert.around(writer, table, server, settings);
+    }
+
+    private TableEntry target(QualifiedName name) {
+        if (!WITHOUT_ZOOKEEPER.contains(catalog.catalog().require(name).kind())) {
+            storage.awaitDefinitions(); // a missed view would never get the rows
+        }
+        return catalog.catalog().require(name);
     }
 
     private TableWriter writer(TableEntry table, TableWriter.Options options, SettingValues settings) {

@@ -1,9 +1,14 @@
 package io.millrace.database.table.definition;
 
+import io.millrace.catalog.ddl.CurrentCatalog;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.oncluster.ClusterQueue;
 import io.millrace.coordination.shard.Placements;
 import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.shard.Topology;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.zkrecovery.RescueMode;
 import io.millrace.storage.call.PeerCalls;
@@ -11,7 +16,12 @@ import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.tier.StoragePolicies;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * What a table with parts needs of the node, to open its replica, write to it and have it merged.
@@ -25,6 +35,22 @@ public record StorageServices(Replicas replicas, BlockInserter inserter, MergeSe
 
     public ReplicaContext context() {
         return inserter.context();
+    }
+
+    public CurrentCatalog currentOf(Supplier<Catalog> applied) {
+        return new CurrentCatalog(new DdlLog(context().znodes(), context().fence()), context().fence(), applied);
+    }
+
+    /** Before a statement sends rows through views. It waits for a minute at most, and leaves the refusal in rescue mode to others. */
+    public void awaitDefinitions() {
+        Retry retry = Retry.every(Duration.ofMillis(20));
+        Deadline deadline = Deadline.after(ticker(), Duration.ofMinutes(1));
+        while (!hasAllDefinitions.getAsBoolean() && !rescue().isOn()) {
+            if (Allowance.isCurrentOver() || !retry.pause(deadline)) {
+                throw new UserException(ErrorCode.TABLE_IS_READ_ONLY, "The rows were not inserted, they may be sent"
+                        + " again: this node has no connection to ZooKeeper, or is catching up with DDL statements");
+            }
+        }
     }
 
     public ClusterQueue orders() {

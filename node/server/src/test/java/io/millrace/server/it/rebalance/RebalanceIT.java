@@ -86,7 +86,7 @@ final class RebalanceIT {
             started.admin("s1r1", "failpoint", "arm", DdlFailpoints.BEFORE_STORE + "=pause:120000").expect(0);
             assertThat(leaving.ask("distributed_ddl_task_timeout=1", "CREATE TABLE t (n UInt8) ORDER BY n"))
                     .startsWith("Code: 159.");
-            leaving.await("EXISTS TABLE t", "1");
+            leaving.await("SELECT count() FROM t", "0");
             leaving.run("INSERT INTO t VALUES (7)", "SYSTEM START SHARD REBALANCE REMOVE SHARD '02'");
 
             runner.await("SELECT state = 'DONE' OR waiting_for LIKE '%DDL log%' FROM system.rebalance", "1");
