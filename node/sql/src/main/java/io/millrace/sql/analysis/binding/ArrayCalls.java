@@ -1,7 +1,6 @@
 package io.millrace.sql.analysis.binding;
 
 import io.millrace.sql.aggregate.AggregateFunction;
-import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.QueryLine;
 import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
@@ -28,19 +27,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Calls that run a lambda or an aggregate function over the elements of arrays. */
-final class ArrayCalls {
-    private final SelectScope scope;
-    private final Analyzer analyzer;
-    private final ExpressionBinder binder;
-    private final CallBinder calls;
-
-    ArrayCalls(SelectScope scope, ExpressionBinder binder, CallBinder calls) {
-        this.scope = scope;
-        this.analyzer = scope.analyzer();
-        this.binder = binder;
-        this.calls = calls;
-    }
-
+record ArrayCalls(SelectScope scope, ExpressionBinder binder, CallBinder calls) {
     /** A function that looks at a lambda's results for all elements. */
     Bound higherOrder(FunctionCall call, HigherOrderFunction function) {
         Expression first = call.arguments().getFirst().withoutAlias();
@@ -57,7 +44,7 @@ final class ArrayCalls {
             throw calls.refusal(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
                     "Function " + call.name() + " needs at least 2 arguments, passed " + arrays.size());
         }
-        List<Bound.Parameter> parameters = elements.stream().map(analyzer::newParameter).toList();
+        List<Bound.Parameter> parameters = elements.stream().map(scope.analyzer()::newParameter).toList();
         Bound body = parameters.getFirst();
         if (first instanceof Expression.Lambda lambda) {
             List<Bound> given = List.copyOf(parameters);
@@ -73,7 +60,7 @@ final class ArrayCalls {
             }
             body = lambdaBody(lambda, given.stream().map(this::withoutLowCardinality).toList());
         }
-        analyzer.freeParameters(parameters.size());
+        scope.analyzer().freeParameters(parameters.size());
         DataType result;
         try {
             result = function.resultType(call.name(), body.type(), elements.getFirst());
@@ -110,7 +97,7 @@ final class ArrayCalls {
     }
 
     private Bound withoutLowCardinality(Bound value) {
-        return analyzer.cast(value, TypeTraits.withoutLowCardinality(value.type()));
+        return scope.analyzer().cast(value, TypeTraits.withoutLowCardinality(value.type()));
     }
 
     private Bound lambdaBody(Expression.Lambda lambda, List<? extends Bound> parameters) {
@@ -139,17 +126,17 @@ final class ArrayCalls {
             arguments.add(withoutLowCardinality(argument));
         }
         DataType type = arguments.getLast().type();
-        List<Bound.Parameter> parameters = new ArrayList<>(List.of(analyzer.newParameter(type)));
+        List<Bound.Parameter> parameters = new ArrayList<>(List.of(scope.analyzer().newParameter(type)));
         for (int i = 0; i < arrayCount; i++) {
             if (!(arguments.get(i).type() instanceof ArrayType array)) {
                 throw calls.refusal(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                         "Argument " + (i + 2) + " of function arrayFold must be an array, got "
                                 + arguments.get(i).type().text());
             }
-            parameters.add(analyzer.newParameter(array.element()));
+            parameters.add(scope.analyzer().newParameter(array.element()));
         }
         Bound body = lambdaBody(lambda, parameters);
-        analyzer.freeParameters(parameters.size());
+        scope.analyzer().freeParameters(parameters.size());
         if (!TimeType.areAlike(body.type(), type)) {
             throw calls.refusal(ErrorCode.TYPE_MISMATCH,
                     "Return type of lambda function must be the same as the accumulator type, inferred return type of "

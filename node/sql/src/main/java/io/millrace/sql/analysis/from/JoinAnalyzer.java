@@ -2,7 +2,6 @@ package io.millrace.sql.analysis.from;
 
 import io.millrace.sql.analysis.binding.ExpressionBinder;
 import io.millrace.sql.analysis.binding.Lookups;
-import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.FromClause;
 import io.millrace.sql.analysis.scope.NamedColumn;
 import io.millrace.sql.analysis.scope.QueryLine;
@@ -31,22 +30,10 @@ import java.util.Objects;
 import java.util.function.IntPredicate;
 
 /** Joins: what names mean behind one, and what its condition is. */
-final class JoinAnalyzer {
-    private final SelectScope scope;
-    private final Analyzer analyzer;
-    private final ExpressionBinder binder;
-    private final FromAnalyzer sources;
-
-    JoinAnalyzer(SelectScope scope, ExpressionBinder binder, FromAnalyzer sources) {
-        this.scope = scope;
-        this.analyzer = scope.analyzer();
-        this.binder = binder;
-        this.sources = sources;
-    }
-
+record JoinAnalyzer(SelectScope scope, ExpressionBinder binder, FromAnalyzer sources) {
     FromClause analyze(FromItem.Join join) {
         FromClause left = sources.analyze(join.left());
-        int ownValuesBefore = analyzer.ownValueCount();
+        int ownValuesBefore = scope.analyzer().ownValueCount();
         FromClause right = scope.beside(left, () -> sources.analyze(join.right()));
         Lookups.checkJoin(join, right.only());
         SpreadSelect.Pairing shards = scope.pairing("JOIN", join.global(), ownValuesBefore);
@@ -69,7 +56,9 @@ final class JoinAnalyzer {
         boolean isInner = kind == JoinNode.Kind.INNER || kind == JoinNode.Kind.INNER_ANY || kind == JoinNode.Kind.CROSS
                 || (isAsof(join) && join.kind() == FromItem.JoinKind.INNER);
         boolean mayLack = !isInner && (kind == JoinNode.Kind.FULL || kind.isSwapped() == isLeft);
-        return mayLack && analyzer.setting(QuerySettings.JOIN_USE_NULLS) ? NullableSide.of(analyzer, side) : side;
+        return mayLack && scope.analyzer().setting(QuerySettings.JOIN_USE_NULLS)
+                ? NullableSide.of(scope.analyzer(), side)
+                : side;
     }
 
     private static boolean isAsof(FromItem.Join join) {
@@ -108,7 +97,7 @@ final class JoinAnalyzer {
                 // The values of a RIGHT JOIN's key come from the right side, and so does their zone.
                 boolean isRights = join.kind() == FromItem.JoinKind.RIGHT
                         && TimeType.areAlike(common, rightValue.type());
-                keySlots.add(analyzer.newSlot(isRights ? rightValue.type() : common, name));
+                keySlots.add(scope.analyzer().newSlot(isRights ? rightValue.type() : common, name));
                 using.put(name, keySlots.getLast());
             }
         }
@@ -174,7 +163,8 @@ final class JoinAnalyzer {
 
     private JoinNode.Kind kind(FromItem.Join join) {
         FromItem.JoinStrictness strictness = Objects.requireNonNullElse(join.strictness(),
-                analyzer.setting(QuerySettings.JOIN_DEFAULT_STRICTNESS).equals("ANY") ? FromItem.JoinStrictness.ANY
+                scope.analyzer().setting(QuerySettings.JOIN_DEFAULT_STRICTNESS).equals("ANY")
+                        ? FromItem.JoinStrictness.ANY
                         : FromItem.JoinStrictness.ALL);
         return switch (join.kind()) {
             case INNER -> switch (strictness) {

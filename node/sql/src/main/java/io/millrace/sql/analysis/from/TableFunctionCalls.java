@@ -3,7 +3,6 @@ package io.millrace.sql.analysis.from;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.analysis.binding.ExpressionBinder;
 import io.millrace.sql.analysis.binding.Lookups;
-import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.FromClause;
 import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.analysis.scope.SelectScope;
@@ -29,19 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Calls in FROM: finds the table function or the view with parameters that a name means. */
-final class TableFunctionCalls {
-    private final SelectScope scope;
-    private final Analyzer analyzer;
-    private final ExpressionBinder binder;
-    private final FromAnalyzer from;
-
-    TableFunctionCalls(SelectScope scope, ExpressionBinder binder, FromAnalyzer from) {
-        this.scope = scope;
-        this.analyzer = scope.analyzer();
-        this.binder = binder;
-        this.from = from;
-    }
-
+record TableFunctionCalls(SelectScope scope, ExpressionBinder binder, FromAnalyzer from) {
     FromClause analyze(FromItem.Function f) {
         if (f.database() != null) {
             return view(f);
@@ -65,17 +52,17 @@ final class TableFunctionCalls {
 
     private FromClause topic(FromItem.Function f, TopicCall.Kind kind) {
         TopicCall call = new TopicArguments(binder, kind).read(f.call().arguments());
-        return rowsOf(f, analyzer.resolver().topics(kind.function()).open(call, analyzer.context()));
+        return rowsOf(f, scope.analyzer().resolver().topics(kind.function()).open(call, scope.analyzer().context()));
     }
 
     private FromClause file(FromItem.Function f) {
         FileCall call = FileCall.of(f.call(), argument -> text(argument, f));
-        return rowsOf(f, analyzer.resolver().files().open(call, settings(), analyzer.context()));
+        return rowsOf(f, scope.analyzer().resolver().files().open(call, settings(), scope.analyzer().context()));
     }
 
     private FromClause s3(FromItem.Function f) {
         S3Call call = S3Call.of(f.call(), name -> scope.aliasOf(name) != null, argument -> text(argument, f));
-        return rowsOf(f, analyzer.resolver().files().open(call, settings(), analyzer.context()));
+        return rowsOf(f, scope.analyzer().resolver().files().open(call, settings(), scope.analyzer().context()));
     }
 
     /** A word that is no alias stands for itself. */
@@ -88,32 +75,32 @@ final class TableFunctionCalls {
     }
 
     private SettingValues settings() {
-        return analyzer.context().settings().with(analyzer.clauseSettings());
+        return scope.analyzer().context().settings().with(scope.analyzer().clauseSettings());
     }
 
     private FromClause dictionary(FromItem.Table t) {
         return from.table(t,
-                analyzer.context().principal().may(new Need(Privilege.DICT_GET, GrantTarget.table(t.name()))));
+                scope.analyzer().context().principal().may(new Need(Privilege.DICT_GET, GrantTarget.table(t.name()))));
     }
 
     private FromClause cluster(FromItem.Function f) {
-        analyzer.context().principal().require(Need.source(Privilege.READ, Privilege.REMOTE));
-        ClusterTables cluster = analyzer.resolver().cluster(f.call().name());
+        scope.analyzer().context().principal().require(Need.source(Privilege.READ, Privilege.REMOTE));
+        ClusterTables cluster = scope.analyzer().resolver().cluster(f.call().name());
         ClusterFunction function = new ClusterFunction(f, binder);
-        analyzer.context().usage().addClusterFunction();
+        scope.analyzer().context().usage().addClusterFunction();
         if (cluster.isLocal(function.call())) {
             if (function.call().reach() == ClusterCall.Reach.SHARDS && cluster.isOneShard()) {
-                analyzer.context().usage().checkSnapshots(cluster::requireUnmoved);
+                scope.analyzer().context().usage().checkSnapshots(cluster::requireUnmoved);
             }
             FromClause local = from.analyze(function.source());
             return scope.asksForShard() ? function.asFirstShard(local) : local;
         }
         // As the nodes will see it: without the names of this query, and without an effect on it.
-        FromClause here = new FromAnalyzer(ExpressionBinder.apart(analyzer)).analyze(function.source());
+        FromClause here = new FromAnalyzer(ExpressionBinder.apart(scope.analyzer())).analyze(function.source());
         boolean takesFinal = function.isOfMerge() || function.call().table().filter(from::takesFinal).isPresent();
         List<Expression> sortingKey = function.call()
                 .table()
-                .flatMap(analyzer.tables()::find)
+                .flatMap(scope.analyzer().tables()::find)
                 .map(from::behindMaterializedViews)
                 .filter(table -> table.viewQuery().isEmpty())
                 .map(TableSource::sortingKey)
@@ -122,18 +109,18 @@ final class TableFunctionCalls {
         return function.withHiddenOf(here,
                 from.scan(cluster.open(function.call(), definition, takesFinal), "table_function", f.alias(),
                         FromAnalyzer.qualifiers(f.alias(), definition.database(), definition.name()),
-                        takesFinal && (f.isFinal() || analyzer.setting(QuerySettings.FINAL)), null));
+                        takesFinal && (f.isFinal() || scope.analyzer().setting(QuerySettings.FINAL)), null));
     }
 
     /** A view with parameters is called like a function. */
     private boolean isView(FromItem.Function f) {
-        QualifiedName name = QualifiedName.of(analyzer.context().currentDatabase(), f.call().name());
-        return analyzer.tables().mayOpen(name) && analyzer.tables().open(name).isPresent();
+        QualifiedName name = QualifiedName.of(scope.analyzer().context().currentDatabase(), f.call().name());
+        return scope.analyzer().tables().mayOpen(name) && scope.analyzer().tables().open(name).isPresent();
     }
 
     private FromClause function(FromItem.Function f) {
         if (f.call().name().equalsIgnoreCase("values")) {
-            return rowsOf(f, new InlineValues(analyzer, binder).table(f.call()));
+            return rowsOf(f, new InlineValues(scope.analyzer(), binder).table(f.call()));
         }
         Optional<TableSource> source = f.hasNamedArguments() ? Optional.empty()
                 : new StructuredTables(binder, f.call()).table().or(() -> ofConstants(f.call()));
@@ -149,15 +136,15 @@ final class TableFunctionCalls {
     }
 
     private FromClause view(FromItem.Function f) {
-        String database = Objects.requireNonNullElse(f.database(), analyzer.context().currentDatabase());
+        String database = Objects.requireNonNullElse(f.database(), scope.analyzer().context().currentDatabase());
         QualifiedName name = QualifiedName.of(database, f.call().name());
         // A mistyped table function must not be reported as a missing grant on a view.
-        boolean meansView = f.database() != null || f.hasNamedArguments() || analyzer.tables().mayOpen(name);
+        boolean meansView = f.database() != null || f.hasNamedArguments() || scope.analyzer().tables().mayOpen(name);
         PlannedQuery planned = (meansView ? new ViewCalls(binder).plan(database, f.call())
                 : Optional.<PlannedQuery> empty()).orElseThrow(
                         () -> new UserException(ErrorCode.UNKNOWN_FUNCTION,
                                 "Unknown table function " + f.call().name()));
-        TableGuard guard = new TableGuard(analyzer, name);
+        TableGuard guard = new TableGuard(scope.analyzer(), name);
         return guard.granted(
                 guard.filtered(from.subquery(planned, f.alias(),
                         FromAnalyzer.qualifiers(f.alias(), database, f.call().name()))),
