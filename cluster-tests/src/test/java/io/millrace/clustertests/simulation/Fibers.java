@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -57,6 +59,8 @@ final class Fibers {
     }
 
     private final PriorityQueue<Event> events = new PriorityQueue<>();
+    /** Fibers that have waited for a lock which all worlds of the JVM share. Such a run is valid, but its seed may not repeat it. */
+    private final Queue<Fiber> wokenByOtherWorlds = new ConcurrentLinkedQueue<>();
     private final Dice dice;
     private final Thread carrier = Thread.currentThread();
     private Consumer<UncaughtInFiber> uncaught = failure -> {
@@ -130,6 +134,9 @@ final class Fibers {
         }
         isStopped = false;
         while (!isStopped) {
+            while (!wokenByOtherWorlds.isEmpty()) {
+                wokenByOtherWorlds.remove().scheduleIfWoken();
+            }
             Event event = events.peek();
             if (event == null || event.atNs > untilNs) {
                 nowNs = Math.max(nowNs, event == null ? nowNs : untilNs);
@@ -259,7 +266,9 @@ final class Fibers {
             Fiber running = fibers.current;
             if (caller != fibers.carrier && (running == null || caller != running.thread)) {
                 wokenOutside = runContinuation;
-                if (running != this) {
+                if (caller.isVirtual()) {
+                    fibers.wokenByOtherWorlds.add(this);
+                } else if (running != this) {
                     fibers.broken = new IllegalStateException("fiber " + name + " of " + process
                             + " was woken from outside the simulation, by " + caller
                             + ": it waited with a real time-out");
@@ -274,6 +283,14 @@ final class Fibers {
             continuation = runContinuation;
             // A scheduler's whim: who is runnable does not run at once.
             fibers.push(fibers.nowNs + fibers.dice.next31() % 20_000, process, this::resume, process.id() << 16 | id);
+        }
+
+        private void scheduleIfWoken() {
+            Runnable woken = wokenOutside;
+            if (woken != null) {
+                wokenOutside = null;
+                execute(woken);
+            }
         }
 
         private void resume() {

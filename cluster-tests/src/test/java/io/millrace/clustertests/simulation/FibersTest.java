@@ -13,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Test;
@@ -173,6 +174,20 @@ final class FibersTest {
         });
         fibers.run(Long.MAX_VALUE);
         assertThat(failures).containsExactly("p f oops");
+    }
+
+    @Test
+    void aLockThatAnotherWorldHoldsOnlyDelaysAFiber() throws InterruptedException {
+        Fibers fibers = new Fibers(1);
+        Semaphore shared = new Semaphore(0);
+        Fibers.Fiber waiting = fibers.start(new SimulatedProcess("p", 1), "f", shared::acquireUninterruptibly);
+        fibers.run(Long.MAX_VALUE);
+        assertThat(waiting.isAlive()).isTrue();
+
+        Thread.startVirtualThread(shared::release).join();
+        fibers.run(Long.MAX_VALUE);
+
+        assertThat(waiting.isAlive()).isFalse();
     }
 
     @Test
