@@ -60,18 +60,23 @@ record LakeStatements(LiveTables tables, TableServices services) implements DdlH
     public Guard guard(DdlStatement statement, QueryContext context) {
         FeedChanges feeds = new FeedChanges(statement, tables, services, context);
         return new Guard() {
-            private boolean hasLake;
+            private boolean mayFeedLake;
 
             @Override
             public void check(Catalog before, CatalogStep step) {
-                hasLake = before.tables().anyMatch(table -> table.kind() == TableKind.ICEBERG);
+                // A new source or view may lead to a lake that this node does not know yet.
+                mayFeedLake = step.next()
+                        .tables()
+                        .anyMatch(table -> table.kind() == TableKind.ICEBERG
+                                || ((table.kind() == TableKind.KAFKA || table.passesTo().isPresent())
+                                        && !before.byUuid(table.uuid()).equals(Optional.of(table))));
                 reach(before, step, context.settings());
                 feeds.check(before, step);
             }
 
             @Override
             public boolean needsInPlace() {
-                return hasLake;
+                return mayFeedLake;
             }
 
             @Override

@@ -111,7 +111,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
         if (temporary.isPresent()) {
             writer = new TemporaryWriter(temporary.get(), context);
         } else {
-            TableEntry table = target(call.fullName(name));
+            TableEntry table = isDryRun ? catalog.catalog().require(call.fullName(name)) : target(call.fullName(name));
             context.usage().addTable(table.name());
             queues.flushAnswered(table);
             writer = FileInsert.around(writer(table, lenient.options(options(insert.source(), settings)), settings),

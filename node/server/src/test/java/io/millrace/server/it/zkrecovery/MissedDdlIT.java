@@ -46,6 +46,8 @@ final class MissedDdlIT {
 
             assertThat(late.ask("max_execution_time=1", "INSERT INTO t VALUES (7)")).contains("Code: 242", "DDL");
             late.run("INSERT INTO local VALUES (1)");
+            assertThat(late.ask("max_execution_time=1&load_dry_run=1", "INSERT INTO t FORMAT Lenient\nk\n7\n"))
+                    .contains("UInt8");
             catchUp();
             late.run("INSERT INTO t VALUES (7)");
             assertThat(late.ask("SELECT k FROM copy")).isEqualTo("7");
@@ -74,6 +76,19 @@ final class MissedDdlIT {
                     "CREATE TABLE middle (k Int64) ENGINE = Null",
                     "CREATE TABLE queue (k Int64) ENGINE = Kafka('127.0.0.1:1', 'topic', 'group', 'CSV')");
             miss(other, "CREATE MATERIALIZED VIEW second TO lake AS SELECT k FROM middle");
+            assertThat(late.ask(WITHIN_A_SECOND, "CREATE MATERIALIZED VIEW first TO middle AS SELECT k FROM queue"))
+                    .contains("Nothing was done");
+        }
+    }
+
+    @Test
+    void aViewIsNotLoggedByANodeThatHasMissedTheFirstLake() throws Exception {
+        try (TestNode other = start("other", "01")) {
+            other.run("CREATE TABLE middle (k Int64) ENGINE = Null",
+                    "CREATE TABLE queue (k Int64) ENGINE = Kafka('127.0.0.1:1', 'topic', 'group', 'CSV')");
+            miss(other,
+                    "CREATE TABLE lake (k Int64) ENGINE = IcebergLocal('lake') SETTINGS iceberg_shared_directory = 1");
+
             assertThat(late.ask(WITHIN_A_SECOND, "CREATE MATERIALIZED VIEW first TO middle AS SELECT k FROM queue"))
                     .contains("Nothing was done");
         }
