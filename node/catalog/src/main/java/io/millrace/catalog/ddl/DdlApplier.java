@@ -186,7 +186,10 @@ public final class DdlApplier implements Runnable {
         if (statements.isEmpty()) {
             host.reachedEnd();
             hooks.atEnd().run();
-            position.reachedEnd(absencesBefore);
+            // A job's cut may have come just before this node entered its shard, whose logs then have no mark of it.
+            if (!position.hasCaughtUp() && log.read(holder.catalog().ddlIndex(), 1).isEmpty()) {
+                position.reachedEnd(absencesBefore);
+            }
         } else {
             long last = hooks.lastAllowed().getAsLong();
             statements = statements.stream().filter(statement -> statement.index() <= last).toList();

@@ -175,6 +175,8 @@ final class Cluster implements Ticker {
         final DdlService service;
         final DdlTruncation truncation;
         final StagingLog staging;
+        /** Runs at the end of the log, where a real node enters its shard. */
+        Runnable whileEntering = () -> {};
 
         private Node(String name, String instance, Disk disk) {
             this.name = name;
@@ -191,7 +193,7 @@ final class Cluster implements Ticker {
             holder = new CatalogHolder(FirstCatalog.load(disk, log, new DdlSnapshots(znodes, fence), progress));
             position = new DdlPosition(holder.catalog().ddlIndex());
             applier = new DdlApplier(name, log, progress, holder, disk, tables, position,
-                    new DdlApplier.Hooks(Runnable::run, _ -> {}, this::discardAbandoned, () -> Long.MAX_VALUE),
+                    new DdlApplier.Hooks(Runnable::run, _ -> {}, this::atEnd, () -> Long.MAX_VALUE),
                     Threads.PLATFORM,
                     (where, failure) -> faults.add(failure), Failpoints.NONE);
             truncation = new DdlTruncation(znodes, fence, keptStatements);
@@ -201,7 +203,8 @@ final class Cluster implements Ticker {
             staging = new StagingLog(service, log, fence, members, holder);
         }
 
-        private void discardAbandoned() {
+        private void atEnd() {
+            whileEntering.run();
             staging.discardAbandoned();
         }
 

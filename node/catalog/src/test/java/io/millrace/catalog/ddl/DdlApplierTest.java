@@ -69,6 +69,17 @@ final class DdlApplierTest {
     }
 
     @Test
+    void aStatementThatComesBeforeANodeHasEnteredItsShardIsNotMissed() {
+        a.whileEntering = () -> log(b, TABLE);
+        a.applier.step();
+        assertThat(a.position.hasCaughtUp()).isFalse();
+
+        a.whileEntering = () -> {};
+        assertThat(a.caughtUp().position.hasCaughtUp()).isTrue();
+        assertThat(a.tables.effects).hasSize(1);
+    }
+
+    @Test
     void whatOneNodeRefusesAllRefuseAndGoOn() {
         log(a, TABLE);
         long second = log(b, TABLE.replace("0009", "0007"));
