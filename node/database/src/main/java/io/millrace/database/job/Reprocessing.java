@@ -34,9 +34,10 @@ record Reprocessing(JobServices shared, LogReading log, TopicBatches topics) {
         if (job.paths().isEmpty() || targets.cursors().anyMatch(cursor -> cursor.upTo() == JobCursor.OPEN)) {
             return cut(scene, targets);
         }
-        if (!job.paths().containsAll(targetLogs(scene))) {
+        List<TablePath> present = Stream.concat(targetLogs(scene).stream(), sourceLogs(scene).stream()).toList();
+        if (!job.paths().containsAll(targetLogs(scene)) || !present.containsAll(job.paths())) {
             throw new UserException(ErrorCode.HAVE_DEPENDENT_OBJECTS,
-                    "A shard was added during the job. Send the statement again");
+                    "A shard was added or removed during the job. Send the statement again");
         }
         if (scene.readsTopics() && !topics.shareOf(job).isBetweenRounds()) {
             return topics.copyBatch(scene);
@@ -117,7 +118,7 @@ record Reprocessing(JobServices shared, LogReading log, TopicBatches topics) {
 
     /** The heads were read before the ends, and the transaction expects their versions. */
     private void bound(JobScene scene, JobZnodes.Heads targets, JobZnodes.Heads sources) {
-        Job job = scene.job();
+        Job job = scene.job().withLogs(sources.byLog().keySet().stream()); // a shard may have come since the freeze
         JobCursor start = JobCursor.start(job.mark(), "");
         List<ZnodeOp> ops = new ArrayList<>();
         targets.byLog()

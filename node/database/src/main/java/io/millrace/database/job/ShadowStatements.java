@@ -159,15 +159,7 @@ record ShadowStatements(JobServices shared, LoggedDdl logged,
                     .filter(job -> job.isSwapped() && job.uses().contains(table))
                     .findFirst()
                     .flatMap(job -> shared.znodes().read(job.id()))
-                    .filter(job -> !statement.isRollback() || job.value()
-                            .subject()
-                            .source()
-                            .equals(catalog.job(job.value().id())
-                                    .orElseThrow()
-                                    .tables()
-                                    .findFirst()
-                                    .orElseThrow()
-                                    .uuid()))
+                    .filter(job -> !statement.isRollback() || keepsFormerTable(job.value(), catalog))
                     .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS,
                             "Table " + name + " has no former table. A rebuild keeps one from its swap on, for "
                                     + QuerySettings.KEEP_FORMER_TABLE_SECONDS + "; see system.jobs"));
@@ -178,6 +170,12 @@ record ShadowStatements(JobServices shared, LoggedDdl logged,
             return Optional.of(job).filter(_ -> isLogged);
         });
         JobWait.awaitGone(shared, logged, id, context);
+    }
+
+    /** The job was read after the catalog, so it may be closed already. */
+    private static boolean keepsFormerTable(Job job, Catalog catalog) {
+        TableEntry hidden = catalog.job(job.id()).orElseThrow().tables().findFirst().orElseThrow();
+        return job.isOpen() && hidden.uuid().equals(job.subject().source());
     }
 
     private void cancel(String written, QueryContext context) {

@@ -119,10 +119,14 @@ record TableSwap(JobServices shared, DdlService ddl, UUID job) {
     /** Both tables have all rows. Inserts wait only so that no block hash is missed. Returns false if it has to be repeated. */
     boolean rollBack(JobScene scene) {
         requireWhole(pairIn(scene.catalog()), shared.znodes().heads(job, scene.job().paths()));
-        prepare(scene.catalog());
         List<ZnodeOp> ops = new ArrayList<>();
         var _ = shared.shardsFor(ops);
         List<TablePath> logs = shared.logsOf(pairIn(scene.catalog()).table());
+        if (!scene.job().paths().containsAll(logs)) { // its log has no cursor, which keeps the two tables equal
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "The former table of " + scene.job().fullName()
+                    + " cannot be brought back: a shard was added since the swap. COMMIT, and rebuild the table again");
+        }
+        prepare(scene.catalog());
         String token = shared.node().newUuid().toString();
         Stream<ZnodeOp> freeze = shared.znodes()
                 .heads(job, logs)

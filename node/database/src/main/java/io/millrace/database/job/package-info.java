@@ -43,7 +43,7 @@
  * Every commit to a table checks its log head, and every commit from a topic its ledgers. So a block is committed either before the cut,
  * and a round reads it, or after it, under the new catalog. Merges, drops, mutations and moves check the head too, and never mix rows of
  * both sides. Every write of a job expects the version of the znode that its decision was based on, so a batch is committed once, whoever
- * holds the lease.
+ * holds the lease. A shard that comes after the cut has no marks, so a writer also checks the head in its own shard.
  *
  * <p>History ranks before the first live row. So the later row wins where it should, also in a topic.
  *

@@ -50,6 +50,10 @@ record ShardDeparture(StorageServices storage, Catalog catalog, boolean isForced
                 leaveLogs(shard.name(), node, remains);
                 return;
             }
+            if (hasJobAtWork()) {
+                tell("A REPROCESS that is replacing table partitions now loses the new rows that it has put into shard "
+                        + shard.name() + ". Send it again when it has ended");
+            }
             remains.loss().ifPresent(loss -> tell("Shard " + shard.name() + " is given up, although it " + loss));
             storage.topologies().remove(shard.name()); // first, so that no new placement names it
         }
@@ -67,9 +71,18 @@ record ShardDeparture(StorageServices storage, Catalog catalog, boolean isForced
                     + shard
                     + "`. If the node is lost, give up the shard's rows with SYSTEM DROP REPLICA '" + node + "' FORCE");
         });
+        if (hasJobAtWork()) {
+            throw new ConflictException("it is the last node of shard " + shard
+                    + ", and a job may need its rows; see system.jobs. Start the node, cancel the job, or add FORCE");
+        }
         remains.tablesWithRows()
                 .ifPresent(tables -> tell("Shard " + shard + " leaves the cluster with its last node " + node
-                        + ", and so do its rows of " + tables + ". They are still in that node's data directory."));
+                        + ", and so do its rows of " + tables + ". They are still in that node's data directory."
+                        + " Jobs do not see them: if it returns after a REBUILD, it deletes its rows of that table."));
+    }
+
+    private boolean hasJobAtWork() {
+        return catalog.jobs().stream().anyMatch(job -> !job.isSwapped());
     }
 
     private void tell(String text) {

@@ -108,9 +108,9 @@ final class PreparedWrites implements PreparedInsert {
         this.holders = new Participants(storage.context(), storage.calls(), token);
         this.guard = requireOpen(block.isOwnShardClosed()).and(placements)
                 .and(RepeatedBlocks.guardOf(routed))
-                .and(shards.viewsGuard(
+                .and(block.guardOf(shards.viewsGuard(
                         routed.stream().mapToLong(InsertPlan.Routed::ddlIndex).min().orElse(Long.MAX_VALUE),
-                        rules.job()));
+                        rules.job())));
         try {
             block.requireShards(isFromKafka);
             this.parts = prepare(token, block, new Shipment.Terms(isFromKafka, ranges, rules.maxPartitions(),

@@ -12,6 +12,7 @@ import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.ShardChoice;
@@ -114,35 +115,28 @@ public final class ShardWrites {
 
     /** Writes into the head of a former table's log that it lacks rows. A rollback checks that head. */
     public void giveUpFormer(UUID job, TableEntry former, UserException cause) {
-        TablePath log = logsOf(former).getFirst();
-        String reason = "it cannot hold a new row (" + cause.code().name() + ")";
         try {
             Retry.every(Duration.ofMillis(10))
                     .call(Deadline.after(storage.ticker(), GIVE_UP_TIMEOUT), List.of(ZnodeConflictException.class,
-                            UnknownOutcomeException.class, RetriableException.class), () -> {
-                                new Tables(storage.context().znodes()).head(log, former.uuid().toString())
-                                        .filter(head -> head.value()
-                                                .jobs()
-                                                .cursorOf(job.toString())
-                                                .filter(JobCursor::isBroken)
-                                                .isEmpty())
-                                        .ifPresent(head -> {
-                                            storage.context()
-                                                    .fence()
-                                                    .writeOnce(LogHead.mark(log, head,
-                                                            head.value()
-                                                                    .jobs()
-                                                                    .with(JobCursor.mirroring(job.toString())
-                                                                            .broken(reason))));
-                                            LOG.warn("The rebuild of {} can no longer be rolled back: {}",
-                                                    former.name(), cause.describe());
-                                        });
-                                return log;
-                            }, (last, _) -> last);
+                            UnknownOutcomeException.class, RetriableException.class),
+                            () -> logsOf(former).stream().anyMatch(log -> breakCursor(job, former, log, cause)),
+                            (last, _) -> last);
         } catch (ZnodeConflictException | UnknownOutcomeException | RetriableException e) {
             throw new UserException(ErrorCode.TABLE_IS_READ_ONLY,
                     "The rows were not inserted, they may be sent again: " + e.getMessage(), e);
         }
+    }
+
+    /** Returns false if the log has no cursor of the job: its shard is new, or the job is over. */
+    private boolean breakCursor(UUID job, TableEntry former, TablePath log, UserException cause) {
+        Optional<Versioned<LogHead>> head = new Tables(storage.context().znodes()).head(log, former.uuid().toString());
+        Optional<JobCursor> cursor = head.flatMap(found -> found.value().jobs().cursorOf(job.toString()));
+        if (cursor.isPresent() && !cursor.get().isBroken()) {
+            JobCursor broken = cursor.get().broken("it cannot hold a new row (" + cause.code().name() + ")");
+            storage.context().fence().writeOnce(LogHead.mark(log, head.get(), head.get().value().jobs().with(broken)));
+            LOG.warn("The rebuild of {} can no longer be rolled back: {}", former.name(), cause.describe());
+        }
+        return cursor.isPresent();
     }
 
     /** The log that gets these rows. */

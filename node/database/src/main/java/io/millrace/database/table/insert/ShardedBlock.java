@@ -2,8 +2,10 @@ package io.millrace.database.table.insert;
 
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
+import io.millrace.coordination.commit.CommitGuard;
 import io.millrace.coordination.commit.PlacementGuard;
 import io.millrace.coordination.commit.StaleBlockException;
+import io.millrace.coordination.commit.ViewsGuard;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.member.NodeInfo;
@@ -12,11 +14,13 @@ import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.shard.ShardState;
 import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.shard.Topology;
+import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.database.table.distributed.KeyedTables;
 import io.millrace.database.table.distributed.Route;
 import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.database.table.insert.InsertPlan.Routed;
+import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.storage.shardcommit.Participants;
 import io.millrace.storage.shardcommit.ShardAwayException;
 import io.millrace.storage.shardcommit.ShardRows;
@@ -113,6 +117,20 @@ final class ShardedBlock {
     /** Whether a Distributed table has chosen among several shards, so that a repeat of the block may go to others. */
     boolean isSpread() {
         return isSpread;
+    }
+
+    /** A shard that came after a job's cut has no mark of it. So the writer's own log is checked too, even if it gets no rows. */
+    CommitGuard guardOf(ViewsGuard views) {
+        List<TablePath> ownLogs = others.values()
+                .stream()
+                .flatMap(List::stream)
+                .filter(rows -> rows.table().entry().kind() == TableKind.MERGE_TREE)
+                .map(rows -> ((MergeTreeSource) rows.table().rows()).replica().path())
+                .toList();
+        return heads -> {
+            ownLogs.stream().distinct().filter(log -> !heads.containsKey(log)).forEach(views::check);
+            return views.ops(heads);
+        };
     }
 
     /** One block for each table and path of views. */
