@@ -70,7 +70,9 @@ record ShadowStatements(JobServices shared, LoggedDdl logged,
                 .findFirst()
                 .ifPresent(shard -> {
                     throw new UserException(ErrorCode.HAVE_DEPENDENT_OBJECTS,
-                            "Shard " + shard.name() + " is being removed from the cluster. Wait for the rebalance");
+                            "Shard " + shard.name()
+                                    + " is being removed from the cluster. Wait for the rebalance, or undo that with"
+                                    + " SYSTEM START SHARD REBALANCE KEEP SHARD " + SqlText.string(shard.name()));
                 });
         return proposal;
     }
