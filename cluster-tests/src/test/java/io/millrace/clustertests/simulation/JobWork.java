@@ -284,6 +284,7 @@ final class JobWork {
         }));
         if (open.isEmpty() && !isJudged) {
             isJudged = true;
+            world.nodes().forEach(node -> node.ifUp(process -> process.sql().freeDroppedTables()));
             users.add(fibers.start(outside, "judge", this::judge));
             open.add("the tables are compared");
         }

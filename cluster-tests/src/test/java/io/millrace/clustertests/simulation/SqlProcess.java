@@ -80,6 +80,7 @@ import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -116,6 +117,7 @@ final class SqlProcess implements AutoCloseable {
     private final QueryResources resources;
     private final Jobs jobs;
     private @Nullable StatementRunner statements;
+    private @Nullable DdlService ddl;
     private long statementCount;
     /** The last catalog whose tables are open. */
     private Catalog followed = Catalog.EMPTY;
@@ -206,7 +208,7 @@ final class SqlProcess implements AutoCloseable {
         DdlApplier applier = new DdlApplier(process.node(), log, progress, catalog, stored, lifecycle, position,
                 new DdlApplier.Hooks(Runnable::run, _ -> {}, topologies::enter, this::lastDdlIndex), node.threads(),
                 node.faults(), node.failpoints());
-        DdlService ddl = new DdlService(process.node(), log, node.members(), new ClusterLevel(node.znodes()), catalog,
+        ddl = new DdlService(process.node(), log, node.members(), new ClusterLevel(node.znodes()), catalog,
                 lifecycle, applier, node.ticker(), node.faults(), node.failpoints());
         node.znodes().addSessionListener(applier::sessionChanged);
         untilDone.accept(() -> lifecycle.start(catalog.catalog()));
@@ -274,6 +276,11 @@ final class SqlProcess implements AutoCloseable {
         return followed.entry(QualifiedName.of(Catalog.DEFAULT_DATABASE, view))
                 .filter(each -> !each.isFilling())
                 .isPresent();
+    }
+
+    /** In a node, a chore does this when UNDROP can no longer bring them back. Until then they keep their uncommitted parts too. */
+    void freeDroppedTables() {
+        var _ = node.threads().start("free", () -> ddl.freeExpired(Instant.ofEpochMilli(Long.MAX_VALUE)));
     }
 
     Catalog catalog() {
