@@ -1,5 +1,8 @@
 package io.millrace.clustertests.backup;
 
+import io.millrace.clustertests.process.Await;
+import org.apache.kafka.clients.admin.Admin;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.clustertests.process.ChildProcess;
@@ -21,6 +24,7 @@ final class RecoveryPage {
 
     private static final Path PAGE = Path.of(System.getProperty("basedir", "."), "../docs/operate/recovery.md");
     private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```(sql|sh)\n(.*?)^ *```$");
+    private static final String GROUP = "changes";
     private static final String ADMIN = "millrace admin ";
 
     private final BackupRig rig;
@@ -56,11 +60,20 @@ final class RecoveryPage {
 
         rig.clerk().pause();
         rig.replaceCluster(BackupRig.TWO_SHARDS);
+        awaitEmptyGroup();
         run(take("The whole cluster is lost"));
         floor.goOn(rig);
 
         for (String rest : sections.values()) {
             run(rest);
+        }
+    }
+
+    /** The page says to wait until Kafka has given up the lost nodes. */
+    private void awaitEmptyGroup() throws InterruptedException {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", rig.cluster().bootstrap()))) {
+            Await.until("the lost nodes have left their consumer group", BackupRig.TIMEOUT,
+                    () -> admin.describeConsumerGroups(List.of(GROUP)).all().get().get(GROUP).members().isEmpty());
         }
     }
 
