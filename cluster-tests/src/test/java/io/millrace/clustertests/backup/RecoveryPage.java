@@ -1,10 +1,8 @@
 package io.millrace.clustertests.backup;
 
-import io.millrace.clustertests.process.Await;
-import org.apache.kafka.clients.admin.Admin;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.clustertests.process.Await;
 import io.millrace.clustertests.process.ChildProcess;
 import io.millrace.clustertests.series.LostZooKeeper;
 import io.millrace.clustertests.series.SeriesCell;
@@ -12,9 +10,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
 
 /** Follows {@code docs/operate/recovery.md}: before each section it causes that loss, and then runs the section's commands as written. */
 final class RecoveryPage {
