@@ -7,6 +7,7 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.storage.journal.Intent;
 import io.millrace.storage.journal.LedgerStates;
+import io.millrace.storage.journal.ReplicaReport;
 import io.millrace.storage.replica.ReplicaChanges;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -206,6 +207,18 @@ final class KnownCommit {
     /** Whether no intent lists its entries, and it has written more logs than are known to have it. */
     boolean lacksLogs() {
         return intents.isEmpty() && entries().map(each -> each.log().id()).distinct().count() < logCount;
+    }
+
+    /** The nodes that lost its intent in a power failure, unless it is from Kafka. Applying its entry would have synced that intent. */
+    Stream<String> writersWithoutIntent() {
+        return applied.stream()
+                .filter(_ -> intents.isEmpty() && steps.isEmpty())
+                .flatMap(each -> each.log().agreeing().stream().filter(disk -> {
+                    ReplicaReport own = each.log().replicaOn(disk);
+                    return own.replica().equals(each.entry().replica())
+                            && own.appliedIndex() < each.index().orElseThrow();
+                }))
+                .map(DiskEvidence::node);
     }
 
     /** Whether no disk can have trimmed it. */

@@ -1,6 +1,7 @@
 package io.millrace.storage.zkrecovery;
 
 import io.millrace.coordination.log.LogEntry;
+import io.millrace.coordination.oncluster.QueueNumbers;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Placements;
 import io.millrace.coordination.table.TablePath;
@@ -34,14 +35,17 @@ final class PlannedZnodes {
     /** Transactions from a little before the mirror are replayed too, as clocks differ and a mirror takes its time. */
     private static final long OVERLAP_MS = 60_000;
     private static final String QUEUES = JournalPaths.ORDERS + "/queues/";
+    private static final String STATEMENTS = JournalPaths.ORDERS + "/log/";
     private static final String KEEPER_MAPS = "/keeper-maps/";
 
+    private final HistorySides sides;
     private final PlanLines lines;
     private final SortedMap<String, Mirror.Copy> znodes = new TreeMap<>();
     /** By root: the mirror that it is taken from. */
     private final Map<String, Mirror> sources = new HashMap<>();
 
     PlannedZnodes(HistorySides sides, PlanLines lines) {
+        this.sides = sides;
         this.lines = lines;
         List<Mirror> mirrors = sides.kept().stream().flatMap(each -> each.report().mirror().stream()).toList();
         for (String root : JournalPaths.MIRRORED) {
@@ -85,8 +89,10 @@ final class PlannedZnodes {
     private void replay(Intent intent, ZnodeOp op) {
         Mirror source = JournalPaths.rootOf(op.path()).map(sources::get).orElse(null);
         boolean isReceipt = JournalPaths.isChildOf("receipts", op.path());
+        // The former ids are those of all disks, because the mirror of a new disk has none.
         boolean isLater = source == null ? JournalPaths.isMirrored(op.path())
-                : !source.formerClusterIds().contains(intent.clusterId())
+                : (intent.clusterId().equals(source.clusterId())
+                        || !sides.formerClusterIds().contains(intent.clusterId()))
                         && intent.atMs() >= source.takenAtMs() - OVERLAP_MS;
         if (!isReceipt && !isLater) {
             return;
@@ -132,17 +138,45 @@ final class PlannedZnodes {
         }
     }
 
-    /** Abandons the ON CLUSTER statements that a node without a report may have run, since rerunning them could change rows twice. */
-    void settleOrders(Predicate<String> isShardInDoubt) {
+    /** Abandons the ON CLUSTER statements whose progress may not fit the logs, since rerunning them could change rows twice. */
+    void settleOrders(Collection<KnownCommit> kept, Predicate<String> isShardInDoubt) {
+        removeLostOrders();
+        Set<Map.Entry<String, String>> written = kept.stream()
+                .flatMap(commit -> commit.intents().stream())
+                .flatMap(intent -> PlannedLog.below(intent.written(), STATEMENTS).entrySet().stream())
+                .collect(Collectors.toSet());
         for (String path : List.copyOf(PlannedLog.below(znodes, QUEUES).keySet())) {
             String[] names = path.substring(QUEUES.length()).split("/", -1);
-            if (names.length == 2 && names[1].chars().allMatch(Character::isDigit)
-                    && isShardInDoubt.test(ZnodeName.unescape(names[0]))) {
+            if (names.length == 2 && names[1].chars().allMatch(Character::isDigit)) {
+                String shard = ZnodeName.unescape(names[0]);
+                String progressPath = STATEMENTS + names[1] + "/" + names[0];
+                Mirror.Copy progress = znodes.get(progressPath);
+                // A mirror can have the progress of a change whose log entry is on no disk.
+                if (isShardInDoubt.test(shard) || progress == null
+                        || (progress.version() > 0 && !written.contains(Map.entry(progressPath, progress.text())))) {
+                    znodes.remove(path);
+                    lines.warn("It is not known whether shard " + shard + " has run ON CLUSTER statement "
+                            + Long.parseLong(names[1])
+                            + " of system.distributed_ddl_queue. Look, and run it there if it has not");
+                }
+            }
+        }
+    }
+
+    /** Removes the progress and the claims of statements that were swept, or whose initiator's intent is lost. */
+    private void removeLostOrders() {
+        long lastMirrored = Optional.ofNullable(sources.get(JournalPaths.ORDERS))
+                .map(mirror -> QueueNumbers.versionFor(mirror.znodes().keySet()))
+                .orElse(0);
+        for (String path : List.copyOf(PlannedLog.below(znodes, STATEMENTS).keySet())) {
+            String[] names = path.substring(STATEMENTS.length()).split("/", -1);
+            if (!znodes.containsKey(STATEMENTS + names[0])) {
                 znodes.remove(path);
-                lines.warn("It is not known whether shard " + ZnodeName.unescape(names[0])
-                        + " has run ON CLUSTER statement "
-                        + Long.parseLong(names[1])
-                        + " of system.distributed_ddl_queue. Look, and run it there if it has not");
+                PlannedLog.below(znodes, QUEUES + names[1] + "/" + names[0]).clear();
+                if (Long.parseLong(names[0]) > lastMirrored) {
+                    lines.warn("Shard " + ZnodeName.unescape(names[1]) + " has begun an ON CLUSTER statement whose text"
+                            + " is on no disk. Check the results of your last statements in each shard");
+                }
             }
         }
     }
@@ -192,12 +226,5 @@ final class PlannedZnodes {
             }
         });
         return texts;
-    }
-
-    SortedMap<String, Integer> versions() {
-        SortedMap<String, Integer> versions = new TreeMap<>();
-        Optional.ofNullable(znodes.get(JournalPaths.ORDERS))
-                .ifPresent(head -> versions.put(JournalPaths.ORDERS, head.version()));
-        return versions;
     }
 }

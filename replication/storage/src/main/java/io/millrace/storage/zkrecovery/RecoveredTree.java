@@ -55,7 +55,6 @@ public record RecoveredTree(ClusterSuccessor succession, List<String> olderIds, 
                         .encode()));
         plan.logs().forEach(log -> addLog(tree, log, tables.apply(log)));
         plan.znodes().forEach(tree::put);
-        plan.versions().forEach(tree::raiseVersion);
         tree.put(TopologyNode.TOPOLOGY,
                 TopologyNode.topology(seats, Optional.ofNullable(plan.znodes().get(TopologyNode.TOPOLOGY))));
         seats.forEach(seat -> addFence(tree, seat));

@@ -18,13 +18,12 @@ import java.util.UUID;
  *
  * @param logs        one for each log that a disk has of the tables that are recovered
  * @param znodes      by path: ledgers, Kafka names, topology, placements, ON CLUSTER statements, receipts etc. Parents may be missing
- * @param versions    by path: znodes whose version has a meaning. Write each that many times after creating it
  * @param forkedNodes their history is not the one that is continued. They must {@linkplain io.millrace.storage.journal.Journal#forget
  *                    forget} their journal
  * @param lines       for people
  */
-public record ZkRecoveryPlan(List<Log> logs, SortedMap<String, String> znodes, SortedMap<String, Integer> versions,
-        SortedSet<String> forkedNodes, List<Line> lines) {
+public record ZkRecoveryPlan(List<Log> logs, SortedMap<String, String> znodes, SortedSet<String> forkedNodes,
+        List<Line> lines) {
 
     /**
      * How one log continues: from the state of its base, in a new generation.
@@ -55,7 +54,6 @@ public record ZkRecoveryPlan(List<Log> logs, SortedMap<String, String> znodes, S
     public ZkRecoveryPlan {
         logs = List.copyOf(logs);
         znodes = Collections.unmodifiableSortedMap(new TreeMap<>(znodes));
-        versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
         forkedNodes = Collections.unmodifiableSortedSet(new TreeSet<>(forkedNodes));
         lines = List.copyOf(lines);
     }

@@ -81,7 +81,8 @@ public final class ZkRecoveryPlanner {
         this.sides = HistorySides.of(disks, DiskEvidence.of(outdated), outdated); // step 1
         this.bases = LogBase.allOf(sides); // step 2
         this.tree = sides.kept().stream().anyMatch(DiskEvidence::isTree) ? outdated : new TreeMap<>();
-        this.missingNodes = missingNodes(reports);
+        Set<String> reported = reports.stream().map(DiskReport::installationId).collect(Collectors.toSet());
+        this.missingNodes = rememberedNodes().filter(node -> !reported.contains(node.installationId())).toList();
         Set<String> baseNodes = bases.values().stream().map(LogBase::node).collect(Collectors.toSet());
         Stream.concat(sides.kept().stream(), sides.forked().stream().filter(each -> baseNodes.contains(each.node())))
                 .forEach(each -> LedgerStates.advance(floor, each.report().floor()));
@@ -93,9 +94,8 @@ public final class ZkRecoveryPlanner {
                 .forEach(each -> mirrored.computeIfAbsent(each.getKey(), _ -> new ArrayList<>()).add(each.getValue()));
     }
 
-    /** The nodes in the newest mirror that have not reported with the same disk. */
-    private List<RememberedNode> missingNodes(List<DiskReport> reports) {
-        Set<String> disks = reports.stream().map(DiskReport::installationId).collect(Collectors.toSet());
+    /** The nodes in the newest mirror. */
+    private Stream<RememberedNode> rememberedNodes() {
         return sides.kept()
                 .stream()
                 .filter(each -> !each.isTree())
@@ -104,9 +104,7 @@ public final class ZkRecoveryPlanner {
                         .<Mirror, Boolean> comparing(mirror -> !sides.formerClusterIds().contains(mirror.clusterId()))
                         .thenComparingLong(Mirror::takenAtMs))
                 .stream()
-                .flatMap(mirror -> mirror.nodes().stream())
-                .filter(node -> !disks.contains(node.installationId()))
-                .toList();
+                .flatMap(mirror -> mirror.nodes().stream());
     }
 
     private ZkRecoveryPlan plan() {
@@ -146,10 +144,14 @@ public final class ZkRecoveryPlanner {
                                 .anyMatch(replica -> replica.appliedIndex() != TableLog.START));
         znodes.settlePlacements(tables.keySet(), fates.givenUp(),
                 isNodeMissing || isWithoutJournal || !forked.isEmpty());
-        znodes.settleOrders(shard -> !forked.isEmpty() || missingNodes.stream()
+        Set<String> lostIntents = commits.stream()
+                .flatMap(KnownCommit::writersWithoutIntent)
+                .collect(Collectors.toSet());
+        znodes.settleOrders(fates.kept(), shard -> !forked.isEmpty() || rememberedNodes()
+                .filter(node -> missingNodes.contains(node) || lostIntents.contains(node.name()))
                 .anyMatch(node -> node.lastSeen().map(info -> info.shard().equals(shard)).orElse(true)));
         texts.putAll(znodes.texts(logs));
-        return new ZkRecoveryPlan(plans, texts, znodes.versions(), forked, lines.all());
+        return new ZkRecoveryPlan(plans, texts, forked, lines.all());
     }
 
     private List<ZkRecoveryPlan.Log> planLogs(List<LogBase> logs, List<KnownCommit> commits, CommitSelection fates) {

@@ -15,6 +15,7 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.oncluster.ClusterQueue;
 import io.millrace.coordination.oncluster.ClusterStatement;
+import io.millrace.coordination.oncluster.QueueNumbers;
 import io.millrace.coordination.shard.FirstPlacement;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Placements;
@@ -458,7 +459,7 @@ final class RebuildPlansTest {
         cluster.replaceDisk("b2");
         ZkRecoveryPlan inDoubt = cluster.plan(cluster.reports());
 
-        assertThat(whole.versions()).isEqualTo(Map.of("/cluster/orders", (int) number));
+        assertThat(QueueNumbers.versionFor(whole.znodes().keySet())).isEqualTo(number);
         assertThat(whole.znodes()).containsEntry(Placements.path(table), placement.encode())
                 .containsKeys("/cluster/orders/log/0000000001/b", "/cluster/orders/queues/a/0000000001",
                         "/cluster/orders/queues/b/0000000001");
