@@ -27,14 +27,9 @@ import java.util.stream.Stream;
  * Takes dropped rows out of a table's dedup window, so that they can be inserted again. Called after the drop is in the log: a hash
  * that went first would let a repeated insert double rows. Harmless to repeat. Stateless; for any thread.
  */
-public final class DroppedBlocks {
+public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, String incarnation) {
 
     private static final int BATCH = 100;
-
-    private final Znodes znodes;
-    private final WriterFence fence;
-    private final TablePath table;
-    private final String incarnation;
 
     private record Hash(String path, BlockRecord block, int version, long insertedTxn) {
         /** Where the block's rows were dropped; empty if its log entry is not among these. */
@@ -52,13 +47,6 @@ public final class DroppedBlocks {
                     .map(hash -> new EntryName(entry.token(), BlockRecord.path(table, hash), ""))
                     .orElseGet(() -> new EntryName(entry.token(), "", entry.viewPath()));
         }
-    }
-
-    public DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, String incarnation) {
-        this.znodes = znodes;
-        this.fence = fence;
-        this.table = table;
-        this.incarnation = incarnation;
     }
 
     /**

@@ -30,29 +30,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Seeks in the topics of one table. Owned by one thread. */
-public final class TableSeek {
+public record TableSeek(Ledgers ledgers, String group, TopicIds topicIds, LogProbe probe, InstantSource clock) {
     private static final Logger LOG = LoggerFactory.getLogger(TableSeek.class);
     /** The owner of a ledger that its consumer must take again. */
     public static final String OWNER = "seek";
-
-    private final Ledgers ledgers;
-    private final String group;
-    private final TopicIds topicIds;
-    private final LogProbe probe;
-    private final InstantSource clock;
 
     /** @param previousOffset empty if the group had no position in this topic */
     public record Moved(String topic, int topicPartition, OptionalLong previousOffset, long nextOffset) {}
 
     private record Move(LedgerKey key, String topicId, long nextOffset) {}
-
-    public TableSeek(Ledgers ledgers, String group, TopicIds topicIds, LogProbe probe, InstantSource clock) {
-        this.ledgers = ledgers;
-        this.group = group;
-        this.topicIds = topicIds;
-        this.probe = probe;
-        this.clock = clock;
-    }
 
     /** Whether a seek or a restore has moved the ledger, and no consumer has taken it since. */
     public static boolean isWaiting(LedgerState ledger) {

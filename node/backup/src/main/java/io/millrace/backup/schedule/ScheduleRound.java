@@ -24,26 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Steps 1 to 4. Owned by the thread {@code backup-schedule}. */
-final class ScheduleRound {
+record ScheduleRound(StoredValue<ScheduleState> stored, ScheduleSite site, String node, InstantSource clock,
+        BooleanSupplier isStopping) {
     private static final Logger LOG = LoggerFactory.getLogger(ScheduleRound.class);
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
     private static final int RANDOM_CHARS = 8;
-
-    private final StoredValue<ScheduleState> stored;
-    private final ScheduleSite site;
-    private final String node;
-    private final InstantSource clock;
-    private final BooleanSupplier isStopping;
-
-    ScheduleRound(StoredValue<ScheduleState> stored, ScheduleSite site, String node, InstantSource clock,
-            BooleanSupplier isStopping) {
-        this.stored = stored;
-        this.site = site;
-        this.node = node;
-        this.clock = clock;
-        this.isStopping = isStopping;
-    }
 
     /** Steps 1 to 3, if they are due. Only for the runner. Says whether they were. */
     boolean backUp(BackupSchedule schedule) {

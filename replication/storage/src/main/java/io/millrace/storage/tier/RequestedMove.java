@@ -15,20 +15,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The moves that one statement asks for. They run on its thread, whichever replica is the executor, and wait for no part to settle. */
-public final class RequestedMove {
+public record RequestedMove(Tiers node, TableReplica replica, TableMerges merges, Allowance allowance) {
     private static final Duration POLL = Duration.ofMillis(50);
-
-    private final Tiers node;
-    private final TableReplica replica;
-    private final TableMerges merges;
-    private final Allowance allowance;
-
-    RequestedMove(Tiers node, TableReplica replica, TableMerges merges, Allowance allowance) {
-        this.node = node;
-        this.replica = replica;
-        this.merges = merges;
-        this.allowance = allowance;
-    }
 
     /** The parts that match, of all that were committed before this call. */
     public List<PartFact> find(Predicate<PartFact> which, Duration maxWait) {
