@@ -209,7 +209,7 @@ final class KnownCommit {
         return intents.isEmpty() && entries().map(each -> each.log().id()).distinct().count() < logCount;
     }
 
-    /** The nodes that lost its intent in a power failure, unless it is from Kafka. Applying its entry would have synced that intent. */
+    /** Writers that lost its intent, with power or with their disk, before they applied its entry. Empty for a block from Kafka. */
     Stream<String> writersWithoutIntent() {
         return applied.stream()
                 .filter(_ -> intents.isEmpty() && steps.isEmpty())

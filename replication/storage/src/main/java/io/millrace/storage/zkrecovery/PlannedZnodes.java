@@ -89,11 +89,8 @@ final class PlannedZnodes {
     private void replay(Intent intent, ZnodeOp op) {
         Mirror source = JournalPaths.rootOf(op.path()).map(sources::get).orElse(null);
         boolean isReceipt = JournalPaths.isChildOf("receipts", op.path());
-        // The former ids are those of all disks, because the mirror of a new disk has none.
         boolean isLater = source == null ? JournalPaths.isMirrored(op.path())
-                : (intent.clusterId().equals(source.clusterId())
-                        || !sides.formerClusterIds().contains(intent.clusterId()))
-                        && intent.atMs() >= source.takenAtMs() - OVERLAP_MS;
+                : !isOfEarlierCluster(intent, source) && intent.atMs() >= source.takenAtMs() - OVERLAP_MS;
         if (!isReceipt && !isLater) {
             return;
         }
@@ -109,6 +106,11 @@ final class PlannedZnodes {
                 // The mirror has it already.
             }
         }
+    }
+
+    /** Asks the former ids of all disks, because the mirror of a new disk has none. */
+    private boolean isOfEarlierCluster(Intent intent, Mirror source) {
+        return !intent.clusterId().equals(source.clusterId()) && sides.formerClusterIds().contains(intent.clusterId());
     }
 
     /**
@@ -140,9 +142,12 @@ final class PlannedZnodes {
 
     /** Abandons the ON CLUSTER statements whose progress may not fit the logs, since rerunning them could change rows twice. */
     void settleOrders(Collection<KnownCommit> kept, Predicate<String> isShardInDoubt) {
-        removeLostOrders();
+        Mirror source = sources.get(JournalPaths.ORDERS);
+        Map<String, Mirror.Copy> mirrored = source == null ? Map.of() : source.znodes();
+        removeLostOrders(QueueNumbers.versionFor(mirrored.keySet()));
         Set<Map.Entry<String, String>> written = kept.stream()
                 .flatMap(commit -> commit.intents().stream())
+                .filter(intent -> source == null || !isOfEarlierCluster(intent, source))
                 .flatMap(intent -> PlannedLog.below(intent.written(), STATEMENTS).entrySet().stream())
                 .collect(Collectors.toSet());
         for (String path : List.copyOf(PlannedLog.below(znodes, QUEUES).keySet())) {
@@ -150,10 +155,10 @@ final class PlannedZnodes {
             if (names.length == 2 && names[1].chars().allMatch(Character::isDigit)) {
                 String shard = ZnodeName.unescape(names[0]);
                 String progressPath = STATEMENTS + names[1] + "/" + names[0];
-                Mirror.Copy progress = znodes.get(progressPath);
-                // A mirror can have the progress of a change whose log entry is on no disk.
-                if (isShardInDoubt.test(shard) || progress == null
-                        || (progress.version() > 0 && !written.contains(Map.entry(progressPath, progress.text())))) {
+                Mirror.Copy progress = mirrored.get(progressPath);
+                // Without its intent, a change may be in no log, or the replay may have set the progress back before it.
+                if (isShardInDoubt.test(shard) || (progress != null && progress.version() > 0
+                        && !written.contains(Map.entry(progressPath, progress.text())))) {
                     znodes.remove(path);
                     lines.warn("It is not known whether shard " + shard + " has run ON CLUSTER statement "
                             + Long.parseLong(names[1])
@@ -164,10 +169,7 @@ final class PlannedZnodes {
     }
 
     /** Removes the progress and the claims of statements that were swept, or whose initiator's intent is lost. */
-    private void removeLostOrders() {
-        long lastMirrored = Optional.ofNullable(sources.get(JournalPaths.ORDERS))
-                .map(mirror -> QueueNumbers.versionFor(mirror.znodes().keySet()))
-                .orElse(0);
+    private void removeLostOrders(long lastMirrored) {
         for (String path : List.copyOf(PlannedLog.below(znodes, STATEMENTS).keySet())) {
             String[] names = path.substring(STATEMENTS.length()).split("/", -1);
             if (!znodes.containsKey(STATEMENTS + names[0])) {

@@ -117,6 +117,48 @@ final class RebuiltQueueTest {
     }
 
     @Test
+    void anAbandonedStatementDoesNotReturnWhenOnlyANewDiskHasMirroredTheRecoveredTree() {
+        change();
+        cluster.live.get("b1").follow();
+        cluster.kill("b2");
+        cluster.replaceDisk("b2");
+        cluster.rebuild(planAfterLoss());
+        cluster.ticker.advance(Duration.ofSeconds(1));
+        cluster.start("b2").follow();
+
+        ZkRecoveryPlan second = planAfterLoss();
+
+        assertThat(second.znodes()).doesNotContainKey(PENDING_IN_B);
+        assertThat(warnings(second)).anyMatch(text -> text.contains(DOUBT));
+    }
+
+    @Test
+    void anEarlierChangeDoesNotSetTheProgressBackWhenTheLaterIntentIsGone() {
+        cluster.live.get("b1").context.fence()
+                .writeOnce(List.of(new ZnodeOp.SetData(STATEMENT + "/b", "begun", Znodes.ANY_VERSION)));
+        change();
+        cluster.live.get("b2").follow();
+        cluster.live.get("a1").keeper.doWork();
+
+        ZkRecoveryPlan plan = planAfterLoss("b2");
+
+        assertThat(plan.znodes()).containsKey(PENDING_IN_A).doesNotContainKey(PENDING_IN_B);
+        assertThat(warnings(plan)).singleElement().asString().contains(DOUBT);
+    }
+
+    @Test
+    void aChangeOfALostStatementDoesNotCountForTheNextOneWithItsNumber() {
+        change();
+        rebuild(planAfterLoss("a1"));
+        assertThat(log()).isEqualTo(1);
+        cluster.live.get("b1").context.fence()
+                .writeOnce(List.of(new ZnodeOp.SetData(STATEMENT + "/b", CHANGED, Znodes.ANY_VERSION)));
+        cluster.live.get("a1").keeper.doWork();
+
+        assertThat(warnings(planAfterLoss("b1"))).singleElement().asString().contains(DOUBT);
+    }
+
+    @Test
     void aChangeThatOnlyALogHasIsNotMadeAgain() {
         change();
         cluster.live.get("b1").follow();
