@@ -50,8 +50,9 @@ public final class RandomFunctions implements FunctionFamily {
                                     "The length in function randomString must be 0 to 2^30 - 1, not "
                                             + lengths.at(row));
                         }
-                        for (long left = lengths.at(row); left > 0; left--) {
-                            out.put(ThreadLocalRandom.current().nextInt());
+                        for (long left = lengths.at(row); left > 0; left -= Long.BYTES) {
+                            int width = (int) Math.min(left, Long.BYTES);
+                            out.putLittleEndian(ThreadLocalRandom.current().nextLong(), width);
                         }
                     });
                 }), Trait.VOLATILE, Trait.MAY_THROW);
