@@ -23,6 +23,7 @@ import org.apache.zookeeper.ZooKeeper;
 public final class Cluster {
     static final String HOST = "127.0.0.1";
     public static final Duration START_TIMEOUT = Duration.ofMinutes(4);
+    private static final Path SETSID = Path.of("/usr/bin/setsid");
     private static final String BROKER_READY = "broker: ready on ";
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
     private static final int KILLED = 137;
@@ -322,9 +323,16 @@ public final class Cluster {
         return Files.readString(tool.output(), StandardCharsets.UTF_8);
     }
 
-    /** A command of the start script, not started; ended with the cluster if it runs. */
+    /**
+     * A command of the start script, not started; ended with the cluster if it runs. It gets a session of its own, because Linux shares
+     * the CPU between sessions. As one thread among those of all nodes, it can miss the 10 s that a node allows for a TLS handshake.
+     */
     public ChildProcess tool(String... arguments) {
-        List<String> command = new ArrayList<>(List.of(distribution.script().toString()));
+        List<String> command = new ArrayList<>();
+        if (Files.isExecutable(SETSID)) {
+            command.add(SETSID.toString());
+        }
+        command.add(distribution.script().toString());
         command.addAll(List.of(arguments));
         return program(arguments[0] + "-" + (tools.size() + 1), command);
     }
