@@ -55,8 +55,12 @@ record MirrorNode(Supplier<Catalog> catalog, LiveTables tables, TableServices se
 
     /** Does the work unless another node has the lease of the table. */
     void withLease(UUID table, Runnable work) {
-        try (Hold lease = new Leases(context().znodes(), context().ephemerals()).contend("mirror-" + table,
-                services.storage().nodeName())) {
+        Leases leases = new Leases(context().znodes(), context().ephemerals());
+        String name = "mirror-" + table;
+        if (leases.holder(name).filter(holder -> !holder.equals(services.storage().nodeName())).isPresent()) {
+            return; // each try for it would write a line to the log
+        }
+        try (Hold lease = leases.contend(name, services.storage().nodeName())) {
             var _ = Retry.doubling(Duration.ofMillis(2), Duration.ofMillis(50))
                     .await(Deadline.after(context().ticker(), LEASE_WAIT),
                             () -> lease.state() == HoldState.HELD || !lease.blockedBy().isEmpty(), () -> {});
