@@ -6,7 +6,6 @@ import io.millrace.catalog.definition.ShadowStep;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
-import io.millrace.coordination.shard.ShardState;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.database.session.QueryResult;
@@ -61,19 +60,6 @@ record ShadowStatements(JobServices shared, LoggedDdl logged,
         if (statement instanceof JobStatement.Rebuild) {
             new TableSwap(shared, logged.ddl(), id).check(step.next());
         }
-        shared.storage()
-                .topologies()
-                .current()
-                .shards()
-                .stream()
-                .filter(shard -> shard.state() != ShardState.ACTIVE)
-                .findFirst()
-                .ifPresent(shard -> {
-                    throw new UserException(ErrorCode.HAVE_DEPENDENT_OBJECTS,
-                            "Shard " + shard.name()
-                                    + " is being removed from the cluster. Wait for the rebalance, or undo that with"
-                                    + " SYSTEM START SHARD REBALANCE KEEP SHARD " + SqlText.string(shard.name()));
-                });
         return proposal;
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.rebalance.job;
 
+import io.millrace.catalog.ddl.CurrentCatalog;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
@@ -51,10 +52,17 @@ final class ClusterSite implements RebalanceSite {
     }
 
     @Override
+    public ZnodeOp checkOfCatalog() {
+        // A shard would look empty if all its rows were of tables that this node does not know yet.
+        CurrentCatalog current = storage.currentOf(catalog);
+        return current.log()
+                .endsAt(current.require().ddlIndex())
+                .orElseThrow(() -> new RetriableException("the DDL log has just got another statement"));
+    }
+
+    @Override
     public RebalancePlan plan(List<UUID> only, MoveWatch watch) {
         requireUpgraded(); // for a job that began before the upgrade; its status shows the refusal
-        // A shard would look empty if all its rows were of tables that this node does not know yet.
-        var _ = storage.currentOf(catalog).require();
         return plan(only, storage.topologies().fresh().shards(), shard -> shard.state() == ShardState.LEAVING, watch);
     }
 
@@ -233,9 +241,9 @@ final class ClusterSite implements RebalanceSite {
     }
 
     @Override
-    public RemovedShard remove(String name, ZnodeOp condition) {
+    public RemovedShard remove(String name, ZnodeOp... conditions) {
         Shard shard = shard(name);
-        storage.topologies().remove(name, condition);
+        storage.topologies().remove(name, conditions);
         return new RemovedShard(name, shard.nodes().stream().map(ShardNode::name).toList());
     }
 }

@@ -78,8 +78,8 @@ final class ClusterSurvey {
     private boolean isConcerned(TableEntry table) {
         return switch (table.kind()) {
             case KAFKA, ICEBERG, MEMORY, FILE, NULL, UNREADABLE -> true;
-            default ->
-                table.kind().has(TableKind.Feature.REPLICA) && !rules.isCommon(table) && !rules.isRefreshed(table);
+            default -> table.kind().has(TableKind.Feature.REPLICA)
+                    && (rules.jobOn(table).isPresent() || (!rules.isCommon(table) && !rules.isRefreshed(table)));
         };
     }
 

@@ -6,6 +6,7 @@ import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.rebalance.job.RebalanceJob.Progress;
 import io.millrace.rebalance.job.RebalanceJob.RemovedShard;
 import io.millrace.rebalance.job.RebalanceJob.State;
@@ -113,6 +114,7 @@ final class RebalanceRun {
     /** @return whether the job is over */
     private boolean round() {
         activity = "planning";
+        ZnodeOp sameCatalog = site.checkOfCatalog();
         RebalancePlan plan = site.plan(job.tables(), this::pace); // step 2
         leavingBytes = plan.steps()
                 .stream()
@@ -137,7 +139,7 @@ final class RebalanceRun {
             return false;
         }
         if (job.tables().isEmpty() && !plan.removable().isEmpty()) {
-            remove(plan.removable().getFirst()); // step 5
+            remove(plan.removable().getFirst(), sameCatalog); // step 5
             return false;
         }
         finish(plan);
@@ -202,7 +204,7 @@ final class RebalanceRun {
     }
 
     /** The plan that finds the shard empty must be made after the seal. */
-    private void remove(String shard) {
+    private void remove(String shard, ZnodeOp sameCatalog) {
         activity = "removing shard " + shard;
         if (!sealed.contains(shard)) {
             site.seal(shard, this::pace);
@@ -210,7 +212,7 @@ final class RebalanceRun {
             return;
         }
         // After a stop the user may keep the shard, and it has rows again by the time that a slow runner gets here.
-        removed.add(site.remove(shard, znode.checkOfRunning(job.id()).orElseThrow(Dismissed::new)));
+        removed.add(site.remove(shard, sameCatalog, znode.checkOfRunning(job.id()).orElseThrow(Dismissed::new)));
         LOG.info("Shard {} is empty, and is removed from the cluster", shard);
         tell(State.RUNNING, List.of());
     }

@@ -13,6 +13,9 @@ import java.util.UUID;
  * watch is called several times a second while a method waits, and what it throws is passed on.
  */
 interface RebalanceSite {
+    /** Fails once a statement comes that this node has not applied by now. It may be a job, which brings rows to a leaving shard. */
+    ZnodeOp checkOfCatalog();
+
     /** @param tables empty for all */
     RebalancePlan plan(List<UUID> tables, MoveWatch watch);
 
@@ -22,6 +25,6 @@ interface RebalanceSite {
     /** Afterwards no commit that began while the shard was active can add rows to it. */
     void seal(String shard, MoveWatch watch);
 
-    /** @param condition goes into the same transaction */
-    RemovedShard remove(String shard, ZnodeOp condition);
+    /** @param conditions go into the same transaction */
+    RemovedShard remove(String shard, ZnodeOp... conditions);
 }

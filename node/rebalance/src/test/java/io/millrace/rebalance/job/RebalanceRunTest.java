@@ -47,9 +47,16 @@ final class RebalanceRunTest {
     private final Map<String, Map<String, Long>> bytes = new TreeMap<>();
     private Consumer<RebalanceStep> midMove = _ -> {};
     private Runnable beforeSeal = () -> {};
+    private Runnable afterSurvey = () -> {};
+    private int statementCount;
     private boolean hasLease = true;
 
     private final RebalanceSite site = new RebalanceSite() {
+        @Override
+        public ZnodeOp checkOfCatalog() {
+            return new ZnodeOp.Check("/ddl/log", statementCount);
+        }
+
         @Override
         public RebalancePlan plan(List<UUID> tables, MoveWatch watch) {
             List<SurveyedTable> surveyed = new ArrayList<>();
@@ -59,6 +66,7 @@ final class RebalanceRunTest {
                 surveyed.add(new SurveyedTable(new UUID(0, name.hashCode()), name, new SurveyedTable.ByParts(), shares,
                         Optional.empty()));
             });
+            afterSurvey.run();
             return RebalancePlanner.plan(shards, surveyed);
         }
 
@@ -81,7 +89,10 @@ final class RebalanceRunTest {
         }
 
         @Override
-        public RemovedShard remove(String shard, ZnodeOp condition) {
+        public RemovedShard remove(String shard, ZnodeOp... conditions) {
+            if (List.of(conditions).contains(new ZnodeOp.Check("/ddl/log", statementCount - 1))) {
+                throw new RetriableException("the topology was not written");
+            }
             shards.removeIf(each -> each.name().equals(shard));
             return new RemovedShard(shard, List.of("n" + shard));
         }
@@ -140,6 +151,21 @@ final class RebalanceRunTest {
         midMove = _ -> {};
         assertThat(runOn("n2").progress()).isEqualTo(new Progress("n2", 2, 3000, 0, 0, "", "", List.of(), List.of()));
         assertThat(bytes).isEqualTo(Map.of("a", Map.of("1", 1000L, "2", 1000L), "b", Map.of("1", 2000L, "2", 2000L)));
+    }
+
+    @Test
+    void theRowsOfAJobThatBeginsAfterTheLastSurveyLeaveTheShardToo() {
+        shards.set(1, RebalancePlannerTest.shard("2", 1, true));
+        add("a", "1", 1000);
+        beforeSeal = () -> afterSurvey = () -> {
+            afterSurvey = () -> {};
+            statementCount++;
+            add("a", "2", 500);
+        };
+
+        assertThat(run(0).progress().removed()).hasSize(1);
+
+        assertThat(bytes.get("a")).isEqualTo(Map.of("1", 1500L, "2", 0L));
     }
 
     @Test

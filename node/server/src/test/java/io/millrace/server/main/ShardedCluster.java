@@ -123,7 +123,11 @@ public final class ShardedCluster implements AutoCloseable {
 
     /** Returns when a thread of the node is paused at the failpoint. */
     public void awaitPaused(String name, String failpoint) {
-        Pattern paused = Pattern.compile(Pattern.quote(failpoint) + " +\\d+ +\\d+ +1 ");
+        awaitPaused(name, failpoint, 1);
+    }
+
+    public void awaitPaused(String name, String failpoint, int threadCount) {
+        Pattern paused = Pattern.compile(Pattern.quote(failpoint) + " +\\d+ +\\d+ +" + threadCount + " ");
         assertTimeoutPreemptively(Duration.ofSeconds(90), () -> {
             while (!paused.matcher(admin(name, "failpoint", "list").text()).find()) {
                 Thread.sleep(20);

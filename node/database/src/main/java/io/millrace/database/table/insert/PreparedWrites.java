@@ -101,7 +101,7 @@ final class PreparedWrites implements PreparedInsert {
         StorageServices storage = shards.storage();
         boolean isFromKafka = !ranges.isEmpty();
         PlacementGuard placements = new PlacementGuard(storage.placements(), storage.ticker());
-        ShardedBlock block = new ShardedBlock(shards, routed, isFromKafka, placements);
+        ShardedBlock block = new ShardedBlock(shards, routed, isFromKafka, !rules.job().isEmpty(), placements);
         this.shards = shards;
         this.rules = rules;
         this.outboxes = new OutboxWrites();

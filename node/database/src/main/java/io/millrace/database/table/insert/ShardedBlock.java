@@ -51,6 +51,7 @@ final class ShardedBlock {
 
     private final ShardWrites shards;
     private final String ownShard;
+    private final boolean isOfJob;
     private final List<Routed> own = new ArrayList<>();
     private final SortedMap<String, List<Routed>> others = new TreeMap<>();
     /** Of the rows that each shard keeps. */
@@ -59,10 +60,12 @@ final class ShardedBlock {
 
     /**
      * @param isFromKafka then rows that a leaving shard would refuse go elsewhere if they can, since nobody else could send them there
+     * @param isOfJob     then this shard takes the rows even if it is leaving, because the rebalance waits for the job
      * @param guard       learns which placements the commit depends on
      */
-    ShardedBlock(ShardWrites shards, List<Routed> routed, boolean isFromKafka, PlacementGuard guard) {
+    ShardedBlock(ShardWrites shards, List<Routed> routed, boolean isFromKafka, boolean isOfJob, PlacementGuard guard) {
         this.shards = shards;
+        this.isOfJob = isOfJob;
         this.ownShard = shards.storage().macros().shard();
         Optional<Route> instead = isFromKafka ? topology().filter(now -> !takesRows(now, ownShard, false))
                 .map(now -> shards.router().anyShard(now, shards.storage().context().threads().random().nextLong()))
@@ -105,9 +108,9 @@ final class ShardedBlock {
         return shards.storage().topologies().known();
     }
 
-    /** A shard that is leaving takes only what its slots bring, and one that has left takes nothing. */
-    static boolean takesRows(Topology topology, String shard, boolean isPlaced) {
-        return topology.find(shard).filter(found -> isPlaced || found.state() == ShardState.ACTIVE).isPresent();
+    /** A shard that is leaving takes only what the rebalance awaits: rows of its slots and of jobs. One that has left takes nothing. */
+    static boolean takesRows(Topology topology, String shard, boolean isAwaited) {
+        return topology.find(shard).filter(found -> isAwaited || found.state() == ShardState.ACTIVE).isPresent();
     }
 
     private boolean isPlaced(String shard) {
@@ -150,8 +153,9 @@ final class ShardedBlock {
     BooleanSupplier isOwnShardClosed() {
         Topologies topologies = shards.storage().topologies();
         boolean hasRows = routes.containsKey(ownShard) || fillsOutbox();
-        boolean isPlaced = isPlaced(ownShard);
-        return () -> hasRows && topologies.known().filter(now -> !takesRows(now, now.ownShard(), isPlaced)).isPresent();
+        boolean isAwaited = isOfJob || isPlaced(ownShard);
+        return () -> hasRows
+                && topologies.known().filter(now -> !takesRows(now, now.ownShard(), isAwaited)).isPresent();
     }
 
     /** A leaving shard still sends its outboxes. One that has left may be stopped and dropped at any moment. */

@@ -69,7 +69,7 @@ public final class StagedInsert implements AutoCloseable {
     public void write(Block block) {
         List<InsertPlan.Routed> routed = new ArrayList<>();
         shards.route(plan, ShardChoice.BY_KEY_OR_OWN).insert(block, null, routed::add);
-        ShardedBlock sharded = new ShardedBlock(shards, routed, false, placements);
+        ShardedBlock sharded = new ShardedBlock(shards, routed, false, false, placements);
         try {
             prepare(sharded);
         } catch (ShardAwayException e) {

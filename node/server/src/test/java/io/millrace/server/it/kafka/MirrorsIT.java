@@ -349,6 +349,42 @@ final class MirrorsIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"mirror.4.after, before_rebuild", "job.3.before, in_rebuild"})
+    void aKeyChangesWhileAShardIsRemoved(String failpoint, String table, @TempDir Path own) throws Exception {
+        broker.createTopic(table, 1);
+        IntStream.range(0, 30).forEach(id -> send(table, 'c', id, "'t':0,'v':1"));
+        try (ShardedCluster three = ShardedCluster.of(own,
+                "test: {failpoints: true, arm: ['" + failpoint + "=pause:600000@every']}\n", 1, 1, 1)) {
+            TestNode first = three.node("s1r1");
+            pipe(first, table, "");
+            first.await("SELECT count() FROM " + table + "_all", "30");
+            // Neither the old versions nor the deleted row may come back under the new key.
+            IntStream.range(0, 30).forEach(id -> send(table, 'u', id, "'t':1,'v':1"));
+            send(table, 'd', 29, "");
+            IntStream.range(0, 20)
+                    .forEach(id -> send(table, "{'id':" + id + ",'t':1}", 'u', "{'id':" + id + ",'t':1,'v':2,'w':1}",
+                            ""));
+            first.await("SELECT count() FROM system.detached_tables", "1");
+            if (failpoint.startsWith("job")) {
+                three.awaitPaused("s3r1", failpoint);
+            }
+
+            three.node("s3r1").run("SYSTEM START SHARD REBALANCE REMOVE SHARD '03'");
+            first.await("SELECT waiting_for LIKE '%its mirror%' FROM system.rebalance", "1");
+            for (String name : List.of("s1r1", "s2r1", "s3r1")) {
+                three.admin(name, "failpoint", "disarm", failpoint).expect(0);
+            }
+
+            first.await("SELECT state, length(removed_shards) FROM system.rebalance", "DONE\t1");
+            first.await("SELECT count(), sum(v), count(w) FROM " + table + "_all", "29\t49\t20");
+            assertThat(first.ask("SELECT sorting_key FROM system.tables WHERE name = '" + table + "'"))
+                    .isEqualTo("id, t");
+            assertThat(first.ask("SHOW CREATE " + table + "_all")).contains("cityHash64(id))");
+            assertThat(first.ask("SELECT name FROM system.tables WHERE startsWith(name, '_cdc')")).isEmpty();
+        }
+    }
+
     @Test
     void aColumnMayChangeItsTypeAsItLeavesTheKey(@TempDir Path own) throws Exception {
         broker.createTopic("rekeyed", 1);

@@ -1,0 +1,113 @@
+package io.millrace.server.it.rebalance;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.coordination.shard.ShardState;
+import io.millrace.ingest.consume.EmbeddedBroker;
+import io.millrace.server.main.ShardedCluster;
+import io.millrace.server.main.TestNode;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A job writes to a shard that is being removed. Both end, and the shard that stays has each row once. */
+final class LeavingShardJobsIT {
+    private static final String BATCH = "job.3.before";
+
+    private ShardedCluster cluster;
+    private TestNode staying;
+    private TestNode leaving;
+    private int jobCount;
+
+    @BeforeEach
+    void start(@TempDir Path dir) throws Exception {
+        cluster = ShardedCluster.of(dir, "kafka: {heartbeat_interval_ms: 100}\ntest: {failpoints: true}\n", 1, 1);
+        staying = cluster.node("s1r1");
+        leaving = cluster.node("s2r1");
+        cluster.admin("s2r1", "failpoint", "arm", BATCH + "=pause:120000@every").expect(0);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void jobsThatReadTables(boolean isLeavingFirst) throws Exception {
+        for (String table : List.of("rebuilt", "source", "other_source", "reprocessed")) {
+            staying.run("CREATE TABLE " + table + " (n UInt32) ORDER BY tuple()");
+        }
+        for (String table : List.of("rebuilt", "source", "other_source")) {
+            staying.run("INSERT INTO " + table + " SELECT number FROM numbers(10)");
+            leaving.run("INSERT INTO " + table + " SELECT number FROM numbers(10, 10)");
+        }
+        staying.run("CREATE MATERIALIZED VIEW v TO reprocessed AS SELECT n FROM other_source");
+        if (isLeavingFirst) {
+            leaving.inside().storage().topologies().setState("02", ShardState.LEAVING); // as a stopped rebalance leaves it
+        }
+
+        startJob("REBUILD TABLE rebuilt ORDER BY n SETTINGS keep_former_table_seconds = 0");
+        startJob("CREATE MATERIALIZED VIEW populated ORDER BY n POPULATE AS SELECT n FROM source");
+        startJob("REPROCESS VIEW v PARTITION ALL");
+
+        removeShardAndCompare("rebuilt", "populated", "reprocessed");
+    }
+
+    @Test
+    void aJobThatReadsATableOfAllShards() throws Exception {
+        staying.run("CREATE TABLE source (n UInt32) ENGINE = ReplicatedMergeTree('/t/source', '{replica}') ORDER BY n",
+                "INSERT INTO source SELECT number FROM numbers(20)");
+        staying.inside().storage().context().ephemerals().resign(true);
+
+        startJob("CREATE MATERIALIZED VIEW populated ORDER BY n POPULATE AS SELECT n FROM source");
+
+        removeShardAndCompare("populated");
+    }
+
+    @Test
+    void aJobThatReadsATopic() throws Exception {
+        try (EmbeddedBroker broker = new EmbeddedBroker(Map.of());
+                KafkaProducer<String, byte[]> producer = broker.producer(Map.of())) {
+            broker.createTopic("numbers", 4);
+            for (int n = 0; n < 20; n++) {
+                producer.send(new ProducerRecord<>("numbers", n % 4, "", String.valueOf(n).getBytes(UTF_8))).get();
+            }
+            staying.run("CREATE TABLE queue (n UInt32) ENGINE = Kafka('" + broker.bootstrap()
+                    + "', 'numbers', 'group', 'CSV') SETTINGS kafka_flush_interval_ms = 100",
+                    "CREATE MATERIALIZED VIEW live ORDER BY n AS SELECT n FROM queue");
+            staying.await("SELECT count() FROM cluster(default, default.live)", "20");
+
+            startJob("CREATE MATERIALIZED VIEW populated ORDER BY n POPULATE AS SELECT n FROM queue");
+
+            removeShardAndCompare("live", "populated");
+            staying.run("DROP TABLE queue SYNC");
+        }
+    }
+
+    private void startJob(String statement) throws Exception {
+        assertThat(leaving.ask("wait_for_job=0", statement)).isEmpty();
+        cluster.awaitPaused("s2r1", BATCH, ++jobCount);
+    }
+
+    private void removeShardAndCompare(String... tables) throws Exception {
+        leaving.run("SYSTEM START SHARD REBALANCE REMOVE SHARD '02'");
+        staying.await("SELECT waiting_for LIKE '%system.jobs' FROM system.rebalance", "1");
+        cluster.admin("s2r1", "failpoint", "disarm", BATCH).expect(0);
+
+        staying.await("SELECT DISTINCT status FROM system.jobs", "done");
+        staying.await("SELECT state, length(removed_shards) FROM system.rebalance", "DONE\t1");
+        for (String table : tables) {
+            staying.await("SELECT count(), uniqExact(n), sum(n) FROM " + table, "20\t20\t190");
+        }
+    }
+}
