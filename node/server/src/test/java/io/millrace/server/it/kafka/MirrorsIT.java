@@ -1,5 +1,6 @@
 package io.millrace.server.it.kafka;
 
+import static io.millrace.server.it.kafka.ChangeTopics.status;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,18 +11,13 @@ import io.millrace.server.main.TestNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
@@ -43,13 +39,12 @@ final class MirrorsIT {
     private static Path dir;
     private static EmbeddedBroker broker;
     private static ShardedCluster cluster;
-    private static KafkaProducer<String, byte[]> producer;
-    private static long place;
+    private static ChangeTopics changes;
 
     @BeforeAll
     static void start() throws Exception {
         broker = new EmbeddedBroker(Map.of());
-        producer = broker.producer(Map.of());
+        changes = new ChangeTopics(broker);
         cluster = ShardedCluster.of(dir, """
                 test: {failpoints: true, arm: ['mirror.2.before=error@0.1/2', 'mirror.3.before=error@0.1/3',
                     'mirror.3.after=error@0.3/4', 'mirror.4.after=error@0.3/1', 'mirror.5.after=error@0.3/5']}
@@ -59,50 +54,13 @@ final class MirrorsIT {
 
     @AfterAll
     static void stop() {
-        producer.close();
+        changes.close();
         cluster.close();
         broker.close();
     }
 
     private static TestNode node() {
         return cluster.node("s1r1");
-    }
-
-    /** @param headers names and values in turn */
-    private static void send(String topic, String key, char operation, String row, String source, String... headers) {
-        String value = "{'%s':%s,'source':{%s'ts_ms':%d,'lsn':%4$d},'op':'%s','ts_ms':%4$d}".formatted(
-                operation == 'd' ? "before" : "after", row,
-                source, source.contains("lsn") ? place : ++place, operation);
-        ProducerRecord<String, byte[]> message = new ProducerRecord<>(topic,
-                key.isEmpty() ? null : key.replace('\'', '"'),
-                value.replace('\'', '"').getBytes(UTF_8));
-        for (int i = 0; i < headers.length; i += 2) {
-            message.headers().add(headers[i], headers[i + 1].replace('\'', '"').getBytes(UTF_8));
-        }
-        var _ = producer.send(message);
-    }
-
-    private static void send(String topic, char operation, int id, String fields) {
-        send(topic, "{'id':" + id + "}", operation, "{'id':" + id + (fields.isEmpty() ? "" : "," + fields) + "}", "");
-    }
-
-    private static void pipe(String topic, String options) throws Exception {
-        pipe(node(), topic, options);
-    }
-
-    private static void pipe(TestNode on, String topic, String options) throws Exception {
-        producer.flush();
-        String statements = on
-                .ask("SELECT hex(value) FROM proposePipeline('" + broker.bootstrap() + "', '" + topic + "'" + options
-                        + ") WHERE kind = 'statement'");
-        assertThat(statements).doesNotContain("Code:");
-        for (String statement : statements.lines().toList()) {
-            on.run(new String(HexFormat.of().parseHex(statement), UTF_8));
-        }
-    }
-
-    private static String status(String columns, String table) {
-        return "SELECT " + columns + " FROM system.mirrors WHERE table = '" + table + "'";
     }
 
     @Test
@@ -115,9 +73,9 @@ final class MirrorsIT {
             for (int i = 0; i < 300; i++) {
                 change(model, left, random);
             }
-            producer.flush();
+            changes.flush();
             if (round == 0) {
-                pipe("docs", "");
+                changes.pipe(node(), "docs", "");
             } else if (round == 2) {
                 cluster.restart("s1r2");
             }
@@ -139,7 +97,7 @@ final class MirrorsIT {
         List<String> old = model.get(id);
         if (old != null && random.nextInt(8) == 0) {
             model.remove(id);
-            send("docs", 'd', id, "");
+            changes.send("docs", 'd', id, "");
             return;
         }
         List<String> row = new ArrayList<>();
@@ -151,15 +109,15 @@ final class MirrorsIT {
         }
         String fields = "'a':" + sent.getFirst() + ",'b':" + sent.getLast();
         if (old != null && !model.containsKey(other) && random.nextInt(6) == 0) {
-            send("docs", "{'id':" + id + "}", 'd', "{'id':" + id + "}", "", "__debezium.newkey",
+            changes.send("docs", "{'id':" + id + "}", 'd', "{'id':" + id + "}", "", "__debezium.newkey",
                     "{'id':" + other + "}");
-            send("docs", "{'id':" + other + "}", 'c', "{'id':" + other + "," + fields + "}", "'same_lsn':1,",
+            changes.send("docs", "{'id':" + other + "}", 'c', "{'id':" + other + "," + fields + "}", "'same_lsn':1,",
                     "__debezium.oldkey", "{'id':" + id + "}");
             model.remove(id);
             left.add(id);
             model.put(other, row);
         } else {
-            send("docs", old == null ? 'c' : 'u', id, fields);
+            changes.send("docs", old == null ? 'c' : 'u', id, fields);
             model.put(id, row);
         }
     }
@@ -167,9 +125,9 @@ final class MirrorsIT {
     @Test
     void aValueWithoutAnEarlierVersionIsADeadLetterUntilThereIsOne() throws Exception {
         broker.createTopic("lost", 1);
-        send("lost", 'c', 1, "'v':'a','total':'B88='");
-        send("lost", 'u', 2, "'v':" + PLACEHOLDER + ",'total':'AQ=='");
-        pipe("lost", ", structure = 'v String, total Decimal(9, 2)'");
+        changes.send("lost", 'c', 1, "'v':'a','total':'B88='");
+        changes.send("lost", 'u', 2, "'v':" + PLACEHOLDER + ",'total':'AQ=='");
+        changes.pipe(node(), "lost", ", structure = 'v String, total Decimal(9, 2)'");
 
         node().await(status("dead_letters_waiting", "lost_all"), "1");
         assertThat(
@@ -187,13 +145,13 @@ final class MirrorsIT {
     @Test
     void aDatabaseFollowsItsTablesAndOnlyOneOfThemWaitsForAnAnswer() throws Exception {
         broker.createTopic("shop.public.a", PARTITIONS);
-        IntStream.range(0, 9).forEach(id -> send("shop.public.a", 'c', id, "'t':" + id % 2 + ",'x':" + id));
-        pipe("shop.public.*", "");
+        IntStream.range(0, 9).forEach(id -> changes.send("shop.public.a", 'c', id, "'t':" + id % 2 + ",'x':" + id));
+        changes.pipe(node(), "shop.public.*", "");
         broker.createTopic("shop.public.b", PARTITIONS);
-        IntStream.range(0, 9).forEach(id -> send("shop.public.b", 'c', id, ""));
-        send("shop.public.a", 'u', 1, "'t':1,'y':100");
-        send("shop.public.b", "", 't', "null", "");
-        send("shop.public.b", 'c', 20, "'n':'new'");
+        IntStream.range(0, 9).forEach(id -> changes.send("shop.public.b", 'c', id, ""));
+        changes.send("shop.public.a", 'u', 1, "'t':1,'y':100");
+        changes.send("shop.public.b", "", 't', "null", "");
+        changes.send("shop.public.b", 'c', 20, "'n':'new'");
 
         node().await("SELECT * EXCEPT (_cdc_version, _cdc_deleted) FROM shop.b", "20\tnew");
         node().await(status("state, answers[1]", "a"), "question\tSYSTEM ANSWER MIRROR shop.a \\'rename x to y\\'");
@@ -205,10 +163,10 @@ final class MirrorsIT {
         node().await("SELECT sum(y) FROM shop.a", "135");
 
         // The rows must change their shards, and old versions must not come back.
-        send("shop.public.a", 'u', 2, "'t':0,'y':200");
-        send("shop.public.a", 'd', 3, "");
-        send("shop.public.a", "{'y':200}", 'u', "{'id':22,'t':0,'y':200}", "");
-        send("shop.public.a", "{'y':200,'t':1}", 'c', "{'id':23,'t':1,'y':200}", "");
+        changes.send("shop.public.a", 'u', 2, "'t':0,'y':200");
+        changes.send("shop.public.a", 'd', 3, "");
+        changes.send("shop.public.a", "{'y':200}", 'u', "{'id':22,'t':0,'y':200}", "");
+        changes.send("shop.public.a", "{'y':200,'t':1}", 'c', "{'id':23,'t':1,'y':200}", "");
         node().await("SELECT groupArray(id) FROM (SELECT id FROM shop.a ORDER BY id)", "[0,1,4,5,6,7,8,22,23]");
         assertThat(node().ask(status("key, changes.text", "a"))).isEqualTo(
                 "['y','t']\t['Renamed x to y','Converted y to Int64; the key is y','Converted t to Int64; the key is y, t']");
@@ -220,14 +178,14 @@ final class MirrorsIT {
     @Test
     void onlyACompleteSnapshotOffersToRemoveRows() throws Exception {
         broker.createTopic("again", PARTITIONS);
-        IntStream.range(0, 6).forEach(id -> send("again", 'c', id, ""));
-        pipe("again", "");
-        snapshot("again", "incremental", "incremental");
-        snapshot("again", "first_in_data_collection", "true");
+        IntStream.range(0, 6).forEach(id -> changes.send("again", 'c', id, ""));
+        changes.pipe(node(), "again", "");
+        changes.snapshot("again", "incremental", "incremental");
+        changes.snapshot("again", "first_in_data_collection", "true");
         node().await(status("snapshot, lag_messages, missing_rows", "again_all"), "running\t0\t0");
         assertThat(node().ask("SYSTEM PRUNE MIRROR again_all")).contains("no rows that a complete snapshot lacks");
 
-        snapshot("again", "first_in_data_collection", "true", "true", "last");
+        changes.snapshot("again", "first_in_data_collection", "true", "true", "last");
         node().await(status("snapshot, missing_rows, answers", "again_all"),
                 "complete\t2\t['SYSTEM PRUNE MIRROR default.again_all']");
         assertThat(node().ask("SELECT count() FROM again_all")).isEqualTo("6");
@@ -243,18 +201,18 @@ final class MirrorsIT {
     @Test
     void aMirrorThatBeginsAfterRetentionWarnsUntilAWholeSnapshot() throws Exception {
         broker.createTopic("late", 1);
-        snapshot("late", "first", "true", "true", "last");
-        producer.flush();
+        changes.snapshot("late", "first", "true", "true", "last");
+        changes.flush();
         broker.removeBefore(new TopicPartition("late", 0), 2);
         for (String topics : List.of("late", "lat*")) {
             assertThat(node().ask("SELECT reason FROM proposePipeline('" + broker.bootstrap() + "', '" + topics
                     + "') WHERE name = 'removed'")).startsWith("Kafka has removed the oldest messages of late.");
         }
-        pipe("late", "");
+        changes.pipe(node(), "late", "");
         node().await("SELECT count() FROM late_all", "2");
         node().await(status("snapshot, startsWith(problem, 'The mirror may lack rows')", "late_all"), "missed\t1");
 
-        snapshot("late", "first", "true", "true", "last");
+        changes.snapshot("late", "first", "true", "true", "last");
         node().await("SELECT count() FROM late_all", "4");
         node().await(status("snapshot, problem = ''", "late_all"), "complete\t1");
     }
@@ -262,11 +220,11 @@ final class MirrorsIT {
     @Test
     void theFirstRowOfASnapshotSaysNothingOfOtherTopicPartitions() throws Exception {
         broker.createTopic("uneven", 2);
-        snapshot("uneven", "first", "true", "true", "true", "true", "true", "true", "last");
-        producer.flush();
+        changes.snapshot("uneven", "first", "true", "true", "true", "true", "true", "true", "last");
+        changes.flush();
         int ofFirstRow = BuiltInPartitioner.partitionForKey("{\"id\":0}".getBytes(UTF_8), 2);
         broker.removeBefore(new TopicPartition("uneven", 1 - ofFirstRow), 1);
-        pipe("uneven", "");
+        changes.pipe(node(), "uneven", "");
         node().await("SELECT count(), min(id) FROM uneven_all", "7\t0");
         node().await(status("snapshot, startsWith(problem, 'The mirror may lack rows')", "uneven_all"), "missed\t1");
     }
@@ -274,13 +232,13 @@ final class MirrorsIT {
     @Test
     void aMirrorThatRetentionOvertakesWarnsUntilAWholeSnapshot() throws Exception {
         broker.createTopic("passed", 1);
-        IntStream.range(0, 4).forEach(id -> send("passed", 'c', id, ""));
-        pipe("passed", "");
+        IntStream.range(0, 4).forEach(id -> changes.send("passed", 'c', id, ""));
+        changes.pipe(node(), "passed", "");
         node().await("SELECT count() FROM passed_all", "4");
         node().run("DETACH TABLE passed_mv");
-        snapshot("passed", "first", "true", "true", "last");
-        send("passed", 'c', 9, "");
-        producer.flush();
+        changes.snapshot("passed", "first", "true", "true", "last");
+        changes.send("passed", 'c', 9, "");
+        changes.flush();
         broker.removeBefore(new TopicPartition("passed", 0), 6);
         node().run("ATTACH TABLE passed_mv");
         node().await("SELECT count() FROM passed_all", "5");
@@ -288,35 +246,35 @@ final class MirrorsIT {
         node().await(status("snapshot, missing_rows, startsWith(problem, 'The mirror may lack rows')", "passed_all"),
                 "missed\t0\t1");
 
-        place = System.currentTimeMillis(); // the connector's clock, which is compared with the time of the gap
-        snapshot("passed", "first", "true", "true", "last");
+        changes.setClock(System.currentTimeMillis()); // it is compared with the time of the gap
+        changes.snapshot("passed", "first", "true", "true", "last");
         node().await(status("snapshot, missing_rows", "passed_all"), "complete\t1");
     }
 
     @Test
     void aTableIsRestoredOnlyWithWhatItsMirrorKnewThen() throws Exception {
         broker.createTopic("saved", 1);
-        send("saved", 'c', 1, "");
-        pipe("saved", "");
+        changes.send("saved", 'c', 1, "");
+        changes.pipe(node(), "saved", "");
         node().await("SELECT id FROM saved_all", "1");
         assertThat(node().ask("BACKUP TABLE saved, TABLE saved_queue TO File('saved')")).contains("BACKUP_CREATED");
-        send("saved", "", 't', "null", "");
-        send("saved", 'c', 2, "");
+        changes.send("saved", "", 't', "null", "");
+        changes.send("saved", 'c', 2, "");
         node().await("SELECT id FROM saved_all", "2");
 
         String replacing = " FROM File('saved') SETTINGS replace_existing_tables = 1";
         assertThat(node().ask("RESTORE TABLE saved" + replacing)).contains("Restore default.saved_queue too");
         assertThat(node().ask("RESTORE TABLE saved, TABLE saved_queue" + replacing)).contains("RESTORED");
-        send("saved", 'c', 3, "");
+        changes.send("saved", 'c', 3, "");
         node().await("SELECT id FROM saved_all ORDER BY id", "2\n3");
     }
 
     @Test
     void aJobDoesNotStoreAChangeThatLeavesAValueOut() throws Exception {
         broker.createTopic("partly", 1);
-        send("partly", 'c', 1, "'v':'a','n':1");
-        send("partly", 'u', 1, "'v':" + PLACEHOLDER + ",'n':2");
-        pipe("partly", "");
+        changes.send("partly", 'c', 1, "'v':'a','n':1");
+        changes.send("partly", 'u', 1, "'v':" + PLACEHOLDER + ",'n':2");
+        changes.pipe(node(), "partly", "");
         node().await("SELECT v, n FROM partly_all", "a\t2");
         assertThat(
                 node().ask("CREATE MATERIALIZED VIEW versions ORDER BY id POPULATE AS SELECT id, v FROM partly_queue"))
@@ -324,118 +282,17 @@ final class MirrorsIT {
     }
 
     @Test
-    void aMirrorOfOneShardCopiesNothingUntilItReadsAllShards(@TempDir Path own) throws Exception {
-        broker.createTopic("grown", 1);
-        IntStream.range(0, 9).forEach(id -> send("grown", 'c', id, ""));
-        try (ShardedCluster growing = ShardedCluster.of(own, "", 1)) {
-            TestNode first = growing.node("s1r1");
-            pipe(first, "grown", "");
-            first.await("SELECT count() FROM grown", "9");
-
-            TestNode second = growing.add("s2r1", "02");
-            second.await(status("problem", "grown"), "Queries of the mirror read only one of the shards.");
-            send("grown", "{'k':10}", 'c', "{'k':10}", "");
-            first.await(status("state", "grown"), "question");
-            assertThat(first.ask("max_execution_time=2", "SYSTEM ANSWER MIRROR grown 'rename id to k'"))
-                    .contains("Code: 159.");
-            first.await(status("state, error LIKE '%Distributed table%'", "grown"), "failing\t1");
-
-            first.run(Pattern.compile("CREATE [^;]+")
-                    .matcher(growing.admin("s1r1", "rebalance").text())
-                    .results()
-                    .map(MatchResult::group)
-                    .toArray(String[]::new));
-            second.await("SELECT count(), sum(k) FROM grown_all", "10\t46");
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"mirror.4.after, before_rebuild", "job.3.before, in_rebuild"})
-    void aKeyChangesWhileAShardIsRemoved(String failpoint, String table, @TempDir Path own) throws Exception {
-        broker.createTopic(table, 1);
-        IntStream.range(0, 30).forEach(id -> send(table, 'c', id, "'t':0,'v':1"));
-        try (ShardedCluster three = ShardedCluster.of(own,
-                "test: {failpoints: true, arm: ['" + failpoint + "=pause:600000@every']}\n", 1, 1, 1)) {
-            TestNode first = three.node("s1r1");
-            pipe(first, table, "");
-            first.await("SELECT count() FROM " + table + "_all", "30");
-            // Neither the old versions nor the deleted row may come back under the new key.
-            IntStream.range(0, 30).forEach(id -> send(table, 'u', id, "'t':1,'v':1"));
-            send(table, 'd', 29, "");
-            IntStream.range(0, 20)
-                    .forEach(id -> send(table, "{'id':" + id + ",'t':1}", 'u', "{'id':" + id + ",'t':1,'v':2,'w':1}",
-                            ""));
-            first.await("SELECT count() FROM system.detached_tables", "1");
-            if (failpoint.startsWith("job")) {
-                three.awaitPaused("s3r1", failpoint);
-            }
-
-            three.node("s3r1").run("SYSTEM START SHARD REBALANCE REMOVE SHARD '03'");
-            first.await("SELECT waiting_for LIKE '%its mirror%' FROM system.rebalance", "1");
-            for (String name : List.of("s1r1", "s2r1", "s3r1")) {
-                three.admin(name, "failpoint", "disarm", failpoint).expect(0);
-            }
-
-            first.await("SELECT state, length(removed_shards) FROM system.rebalance", "DONE\t1");
-            first.await("SELECT count(), sum(v), count(w) FROM " + table + "_all", "29\t49\t20");
-            assertThat(first.ask("SELECT sorting_key FROM system.tables WHERE name = '" + table + "'"))
-                    .isEqualTo("id, t");
-            assertThat(first.ask("SHOW CREATE " + table + "_all")).contains("cityHash64(id))");
-            assertThat(first.ask("SELECT name FROM system.tables WHERE startsWith(name, '_cdc')")).isEmpty();
-        }
-    }
-
-    @Test
-    void aColumnMayChangeItsTypeAsItLeavesTheKey(@TempDir Path own) throws Exception {
-        broker.createTopic("rekeyed", 1);
-        for (boolean isLater : List.of(false, true)) {
-            String value = ("{'schema':{'fields':[{'field':'after','fields':[{'field':'id','type':'int64','optional':%s},"
-                    + "{'field':'u','type':'int64','optional':false}]}]},'payload':{'after':%s,'op':'c','ts_ms':%d}}")
-                    .formatted(isLater, isLater ? "{'id':null,'u':2}" : "{'id':1,'u':1}", ++place);
-            var _ = producer.send(new ProducerRecord<>("rekeyed", isLater ? "{\"u\":2}" : "{\"id\":1}",
-                    value.replace('\'', '"').getBytes(UTF_8)));
-        }
-        try (ShardedCluster one = ShardedCluster.of(own, "", 1)) {
-            pipe(one.node("s1r1"), "rekeyed", "");
-            one.node("s1r1").await("SELECT count(), count(id) FROM rekeyed", "2\t1");
-        }
-    }
-
-    @Test
     void aMirrorWaitsWhileARowPolicyHidesRowsFromItsDefiner() throws Exception {
         broker.createTopic("hidden", 1);
-        send("hidden", 'c', 1, "'u':1");
-        pipe("hidden", "");
+        changes.send("hidden", 'c', 1, "'u':1");
+        changes.pipe(node(), "hidden", "");
         node().await("SELECT count() FROM hidden_all", "1");
         node().run("CREATE USER bob", "GRANT ALL ON default.* TO bob", "GRANT KAFKA, REMOTE, CLUSTER ON *.* TO bob",
                 "ALTER TABLE hidden_mv MODIFY DEFINER = bob", "CREATE ROW POLICY nothing ON hidden_all USING 0 TO bob");
-        send("hidden", "{'u':2}", 'c', "{'id':2,'u':2}", "");
+        changes.send("hidden", "{'u':2}", 'c', "{'id':2,'u':2}", "");
         node().await(status("state, startsWith(error, 'Code: 497')", "hidden_all"), "failing\t1");
         node().run("DROP ROW POLICY nothing ON hidden_all");
         node().await("SELECT count() FROM hidden_all", "2");
-    }
-
-    /** As when a node that has taken over the lease begins the copy again. */
-    @Test
-    void onlyTheCopyThatANodeHasFilledReplacesTheTable(@TempDir Path own) throws Exception {
-        broker.createTopic("copied", 1);
-        IntStream.range(0, 9).forEach(id -> send("copied", 'c', id, ""));
-        try (ShardedCluster one = ShardedCluster.of(own,
-                "test: {failpoints: true, arm: ['mirror.4.after=pause:600000@5']}\n", 1)) {
-            TestNode alone = one.node("s1r1");
-            pipe(alone, "copied", "");
-            send("copied", "{'k':9}", 'c', "{'k':9}", "");
-            alone.await(status("state", "copied"), "question");
-            assertThat(alone.ask("max_execution_time=2", "SYSTEM ANSWER MIRROR copied 'rename id to k'"))
-                    .contains("Code: 159.");
-            alone.await("SELECT total_rows FROM system.tables WHERE endsWith(name, '_copy')", "9");
-            assertThat(alone.ask("BACKUP DATABASE default TO File('halfway')")).contains("is changing its columns");
-            String copy = "`" + alone.ask("SELECT name FROM system.tables WHERE endsWith(name, '_copy')") + "`";
-            alone.run("CREATE TABLE other AS " + copy, "EXCHANGE TABLES other AND " + copy);
-            assertThat(one.admin("s1r1", "failpoint", "disarm", "mirror.4.after").status()).isZero();
-            alone.await("SELECT max(k) FROM copied", "9");
-            assertThat(alone.ask("SELECT count() FROM copied")).isEqualTo("10");
-        }
     }
 
     private static String mirrorOf(String database, String topics) {
@@ -448,10 +305,10 @@ final class MirrorsIT {
             @TempDir Path own) throws Exception {
         for (String topic : List.of(failpoint + ".next.t", failpoint + ".first.a", failpoint + ".first.t")) {
             broker.createTopic(topic, 1);
-            IntStream.range(0, 3).forEach(id -> send(topic, 'c', id, ""));
+            IntStream.range(0, 3).forEach(id -> changes.send(topic, 'c', id, ""));
         }
-        send(failpoint + ".first.t", "", 't', "null", "");
-        producer.flush();
+        changes.send(failpoint + ".first.t", "", 't', "null", "");
+        changes.flush();
         try (ShardedCluster one = ShardedCluster.of(own,
                 "test: {failpoints: true, arm: ['" + failpoint + "=pause:600000@1']}\n", 1)) {
             TestNode alone = one.node("s1r1");
@@ -472,9 +329,9 @@ final class MirrorsIT {
     @Test
     void aDatabaseWarnsOfTheDeadLettersThatAnEarlierOneOfItsNameHasLeft(@TempDir Path own) throws Exception {
         broker.createTopic("left.t", 1);
-        send("left.t", 'c', 1, "'v':'a'");
-        send("left.t", 'u', 2, "'v':" + PLACEHOLDER);
-        producer.flush();
+        changes.send("left.t", 'c', 1, "'v':'a'");
+        changes.send("left.t", 'u', 2, "'v':" + PLACEHOLDER);
+        changes.flush();
         try (ShardedCluster one = ShardedCluster.of(own, "", 1)) {
             TestNode alone = one.node("s1r1");
             alone.run(mirrorOf("again", "left.*"));
@@ -489,19 +346,11 @@ final class MirrorsIT {
         }
     }
 
-    private static void snapshot(String topic, String... marks) {
-        place++;
-        for (int id = 0; id < marks.length; id++) {
-            send(topic, "{'id':" + id + "}", 'r', "{'id':" + id + "}",
-                    "'same_lsn':1,'snapshot':'" + marks[id] + "',");
-        }
-    }
-
     @Test
     void aMirrorDoesNotLendTheRightsOfItsDefiner() throws Exception {
         broker.createTopic("lent", 1);
-        send("lent", 'c', 1, "");
-        pipe("lent", "");
+        changes.send("lent", 'c', 1, "");
+        changes.pipe(node(), "lent", "");
         node().run("CREATE USER ann", "GRANT ALTER SETTINGS ON default.lent_queue TO ann");
 
         assertThat(node().ask("user=ann", "ALTER TABLE lent_queue MODIFY SETTING kafka_max_block_size = 9")).isEmpty();
