@@ -13,7 +13,7 @@ import java.util.UUID;
  * watch is called several times a second while a method waits, and what it throws is passed on.
  */
 interface RebalanceSite {
-    /** Fails once a statement comes that this node has not applied by now. It may be a job, which brings rows to a leaving shard. */
+    /** Fails once a statement comes that this node has not applied by now. POPULATE, REBUILD and REPROCESS write to a leaving shard. */
     ZnodeOp checkOfCatalog();
 
     /** @param tables empty for all */
