@@ -42,7 +42,7 @@ final class DiskRequests implements AutoCloseable {
     /** Why the disk is unreachable; null while it is not. The thread that sets it starts the probing thread. */
     private final AtomicReference<@Nullable String> absence = new AtomicReference<>();
     private final Signal closing;
-    /** When bytes last came. */
+    /** When bytes last came, or the disk came back. */
     private volatile long arrivalNs;
     /** The last object read. Credentials that may not list the bucket get an error for a missing key, so this is the better probe. */
     private volatile String soundKey = PROBE_KEY;
@@ -183,12 +183,13 @@ final class DiskRequests implements AutoCloseable {
         return "No answer came for " + address(key) + " within " + silence.toMillis() + " ms";
     }
 
-    /** One object may fail by itself. The disk is unreachable only if a probe fails too. */
+    /** One object may fail by itself. The disk is unreachable only if a probe fails too, and nothing has arrived meanwhile. */
     private void examine(String key, String cause) {
         counts.failures().increment();
         String other = soundKey;
+        long lastArrivalNs = arrivalNs;
         if (!answers(other.equals(key) ? PROBE_KEY : other, maxWait.firstSilence())
-                && absence.compareAndSet(null, cause)) {
+                && !isAway() && arrivalNs == lastArrivalNs && absence.compareAndSet(null, cause)) {
             LOG.warn("Disk '{}' is away; queries that need it fail until it answers. {}", disk, cause);
             threads.startLight("cold-probe-" + disk, () -> probeUntilAnswered(key));
         }
@@ -209,6 +210,7 @@ final class DiskRequests implements AutoCloseable {
             for (int turn = 0; !closing.awaitBeyond(0, maxWait.probePause()); turn = (turn + 1) % keys.size()) {
                 if (answersAgain(keys.get(turn))) {
                     LOG.info("Disk '{}' answers again", disk);
+                    arrivalNs = ticker.nanoTime(); // first, since examine reads the two in the other order
                     absence.set(null);
                     return;
                 }

@@ -4,7 +4,7 @@
  * <h2>Terms</h2>
  * A <i>block</i> is the unit of checksum and compression in a file, and a <i>block span</i> is a run of adjacent blocks. Every replica
  * keeps the file's tail; see {@code storage.sst}. A disk counts as unreachable from the moment that a request and the probe after it have
- * failed, until a probe is answered.
+ * failed, until a probe is answered. A failed probe does not count if something has arrived since it began.
  *
  * <h2>Layout</h2>
  * <pre>

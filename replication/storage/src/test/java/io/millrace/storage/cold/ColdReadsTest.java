@@ -264,6 +264,33 @@ class ColdReadsTest {
         check(file, 2, 0);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aProbeThatFailsAfterALaterAnswerDoesNotMakeTheDiskAway(boolean wasAway) throws InterruptedException {
+        ColdFile file = open(0);
+        answerAfter(Duration.ofDays(1));
+        Task slow = time.start("slow",
+                () -> assertFails(() -> file.disk().readTail("other", WRITTEN.part(), 100), "No answer"));
+        time.sleep(TIMEOUT.firstSilence().plus(TIMEOUT.secondSilence()).plusSeconds(1));
+        assertThat(requests).as("two tries and the probe").hasValue(3);
+
+        if (wasAway) {
+            bucket.beforeEach((_, _) -> {
+                throw DiskRequests.failure("reset");
+            });
+            assertFails(() -> check(file, 1, 0), "reset");
+            assertThat(file.disk().isAway()).isTrue();
+            bucket.beforeEach((_, _) -> {});
+            bucket.at("").delete(List.of(WRITTEN.key())); // so the answer to the next probe has no bytes
+        } else {
+            answerAfter(Duration.ZERO);
+            check(file, 1, 0);
+        }
+
+        assertThat(slow.join(TIMEOUT.firstSilence())).isTrue();
+        assertThat(file.disk().isAway()).isFalse();
+    }
+
     @Test
     void probesGoOnAfterAnUnexpectedFailure() throws InterruptedException {
         ColdFile file = open(0);
