@@ -105,6 +105,7 @@ final class Calm {
             }
         }
         open.addAll(world.mergeWork().unfinished());
+        open.addAll(world.recoveryWork().unfinished());
         open.addAll(world.shardWork().unfinished());
         open.addAll(world.coldWork().unfinished());
         open.addAll(world.jobWork().unfinished());

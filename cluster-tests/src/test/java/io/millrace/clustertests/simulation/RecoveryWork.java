@@ -42,6 +42,7 @@ final class RecoveryWork {
     private final Duration maxWait;
     private final Set<SimulatedNode> notFetching = new HashSet<>();
     private int stepFaultCount;
+    private long stalledUntilNs;
     private @Nullable SimulatedNode wiped;
     /** The inserts that the wiped node has yet to show, by table. */
     private final Map<Tables.Target, Set<PartId>> owed = new LinkedHashMap<>();
@@ -163,7 +164,14 @@ final class RecoveryWork {
             node.killAndRestart(process, dice.spread(1, 5_000) * MS);
             world.fibers().never();
         }
-        world.fibers().delay(dice.spread(500, 5_000) * MS); // so that another replica overtakes
+        long stallNs = dice.spread(500, 5_000) * MS;
+        stalledUntilNs = Math.max(stalledUntilNs, world.fibers().nowNs() + stallNs);
+        world.fibers().delay(stallNs); // so that another replica overtakes
+    }
+
+    /** A stalled repair may still replace its part, although a fetch has brought that meanwhile. */
+    List<String> unfinished() {
+        return world.fibers().nowNs() < stalledUntilNs ? List.of("a repair is stalled") : List.of();
     }
 
     /** A replica that calls its first fill complete shows all rows from before. */

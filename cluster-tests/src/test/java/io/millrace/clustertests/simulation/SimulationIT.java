@@ -60,6 +60,14 @@ final class SimulationIT {
     }
 
     @Test
+    void aRepairMayEndAfterItsPartWasFetched() throws InterruptedException {
+        Batch batch = new Batch(140004099, 1, Plan.Size.SMALL, () -> false, false, System.out::println);
+        batch.run(1);
+
+        assertThat(batch.failures()).extracting(Batch::describe).isEmpty();
+    }
+
+    @Test
     void aLostPartLeavesTheHashOfAnInsertThatWasDeletedBeforeItsMerge() throws InterruptedException {
         Batch batch = new Batch(717519789, 1, Plan.Size.SMALL, () -> false, false, System.out::println);
         batch.run(1);
