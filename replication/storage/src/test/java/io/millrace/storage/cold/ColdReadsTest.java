@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -269,8 +270,8 @@ class ColdReadsTest {
     void aProbeThatFailsAfterALaterAnswerDoesNotMakeTheDiskAway(boolean wasAway) throws InterruptedException {
         ColdFile file = open(0);
         answerAfter(Duration.ofDays(1));
-        Task slow = time.start("slow",
-                () -> assertFails(() -> file.disk().readTail("other", WRITTEN.part(), 100), "No answer"));
+        FutureTask<byte[]> read = new FutureTask<>(() -> file.disk().readTail("other", WRITTEN.part(), 100));
+        Task slow = time.start("slow", read);
         time.sleep(TIMEOUT.firstSilence().plus(TIMEOUT.secondSilence()).plusSeconds(1));
         assertThat(requests).as("two tries and the probe").hasValue(3);
 
@@ -288,6 +289,7 @@ class ColdReadsTest {
         }
 
         assertThat(slow.join(TIMEOUT.firstSilence())).isTrue();
+        assertThat(read.exceptionNow()).hasMessageContaining("No answer");
         assertThat(file.disk().isAway()).isFalse();
     }
 
