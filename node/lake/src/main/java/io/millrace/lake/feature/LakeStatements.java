@@ -69,7 +69,7 @@ record LakeStatements(LiveTables tables, TableServices services) implements DdlH
                         .tables()
                         .anyMatch(table -> table.kind() == TableKind.ICEBERG
                                 || ((table.kind() == TableKind.KAFKA || table.passesTo().isPresent())
-                                        && !before.byUuid(table.uuid()).equals(Optional.of(table))));
+                                        && !before.entry(table.name()).equals(Optional.of(table))));
                 reach(before, step, context.settings());
                 feeds.check(before, step);
             }

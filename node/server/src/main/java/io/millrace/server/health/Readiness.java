@@ -263,6 +263,8 @@ public final class Readiness implements NodeHealth {
             return List.of(new ReplicaDelay("system", "replicas", 0, 0, rescue.orElse("Not known yet: " + waitingFor)));
         }
         Map<UUID, Missing> missing = missingParts(now, _ -> true, true);
+        Map<UUID, TableEntry> tables = new HashMap<>();
+        now.catalog.catalog().tables().forEach(table -> tables.putIfAbsent(table.uuid(), table));
         List<ReplicaDelay> delays = new ArrayList<>();
         for (TableReplica replica : now.replicas.all()) {
             Missing parts = missing.get(replica.tableId());
@@ -270,8 +272,7 @@ public final class Readiness implements NodeHealth {
             String problem = !reason.isEmpty() ? "Replication delay is unknown: " + reason
                     : parts == null ? "" : parts + " missing";
             long delaySeconds = parts == null ? 0 : TimeUnit.NANOSECONDS.toSeconds(ticker.nanoTime() - parts.sinceNs);
-            now.catalog.catalog()
-                    .byUuid(replica.tableId())
+            Optional.ofNullable(tables.get(replica.tableId()))
                     .ifPresent(table -> delays
                             .add(new ReplicaDelay(table.database(), table.name().name(), delaySeconds, delaySeconds,
                                     problem)));
