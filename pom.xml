@@ -5,7 +5,7 @@
 
   <groupId>io.millrace</groupId>
   <artifactId>millrace</artifactId>
-  <version>0.4.0-SNAPSHOT</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Millrace</name>
   <description>Clustered Kafka ingestion into replicated MergeTree tables, spoken to in ClickHouse's SQL.</description>

@@ -8,7 +8,7 @@ metadata:
   labels:
     app.kubernetes.io/name: millrace
     app.kubernetes.io/instance: millrace
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   podSelector:
     matchLabels:
@@ -37,7 +37,7 @@ metadata:
   labels:
     app.kubernetes.io/name: millrace
     app.kubernetes.io/instance: millrace
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   maxUnavailable: 1
   # A node that crashes or is not ready serves nobody, and must not block the drain of its machine.
@@ -54,7 +54,7 @@ metadata:
   labels:
     app.kubernetes.io/name: millrace
     app.kubernetes.io/instance: millrace
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 data:
   config.yaml: |
     display_name:
@@ -88,7 +88,7 @@ metadata:
   labels:
     app.kubernetes.io/name: millrace
     app.kubernetes.io/instance: millrace
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   type: ClusterIP
   selector:
@@ -106,7 +106,7 @@ metadata:
   labels:
     app.kubernetes.io/name: millrace
     app.kubernetes.io/instance: millrace
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -126,7 +126,7 @@ metadata:
   labels:
     app.kubernetes.io/name: millrace
     app.kubernetes.io/instance: millrace
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   serviceName: millrace-nodes
   replicas: 3
@@ -147,7 +147,7 @@ spec:
       labels:
         app.kubernetes.io/name: millrace
         app.kubernetes.io/instance: millrace
-        app.kubernetes.io/version: "0.4.0"
+        app.kubernetes.io/version: "0.5.0"
         millrace.io/shard: "1"
       annotations:
         # a changed configuration restarts the nodes, one by one
@@ -185,7 +185,7 @@ spec:
               millrace.io/shard: "1"
       containers:
         - name: millrace
-          image: "millrace:0.4.0"
+          image: "millrace:0.5.0"
           imagePullPolicy: IfNotPresent
           args: [server, --config, /etc/millrace/config.yaml]
           env:
