@@ -180,7 +180,7 @@ class GoldenTest {
         new Committer(znodes, fence, Duration.ofSeconds(1), Failpoints.NONE)
                 .commit(new BlockCommit("tok-9", List.of(),
                         List.of(new TargetCommit(new LogPosition(table, "5f2c", TableLog.START), entry))));
-        return List.of(Arguments.of("writer-level-8", service.dump().get("/writers/n1")),
+        return List.of(Arguments.of("writer-level-9", service.dump().get("/writers/n1")),
                 Arguments.of("ddl-applied", service.dump().get("/ddl/applied/n1")),
                 Arguments.of("ddl-snapshot", service.dump().get("/ddl/snapshot")),
                 Arguments.of("ddl-piece", service.dump().get("/ddl/pieces/piece-0000000000")),

@@ -55,7 +55,6 @@ final class Load implements AutoCloseable {
         clerk = new Clerk(site.nodes(), CLERK_REST);
     }
 
-    /** These need format level 8. */
     void addMirrorAndRepeats(long seed) throws Exception {
         source = Optional.of(new RandomSource(site.cluster(), MIRROR, new Random(seed)));
         owner().run("CREATE DATABASE " + MIRROR + " ENGINE = Debezium('{broker}', '" + source().topics() + "')");

@@ -255,9 +255,8 @@ final class NodeProcess {
         if (world.coldWork().isOn()) {
             kept.push(untilDone(world.coldWork().sweepsOf(this, context, calls)::start));
         }
-        // The cluster is upgraded at some moment, and from then on parts are pending before the database has them.
         kept.push(opened.pending()
-                .start(context.loops(), Duration.ofMillis(dice.between(0, 5_000)), () -> dice.between(0, 3) > 0));
+                .start(context.loops(), Duration.ofMillis(dice.between(0, 5_000))));
         KafkaTableConsumer made2 = newConsumer(ledgers, instance);
         consumer = made2;
         made2.start();

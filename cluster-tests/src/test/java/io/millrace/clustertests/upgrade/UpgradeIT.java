@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Runs by {@code cluster-tests/upgrade}, which builds the older release: {@code millrace.distribution} is that one, with which the cluster
- * begins, {@code upgrade.to} this one. With {@code upgrade.retired} the older one is below format level 7.
+ * begins, {@code upgrade.to} this one. With {@code upgrade.retired} the older one is below format level 8.
  */
 @Tag("slow")
 @EnabledIfSystemProperty(named = "upgrade.to", matches = ".+")
@@ -41,10 +41,17 @@ class UpgradeIT {
     private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(5);
     private static final boolean IS_RETIRED = Boolean.getBoolean("upgrade.retired");
     private static final String EXACT_VALUES = "input_format_exact_values";
-    /** What waits for the last node. */
-    private static final List<String> LEVEL_8 = List.of("BACKUP TABLE changed TO File('upgrade')",
-            "CREATE VIEW partial AS SELECT a FROM changed SETTINGS skip_unavailable_parts = 1");
-    /** What works beside the previous release, and not beside older ones. The Kafka tables have no view, so they connect to nothing. */
+    /** What waits for the last node: a statement for each kind of gate that format level 9 has. */
+    private static final List<String> LEVEL_9 = List.of();
+    /** What needed all nodes at one level in release 0.4, and now works beside it. */
+    private static final List<String> LEVEL_8 = List.of(
+            "CREATE VIEW partial AS SELECT a FROM changed SETTINGS skip_unavailable_parts = 1",
+            "CREATE TABLE source (a UInt64) ENGINE = MergeTree ORDER BY a", "INSERT INTO source VALUES (1), (2), (3)",
+            "CREATE MATERIALIZED VIEW doubled ENGINE = MergeTree ORDER BY a POPULATE AS SELECT 2 * a AS a FROM source",
+            "REPROCESS VIEW doubled", "BACKUP TABLE source TO File('upgrade')",
+            "RESTORE TABLE source AS restored FROM File('upgrade')",
+            "ALTER TABLE restored ON CLUSTER default DELETE WHERE a = 3 SETTINGS mutations_sync = 2");
+    /** What came with format level 7. The Kafka tables have no view, so they connect to nothing. */
     private static final List<String> LEVEL_7 = List.of(
             "CREATE TABLE msk (a UInt8) ENGINE = Kafka('127.0.0.1:1', 't', 'g', 'CSV') SETTINGS kafka_sasl_mechanism = 'AWS_MSK_IAM'",
             "CREATE TABLE coalescing (a UInt8, b Nullable(UInt8)) ENGINE = CoalescingMergeTree ORDER BY a",
@@ -122,8 +129,8 @@ class UpgradeIT {
         }
     }
 
-    private void demandLevel8Refused(String olderNode) {
-        for (String statement : LEVEL_8) {
+    private void demandLevel9Refused(String olderNode) {
+        for (String statement : LEVEL_9) {
             SqlException refusal = catchThrowableOfType(SqlException.class,
                     () -> run(cluster.nodes().getFirst(), statement));
             assertThat(refusal).as(statement).hasMessageContaining(olderNode);
@@ -158,6 +165,11 @@ class UpgradeIT {
             assertThat(node.sql().run("SYSTEM FLUSH LOGS ON CLUSTER default").lines()).hasSize(2);
             assertThat(node.sql().number("SELECT count() FROM clusterAllReplicas(default, system.one)")).isEqualTo(2);
         }
+    }
+
+    private void awaitLevel8() throws Exception {
+        awaitRows("SELECT sum(a) FROM doubled", List.of(List.of("12")));
+        awaitRows("SELECT sum(a) FROM restored", List.of(List.of("3")));
     }
 
     /** Waits until this share of the messages is sent, and every node has stored it. */
@@ -233,27 +245,33 @@ class UpgradeIT {
     private void upgradeNodeByNode(RecordingProducer producer, ProducerRecordBook registry) throws Exception {
         restart(0, newer, "is upgraded");
         makeTables("mixed");
-        demandLevel8Refused("format level 7");
+        demandLevel9Refused("format level 8");
         runOnFirst(LEVEL_7);
         awaitLevel7();
         useFeatures();
         awaitFeatures();
+        runOnFirst(LEVEL_8);
+        awaitLevel8();
         awaitOldPartsMerged();
         awaitIngestion(producer, registry, 0.35);
         restart(0, older, "is back at the older release");
         makeTables("back");
         awaitLevel7();
         awaitFeatures();
+        awaitLevel8();
+        // The older release reads the backup that the newer one has made.
+        runOnFirst(List.of("RESTORE TABLE source AS restored_back FROM File('upgrade')"));
+        awaitRows("SELECT sum(a) FROM restored_back", List.of(List.of("6")));
         send(producer, registry, 0.5);
         restart(0, newer, "is upgraded again");
-        assertThat(proposedStatements()).singleElement().asString().doesNotContain(EXACT_VALUES);
+        assertThat(proposedStatements()).singleElement().asString().contains(EXACT_VALUES);
         stop(1);
-        demandLevel8Refused("(stopped, format level 7)");
+        demandLevel9Refused("(stopped, format level 8)");
         restart(1, newer, "is upgraded");
     }
 
     private void upgradeWithAllStopped(RecordingProducer producer, ProducerRecordBook registry) throws Exception {
-        demandRefusedStart(0, newer, "cannot run beside", "stop all nodes", "to release 0.3 first");
+        demandRefusedStart(0, newer, "cannot run beside", "stop all nodes", "to release 0.4 first");
         restart(0, older, "is back at the older release");
         makeTables("back");
         send(producer, registry, 0.3);
@@ -271,6 +289,7 @@ class UpgradeIT {
                 () -> first.sql().number("SELECT count() FROM stored") >= sentCount);
         demandRefusedStart(1, older, "/cluster/id", "upgrade the node");
         restart(1, newer, "is upgraded");
+        runOnFirst(LEVEL_8);
     }
 
     @Test
@@ -300,7 +319,8 @@ class UpgradeIT {
                 upgradeNodeByNode(producer, registry);
             }
             makeTables("upgraded");
-            runOnFirst(LEVEL_8);
+            runOnFirst(LEVEL_9);
+            awaitLevel8();
             awaitLevel7();
             awaitFeatures();
             run(cluster.nodes().getFirst(), "OPTIMIZE TABLE typed FINAL");

@@ -7,10 +7,10 @@ package io.millrace.coordination.codec;
 public final class FormatLevel {
     /** Of stored values that tell none. */
     public static final int FIRST = 1;
-    /** Of release 0.3, which may run beside this one. Lower levels are retired. */
-    public static final int PREVIOUS = 7;
+    /** Of release 0.4, which may run beside this one. Lower levels are retired. */
+    public static final int PREVIOUS = 8;
     /** Of this release. What only this level reads is written when every node of the cluster has it. */
-    public static final int CURRENT = 8;
+    public static final int CURRENT = 9;
 
     private FormatLevel() {}
 }

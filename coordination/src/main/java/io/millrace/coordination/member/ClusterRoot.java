@@ -28,7 +28,7 @@ public sealed interface ClusterRoot {
     }
 
     static ClusterRoot decode(String text) {
-        Fields fields = Members.CLOSED_FORMAT.decode(text, PATH);
+        Fields fields = Members.NEWEST_FORMAT.decode(text, PATH);
         if (!fields.has("former")) {
             return new Live(fields.string("id"));
         }

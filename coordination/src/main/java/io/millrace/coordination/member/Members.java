@@ -23,6 +23,8 @@ public final class Members {
     private static final ValueFormat CLUSTER_FORMAT = new ValueFormat("cluster", 1);
     /** The same fields. Every release up to format level 6 reads the id before it opens a table, and ends at this version. */
     static final ValueFormat CLOSED_FORMAT = new ValueFormat("cluster", 2);
+    /** The same fields again. Only releases from format level 9 on read it, and it is the format with which to read all three. */
+    public static final ValueFormat NEWEST_FORMAT = new ValueFormat("cluster", 3);
 
     private final Znodes znodes;
     private final Ephemerals ephemerals;
@@ -95,14 +97,15 @@ public final class Members {
 
     /** Empty if no node has ever started with this tree. */
     public static Optional<String> readClusterId(Znodes znodes) {
-        return znodes.read(CLUSTER_ID).map(znode -> CLOSED_FORMAT.decode(znode.text(), CLUSTER_ID).string("id"));
+        return znodes.read(CLUSTER_ID).map(znode -> NEWEST_FORMAT.decode(znode.text(), CLUSTER_ID).string("id"));
     }
 
-    /** The write after which no release up to format level 6 starts; empty if it is done, or there is no cluster yet. */
-    static Optional<ZnodeOp> closeToOlderReleases(Znodes znodes) {
+    /** The write after which only releases that read the format start; empty if that holds already, or there is no cluster yet. */
+    static Optional<ZnodeOp> closeToOlderReleases(Znodes znodes, ValueFormat format) {
         return znodes.read(CLUSTER_ID).flatMap(znode -> {
-            String closed = CLOSED_FORMAT.encode(CLOSED_FORMAT.decode(znode.text(), CLUSTER_ID));
-            return closed.equals(znode.text()) ? Optional.empty()
+            Fields fields = NEWEST_FORMAT.decode(znode.text(), CLUSTER_ID);
+            String closed = format.encode(fields);
+            return znode.text().equals(closed) || znode.text().equals(NEWEST_FORMAT.encode(fields)) ? Optional.empty()
                     : Optional.of(new ZnodeOp.SetData(CLUSTER_ID, closed, znode.version()));
         });
     }

@@ -33,7 +33,7 @@ public record NodeBehind(String node, int formatLevel, Optional<String> release)
         return nodes.stream().map(NodeBehind::toString).collect(Collectors.joining(", "));
     }
 
-    /** For messages: {@code n2 (release 0.3, format level 7)}. */
+    /** For messages: {@code n2 (release 0.4.0, format level 8)}. */
     @Override
     public String toString() {
         return node + " (" + release.map(reported -> releaseName(reported, formatLevel)).orElse("stopped")

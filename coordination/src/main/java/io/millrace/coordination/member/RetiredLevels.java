@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
 public final class RetiredLevels {
     private static final Logger LOG = LoggerFactory.getLogger(RetiredLevels.class);
 
+    /** The lowest level that reads {@code cluster/2}. Its nodes are locked out only by {@code cluster/3}. */
+    private static final int READS_CLOSED_FORMAT = 7;
+
     private RetiredLevels() {}
 
     /**
@@ -41,27 +44,39 @@ public final class RetiredLevels {
         List<KnownWriter> retired = fences.stream()
                 .filter(known -> !upgraded.contains(known.installationId()))
                 .toList();
-        List<NodeBehind> running = Members.live(znodes)
+        List<NodeInfo> others = Members.live(znodes)
                 .stream()
                 .filter(node -> !node.installationId().equals(installationId))
-                .filter(node -> node.formatLevel() < FormatLevel.PREVIOUS)
-                .map(NodeBehind::running)
                 .toList();
+        List<NodeBehind> running = below(FormatLevel.PREVIOUS, others);
         if (!running.isEmpty()) {
             throw new CorruptionException("this version cannot run beside " + NodeBehind.text(running)
                     + ". Either stop all nodes, wait until their ZooKeeper sessions have ended, and start them all with this version;"
-                    + " or upgrade all nodes to release 0.3 first, and then to this version, node by node");
+                    + " or upgrade all nodes to release 0.4 first, and then to this version, node by node");
         }
-        Optional<ZnodeOp> closing = retired.isEmpty() ? Optional.empty() : Members.closeToOlderReleases(znodes);
+        boolean needsNewest = retired.stream().anyMatch(known -> known.formatLevel() >= READS_CLOSED_FORMAT);
+        Optional<ZnodeOp> closing = retired.isEmpty() ? Optional.empty()
+                : Members.closeToOlderReleases(znodes, needsNewest ? Members.NEWEST_FORMAT : Members.CLOSED_FORMAT);
         if (closing.isEmpty()) {
             return;
+        }
+        String names = NodeBehind.text(retired.stream().map(NodeBehind::stopped).toList());
+        List<NodeBehind> previous = below(FormatLevel.CURRENT, others);
+        if (needsNewest && !previous.isEmpty()) {
+            throw new CorruptionException("this version cannot run beside " + NodeBehind.text(previous)
+                    + " while the cluster has " + names
+                    + ". Either stop all nodes, wait until their ZooKeeper sessions have ended,"
+                    + " and start them all with this version; or bring all nodes to release 0.4 first, and remove those that will not return");
         }
         // step 2
         znodes.multiOrRetryLater(
                 Stream.concat(closing.stream(), retired.stream().map(KnownWriter::superseding)).toList(),
                 "older releases may not be locked out yet");
-        LOG.info(
-                "From now on no release before 0.3 can start in this cluster. Start these nodes with this version: {}",
-                NodeBehind.text(retired.stream().map(NodeBehind::stopped).toList()));
+        LOG.info("From now on no release before {} can start in this cluster. Start these nodes with this version: {}",
+                needsNewest ? "0.5" : "0.3", names);
+    }
+
+    private static List<NodeBehind> below(int formatLevel, List<NodeInfo> nodes) {
+        return nodes.stream().filter(node -> node.formatLevel() < formatLevel).map(NodeBehind::running).toList();
     }
 }

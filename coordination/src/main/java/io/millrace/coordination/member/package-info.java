@@ -3,7 +3,8 @@
  *
  * <h2>Layout</h2>
  * <pre>
- * /cluster/id      persistent   cluster/1: random id of the cluster; cluster/2: the same, and levels up to 6 are locked out
+ * /cluster/id      persistent   cluster/1: random id of the cluster; cluster/2: the same, and levels up to 6 are locked out;
+ *                                cluster/3: the same, and levels up to 8 are locked out
  * /cluster/secret  persistent   secret/1: fingerprints of the secrets of the node that started last
  * /nodes/&lt;node&gt;    ephemeral    node/1: addresses, release, format level, macros, installation and instance id
  * </pre>
@@ -16,9 +17,10 @@
  * A node that starts does this before it raises its fence:
  * <ol>
  * <li>Read the fences, then the live nodes. If a node of a retired level is live, do not start. If no fence has such a level, or the
- * cluster's id is {@code cluster/2} already, go on with the start.</li>
- * <li>One multi rewrites the cluster's id as {@code cluster/2}, and gives each fence of a retired level to another instance, expecting
- * the versions that were read. The previous release reads {@code cluster/2}, so its nodes go on.</li>
+ * cluster's id locks those levels out already, go on with the start.</li>
+ * <li>One multi rewrites the cluster's id, and gives each fence of a retired level to another instance, expecting the versions that were
+ * read. For levels up to 6 the id becomes {@code cluster/2}, which the previous release reads, so its nodes go on. For level 7 it becomes
+ * {@code cluster/3}, which the previous release cannot read either. So in that case do not start while one of its nodes is live.</li>
  * </ol>
  * An old process that raised its fence before 2 fails its next fenced write and ends, even if it was not listed. One that raises it after
  * 2 reads the cluster's id next, and ends there.

@@ -1,6 +1,5 @@
 package io.millrace.coordination.shard;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
@@ -39,6 +38,8 @@ import org.slf4j.LoggerFactory;
  * and the next caller reads what has changed. The watches last as long as the session's client.
  */
 public final class Topologies {
+    /** Nodes of lower format levels did not enter themselves in the roster. */
+    private static final int FIRST_LEVEL_IN_ROSTER = 7;
     private static final Logger LOG = LoggerFactory.getLogger(Topologies.class);
     /** A watch's notice can be lost. */
     static final Duration MAX_AGE = Duration.ofSeconds(10);
@@ -300,7 +301,7 @@ public final class Topologies {
         List<KnownWriter> stopped = KnownWriter.read(znodes, strangers)
                 .stream()
                 .filter(node -> !knownIds.contains(node.installationId()))
-                .filter(node -> node.formatLevel() < FormatLevel.PREVIOUS || node.fenceVersion() > 0) // otherwise the node is new
+                .filter(node -> node.formatLevel() < FIRST_LEVEL_IN_ROSTER || node.fenceVersion() > 0) // otherwise the node is new
                 .toList();
         Map<String, String> shards = search.shardsOf(stopped);
         Map<String, Seat> found = new HashMap<>();

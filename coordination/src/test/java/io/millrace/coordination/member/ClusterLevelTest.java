@@ -88,17 +88,17 @@ final class ClusterLevelTest {
         Map<String, String> before = service.dump();
         assertThatThrownBy(() -> start("new", "other")).isInstanceOf(CorruptionException.class)
                 .hasMessageContainingAll(parts)
-                .hasMessageContainingAll("stop all nodes", "to release 0.3 first");
+                .hasMessageContainingAll("stop all nodes", "to release 0.4 first");
         assertThat(service.dump()).isEqualTo(before);
     }
 
     @Test
     void aNodeOfThePreviousReleaseCountsUntilItHasStartedWithThisOne() throws IOException {
-        MemoryZnodes previous = startOlder("n2", 7);
+        MemoryZnodes previous = startOlder("n2", 8);
         start("n1", "i1");
-        assertThat(level.behind()).singleElement().hasToString("n2 (release 0.1.0, format level 7)");
+        assertThat(level.behind()).singleElement().hasToString("n2 (release 0.1.0, format level 8)");
         previous.expire();
-        assertThat(level.behind()).singleElement().hasToString("n2 (stopped, format level 7)");
+        assertThat(level.behind()).singleElement().hasToString("n2 (stopped, format level 8)");
         start("n2", "inst");
         assertThat(level.behind()).isEmpty();
         assertThat(service.dump().get("/cluster/id")).isEqualTo(golden("cluster"));
@@ -106,7 +106,7 @@ final class ClusterLevelTest {
 
     @Test
     void aNodeThatWasRenamedIsNotTakenForAnotherThatIsStopped() throws IOException {
-        startOlder("old-name", 7).expire();
+        startOlder("old-name", 8).expire();
         start("new-name", "inst");
         assertThat(level.behind()).isEmpty();
     }
@@ -114,27 +114,28 @@ final class ClusterLevelTest {
     @Test
     void theFenceUnderANodesFormerNameLocksNobodyOut() throws IOException {
         startOlder("old-name", 6).expire();
-        startOlder("new-name", 7);
+        startOlder("new-name", 8);
         start("n2", "other");
         assertThat(service.dump().get("/cluster/id")).isEqualTo(golden("cluster"));
     }
 
     @Test
     void aNodeThatIsGoneForGoodIsForgottenWithItsFence() throws IOException {
-        startOlder("n2", 7).expire();
+        startOlder("n2", 8).expire();
         own.multi(List.of(new ZnodeOp.Delete("/writers/n2", Znodes.ANY_VERSION)));
         assertThat(level.behind()).isEmpty();
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
     void aNodeOfARetiredLevelMustBeStoppedAndIsThenLockedOut(int formatLevel) throws IOException {
         MemoryZnodes old = startOlder("old", formatLevel);
         assertRefused("cannot run beside old (release 0.1.0, format level " + formatLevel + ")");
         old.expire();
         start("new", "other");
         assertThat(level.behind()).isEmpty();
-        assertThat(service.dump().get("/cluster/id")).isEqualTo(golden("cluster-closed"));
+        assertThat(service.dump().get("/cluster/id"))
+                .isEqualTo(golden(formatLevel < 7 ? "cluster-closed" : "cluster-closed-to-8"));
         // A process that had only lost its session finds its fence taken.
         assertThat(KnownWriter.list(own)).contains(new KnownWriter("old", "inst", "superseded", formatLevel, 1));
         start("old", "inst");
@@ -159,6 +160,27 @@ final class ClusterLevelTest {
     }
 
     @Test
+    void aStoppedNodeOfLevel7IsNotLockedOutWhileThatWouldLockOutARunningNode() throws IOException {
+        startOlder("old", 7).expire();
+        MemoryZnodes previous = service.connect();
+        join(previous, "previous", "another", FormatLevel.PREVIOUS);
+        assertRefused("beside previous (release 0.1.0, format level 8)", "has old (stopped, format level 7)");
+        previous.expire();
+        start("new", "other");
+        assertThat(service.dump().get("/cluster/id")).isEqualTo(golden("cluster-closed-to-8"));
+    }
+
+    @Test
+    void aLockOutIsNeverTakenBack() throws IOException {
+        startOlder("oldest", 6).expire();
+        startOlder("old", 7).expire();
+        start("new", "other");
+        own.multi(List.of(new ZnodeOp.Delete("/writers/old", Znodes.ANY_VERSION)));
+        start("newer", "third");
+        assertThat(service.dump().get("/cluster/id")).isEqualTo(golden("cluster-closed-to-8"));
+    }
+
+    @Test
     void aKilledNodeDoesNotWaitForItsOwnSession() throws IOException {
         startOlder("n1", 1);
         start("n1", "inst");
@@ -171,12 +193,12 @@ final class ClusterLevelTest {
         MemoryZnodes previous = service.connect();
         WriterFence fence = WriterFence.open(previous, new ManualTicker(), "previous", "another", "run",
                 Duration.ofSeconds(1));
-        join(previous, fence.node(), "another", 7);
+        join(previous, fence.node(), "another", 8);
         start("new", "other");
         assertThat(service.dump().get("/cluster/id")).isEqualTo(golden("cluster-closed"));
         assertThat(KnownWriter.list(own)).filteredOn(known -> known.instanceId().equals("superseded"))
                 .extracting(KnownWriter::node)
                 .containsExactly("old");
-        assertThat(level.behind()).singleElement().hasToString("previous (release 0.1.0, format level 7)");
+        assertThat(level.behind()).singleElement().hasToString("previous (release 0.1.0, format level 8)");
     }
 }

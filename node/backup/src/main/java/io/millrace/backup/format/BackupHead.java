@@ -22,18 +22,20 @@ import java.util.regex.Pattern;
  * @param base      the backup that it was compared with
  * @param holders   the other backups that have pieces of it
  * @param key       empty without a password
+ * @param formatLevel that a node needs to restore it
  * @param sql       the definitions for people; empty with a password
  * @param sizeBytes of all its parts
  * @param ownBytes  of those that no other backup holds
  */
-public record BackupHead(String id, @Stored("timeMs") Instant time, String release, Optional<BackupLink> base,
+public record BackupHead(String id, @Stored("timeMs") Instant time, String release, int formatLevel,
+        Optional<BackupLink> base,
         List<BackupLink> holders, Optional<BackupKey.Recipe> key, BackupFile overview, Optional<BackupFile> sql,
         @Stored("tables") long tableCount, @Stored("parts") long partCount, @Stored("bytes") long sizeBytes,
         long ownBytes) {
     public static final String NAME = "manifest";
 
     private static final ValueFormat FORMAT = new ValueFormat("backup", 1);
-    /** Only for reading: the file has the format level among these fields. */
+    /** Only for reading: {@link #encode} keeps the order of the fields that the first release had. */
     private static final JsonCodec<BackupHead> READER = JsonCodec.bare(BackupHead.class);
     private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
     private static final Pattern VERSION = Pattern.compile("\\{\"millrace\":\"backup/(\\d{1,9})\"");
@@ -53,7 +55,7 @@ public record BackupHead(String id, @Stored("timeMs") Instant time, String relea
         Fields f = new Fields().with("id", id)
                 .with("timeMs", time.toEpochMilli())
                 .with("release", release)
-                .with("formatLevel", FormatLevel.CURRENT);
+                .with("formatLevel", formatLevel);
         base.ifPresent(link -> f.with("base", BackupLink.CODEC.fields(link)));
         f.withObjects("holders", holders.stream().map(BackupLink.CODEC::fields).toList());
         sql.ifPresent(file -> f.with("sql", BackupFile.CODEC.fields(file)));

@@ -93,7 +93,6 @@ final class RestoreRun {
         this.services = services;
         this.storage = services.ofTables().storage();
         storage.rescue().requireOff();
-        services.log().requireLevel();
         this.settings = wanted.settings();
         this.timeout = wanted.timeout();
         this.request = new RestoreRequest(UUID.randomUUID(), wanted.elements(), settings,

@@ -6,13 +6,10 @@ import io.millrace.coordination.lease.Leases;
 import io.millrace.coordination.loop.Loop;
 import io.millrace.coordination.loop.LoopSpec;
 import io.millrace.coordination.loop.OnFailure;
-import io.millrace.coordination.member.ClusterLevel;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.session.UserErrors;
 import io.millrace.storage.replica.ReplicaContext;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -33,8 +30,6 @@ public final class BackupScheduler implements AutoCloseable {
     private final Loop loop;
     private final ScheduleRound round;
     private volatile long dropAtMs;
-    /** Owned by the loop's thread. */
-    private boolean isContending;
 
     /** Takes ownership of the status. Starts nothing yet. */
     public BackupScheduler(Supplier<Optional<BackupSchedule>> config, ReplicaContext node, ScheduleStatus status,
@@ -67,7 +62,6 @@ public final class BackupScheduler implements AutoCloseable {
             Optional<BackupSchedule> schedule = config.get();
             if (schedule.isEmpty()) {
                 loop.releaseLease();
-                isContending = false;
                 return IDLE_PAUSE;
             }
             return follow(schedule.get());
@@ -80,12 +74,6 @@ public final class BackupScheduler implements AutoCloseable {
     }
 
     private Duration follow(BackupSchedule schedule) {
-        List<NodeBehind> behind = isContending ? List.of() : new ClusterLevel(node.znodes()).behind();
-        if (!behind.isEmpty()) {
-            status.report(Optional.of(NodeBehind.refusal("BACKUP", behind)));
-            return LONGEST_PAUSE;
-        }
-        isContending = true;
         boolean isRunner = loop
                 .holdsLease(() -> new Leases(node.znodes(), node.ephemerals()).contend(LEASE, node.fence().node()));
         boolean hasTried = isRunner && round.backUp(schedule);

@@ -6,8 +6,6 @@ import io.millrace.backup.job.BackupWatch;
 import io.millrace.backup.job.JobSettings;
 import io.millrace.backup.job.StatementWatch;
 import io.millrace.backup.place.BackupPlace;
-import io.millrace.coordination.member.ClusterLevel;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.system.TypedRows;
@@ -15,8 +13,6 @@ import io.millrace.database.table.definition.StorageServices;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.BackupClause;
 import io.millrace.sql.syntax.SecretText;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +26,6 @@ public record JobStarter(BackupJobs jobs, StorageServices storage) {
     /** @param countsAsGood whether success resets the age of the last good backup */
     QueryResult run(BackupJob.Request wanted, boolean isAsync, boolean countsAsGood, StatementCall call,
             Consumer<BackupWatch> work) {
-        requireLevel(wanted.kind().name());
         BackupJob.Status status = isAsync ? wanted.kind().running : wanted.kind().done;
         Block answer = TypedRows.block(COLUMNS, List.of(List.of(wanted.id(), status.name())));
         if (isAsync) {
@@ -51,14 +46,5 @@ public record JobStarter(BackupJobs jobs, StorageServices storage) {
         shown.replaceAll((_, value) -> StatementWatch.shortened(value));
         return new BackupJob.Request(job.id().orElseGet(() -> UUID.randomUUID().toString()), kind, named.place().text(),
                 named.base().map(BackupPlace::text).orElse(""), shown);
-    }
-
-    /** @throws UserException SUPPORT_IS_DISABLED (344). A node in rescue mode is alone, and needs nobody */
-    public void requireLevel(String what) {
-        List<NodeBehind> behind = storage.rescue().isOn() ? List.of()
-                : new ClusterLevel(storage.context().znodes()).behind();
-        if (!behind.isEmpty()) {
-            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, NodeBehind.refusal(what, behind));
-        }
     }
 }

@@ -8,6 +8,7 @@ import io.millrace.backup.format.BackupReader;
 import io.millrace.backup.format.BackupSite;
 import io.millrace.backup.job.BackupWatch;
 import io.millrace.backup.place.BackupPlace;
+import io.millrace.catalog.ddl.PreviousRelease;
 import io.millrace.coordination.log.PartId;
 import io.millrace.database.cut.Cut;
 import io.millrace.database.cut.Cuts;
@@ -92,7 +93,7 @@ final class BackupRun {
             ContentsWriter.Written written = contents.write(saved);
             needed.addAll(written.files());
             BackupHead head = new BackupHead(own.id(), Instant.ofEpochMilli(cut.time().toEpochMilli()),
-                    node.self().release(),
+                    node.self().release(), PreviousRelease.levelOf(selection.definitions().catalog()),
                     base.map(each -> BackupLink.between(site.place(), each.place(), each.head().id())), holders,
                     own.key().map(BackupKey::recipe), written.overview(), written.sql(),
                     selection.choice().tables().size(), parts.size(),

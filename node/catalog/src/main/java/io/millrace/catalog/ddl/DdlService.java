@@ -197,7 +197,7 @@ public final class DdlService {
     }
 
     /** Returns the format level that a syntax tree needs; all nodes have it. */
-    private int requireLevel(Object tree) {
+    int requireLevel(Object tree) {
         return PreviousRelease.INSTANCE.lacks(tree).map(this::requireLevelFor).orElse(FormatLevel.PREVIOUS);
     }
 
@@ -225,11 +225,6 @@ public final class DdlService {
                 e);
     }
 
-    /** Whether a node of the last release is left, running or stopped. */
-    public boolean hasNodesBehind() {
-        return !nodesBehind().isEmpty();
-    }
-
     /**
      * Logs that a view has its history, directly after this catalog and in one transaction with other operations. Does not wait for nodes.
      *
@@ -243,7 +238,7 @@ public final class DdlService {
                 null);
         StatementTerms terms = StatementTerms.filling(view);
         var _ = terms.apply(checked, statement);
-        return tryInPlace(checked, entry(statement, terms, FormatLevel.CURRENT), alongside, deadline);
+        return tryInPlace(checked, entry(statement, terms, FormatLevel.PREVIOUS), alongside, deadline);
     }
 
     /** The same for a step of a job that has shadows. */

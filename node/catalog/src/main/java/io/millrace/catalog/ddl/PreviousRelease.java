@@ -1,6 +1,9 @@
 package io.millrace.catalog.ddl;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.namedcollection.CollectionArguments;
+import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.formats.debezium.DebeziumDecoder;
 import io.millrace.formats.input.InputFormats;
 import io.millrace.formats.output.OutputFormats;
@@ -36,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * format, format setting, index type or system table needs no line here. A new clause, a query setting, or a new value of an old setting,
  * needs one in {@link #lacksIn} or {@link #setting}. Immutable.
  */
-final class PreviousRelease {
+public final class PreviousRelease {
     static final PreviousRelease INSTANCE = new PreviousRelease(list());
 
     /** Their string arguments may name a type, an aggregate function or a format. */
@@ -57,7 +60,19 @@ final class PreviousRelease {
     }
 
     static String list() {
-        return Utf8.resource(PreviousRelease.class, "level-7.txt");
+        return Utf8.resource(PreviousRelease.class, "level-8.txt");
+    }
+
+    /** The format level that a node needs to read these definitions. */
+    public static int levelOf(Catalog definitions) {
+        return INSTANCE.lacks(trees(definitions)).isPresent() ? FormatLevel.CURRENT : FormatLevel.PREVIOUS;
+    }
+
+    /** The syntax trees of the tables, functions and named collections, for {@link #lacks}. */
+    static List<?> trees(Catalog definitions) {
+        return List.of(definitions.tables().map(TableEntry::create).toList(),
+                List.copyOf(definitions.functions().byName().values()),
+                definitions.collections().values().stream().flatMap(each -> each.entries().values().stream()).toList());
     }
 
     /**
@@ -71,7 +86,6 @@ final class PreviousRelease {
 
     private Stream<String> lacksIn(Record node) {
         return switch (node) {
-            case DdlStatement.CreateMaterializedView view when view.populate() -> Stream.of("a job for POPULATE");
             case DdlStatement _,AlterAction _ -> statement(node.getClass().getSimpleName());
             case DdlStatement.Engine engine -> Stream.concat(unlisted("engine", engine.name()), arguments(engine));
             case DdlStatement.IndexDefinition index -> unlisted("index type", index.typeName());
@@ -92,11 +106,6 @@ final class PreviousRelease {
             case "kafka_format" -> value instanceof Literal.StringLiteral || value instanceof Expression.Identifier
                     ? format(Settings.text(value))
                     : Stream.empty();
-            case "skip_unavailable_parts", "iceberg_allow_repeated_rows", "wait_for_kafka",
-                    "wait_for_kafka_timeout_ms", "wait_for_job", "max_job_rows_per_second",
-                    "allow_populate_into_non_empty_table", "compare_before_swap", "keep_former_table_seconds",
-                    "min_rows_for_final_masks", "force_select_final" ->
-                Stream.of("the setting " + name);
             default -> unlisted("setting", name)
                     .filter(_ -> KafkaTableSettings.isKnown(name) || FormatSettings.isKnown(name));
         };

@@ -4,7 +4,6 @@ import io.millrace.catalog.definition.CatalogCodec;
 import io.millrace.catalog.definition.ShadowJob;
 import io.millrace.catalog.definition.ShadowStep;
 import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.ddl.LoggedStatement;
 import io.millrace.coordination.failure.CorruptionException;
 import java.util.Map;
@@ -33,8 +32,7 @@ final class ShadowEntries {
         };
         return LoggedStatement
                 .of(token, node, "JOB " + attributes.get("job") + " " + attributes.get("step"),
-                        new TreeMap<>(attributes))
-                .withFormatLevel(FormatLevel.CURRENT);
+                        new TreeMap<>(attributes));
     }
 
     /** Empty for other entries. */

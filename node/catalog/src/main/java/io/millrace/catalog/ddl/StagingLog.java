@@ -52,11 +52,6 @@ public final class StagingLog {
         this.holder = holder;
     }
 
-    /** @throws UserException SUPPORT_IS_DISABLED (344) naming the nodes that are behind */
-    public void requireLevel() {
-        var _ = ddl.requireLevelFor("RESTORE");
-    }
-
     /** A catalog with every statement that was logged before the call. */
     public Catalog current(Duration timeout) {
         return Retry.every(PAUSE)
@@ -97,22 +92,27 @@ public final class StagingLog {
                     .toList()), timeout);
         }
 
-        /** Returns when all live nodes have opened its tables. */
+        /**
+         * Returns when all live nodes have opened its tables.
+         *
+         * @throws UserException SUPPORT_IS_DISABLED (344) if a node is behind and could not read the definitions
+         */
         public void stage(Catalog piece) {
+            int formatLevel = ddl.requireLevel(PreviousRelease.trees(piece));
             boolean isFirst = !isBegun;
             isBegun = true;
-            run(isFirst ? new StagingStep.Begin(id, fence.node(), fence.instanceId(), piece)
-                    : new StagingStep.Extend(id, piece));
+            run(entry(isFirst ? new StagingStep.Begin(id, fence.node(), fence.instanceId(), piece)
+                    : new StagingStep.Extend(id, piece)).withFormatLevel(formatLevel));
         }
 
         /** Returns when no live node consumes these Kafka tables. */
         public void hold(Set<UUID> tables) {
-            run(new StagingStep.Hold(id, tables));
+            run(entry(new StagingStep.Hold(id, tables)));
         }
 
-        private void run(StagingStep step) {
+        private void run(LoggedStatement entry) {
             Deadline deadline = deadline(timeout);
-            ddl.await(ddl.append(entry(step), deadline), deadline, timeout, "The RESTORE cannot go on: ");
+            ddl.await(ddl.append(entry, deadline), deadline, timeout, "The RESTORE cannot go on: ");
         }
 
         /**

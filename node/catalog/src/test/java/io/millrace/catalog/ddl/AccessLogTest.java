@@ -60,7 +60,7 @@ final class AccessLogTest {
     @Test
     void anEntryHasNoPassword() throws Exception {
         AccessChange change = withPassword();
-        String text = AccessEntries.encode(change, "token", "a").encode();
+        String text = AccessEntries.encode(change, "token", "a").withFormatLevel(7).encode();
         assertThat(text).doesNotContain("secret");
         GoldenFile.check("access-entry-v1.txt", text.getBytes(StandardCharsets.UTF_8));
         LoggedStatement read = LoggedStatement

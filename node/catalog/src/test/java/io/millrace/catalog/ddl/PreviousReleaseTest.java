@@ -3,7 +3,8 @@ package io.millrace.catalog.ddl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.catalog.definition.Catalogs;
-import java.util.List;
+import io.millrace.coordination.codec.FormatLevel;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,13 +43,26 @@ final class PreviousReleaseTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"CREATE VIEW v AS SELECT a FROM t SETTINGS %s = 1",
-        "CREATE SETTINGS PROFILE p SETTINGS %s = 1", "ALTER USER u ADD SETTINGS %s = 1"})
-    void aNewQuerySettingIsLacking(String statement) {
-        for (String name : List.of("skip_unavailable_parts", "iceberg_allow_repeated_rows")) {
-            assertThat(PreviousRelease.INSTANCE.lacks(Catalogs.parse(statement.replace("%s", name))))
-                    .hasValue("the setting " + name);
-        }
+    @ValueSource(strings = {"CREATE VIEW v AS SELECT a FROM t SETTINGS skip_unavailable_parts = 1",
+        "CREATE SETTINGS PROFILE p SETTINGS wait_for_kafka = 1",
+        "CREATE MATERIALIZED VIEW v ENGINE = MergeTree ORDER BY a POPULATE AS SELECT a FROM t",
+        "CREATE DATABASE d ENGINE = Debezium('b', 'shop.*')",
+        "CREATE VIEW v AS SELECT * FROM system.jobs, system.mirrors",
+        "CREATE TABLE t (a UInt8) ENGINE = Kafka('b', 't', 'g', Debezium) SETTINGS kafka_deduplicate_by = 'a'"})
+    void whatLevel8AddedIsNotLacking(String statement) {
+        assertThat(PreviousRelease.INSTANCE.lacks(Catalogs.parse(statement))).isEmpty();
+    }
+
+    @Test
+    void definitionsNeedTheNewLevelOnlyForWhatIsNew() {
+        assertThat(PreviousRelease.levelOf(Catalogs.after("CREATE VIEW v (a UInt8) AS SELECT a FROM system.jobs")))
+                .isEqualTo(FormatLevel.PREVIOUS);
+        assertThat(PreviousRelease
+                .levelOf(Catalogs.after("CREATE VIEW v (a UInt8) AS SELECT a FROM system.not_invented_yet")))
+                .isEqualTo(FormatLevel.CURRENT);
+        assertThat(PreviousRelease
+                .levelOf(Catalogs.after("CREATE FUNCTION f AS x -> x IN (SELECT a FROM system.not_invented_yet)")))
+                .isEqualTo(FormatLevel.CURRENT);
     }
 
     @ParameterizedTest

@@ -182,7 +182,7 @@ class StagingLogTest {
         List<LoggedStatement> entries = steps.stream().map(step -> StagingEntries.encode(step, "token", "a")).toList();
         GoldenFile.check("staging-entries-v1.txt",
                 entries.stream()
-                        .map(LoggedStatement::encode)
+                        .map(entry -> entry.withFormatLevel(7).encode())
                         .collect(Collectors.joining("\n"))
                         .getBytes(StandardCharsets.UTF_8));
         assertThat(entries).map(entry -> StagingEntries.decode(entry).orElseThrow()).isEqualTo(steps);

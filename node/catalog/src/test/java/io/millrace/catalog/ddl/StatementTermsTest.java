@@ -55,7 +55,7 @@ final class StatementTermsTest {
 
     @Test
     void whatThePreviousReleaseLacksWaitsForItsLastNode() {
-        String view = "CREATE VIEW v (k UInt8) AS SELECT 1 AS k SETTINGS skip_unavailable_parts = 1";
+        String view = "CREATE VIEW v (k UInt8) AS SELECT k FROM system.not_invented_yet";
         a.znodes.multi(List.of(new ZnodeOp.Create("/nodes/old",
                 NodeInfo.of("old", "i", "run", "0.1.0", 0, Map.of(), Map.of())
                         .withFormatLevel(FormatLevel.PREVIOUS)
@@ -64,8 +64,8 @@ final class StatementTermsTest {
         assertThatThrownBy(() -> a.run(view))
                 .isInstanceOfSatisfying(UserException.class, e -> assertThat(e.code().number()).isEqualTo(344))
                 .hasMessage(
-                        "the setting skip_unavailable_parts can be used as soon as all nodes of the cluster understand"
-                                + " it. These have to be upgraded first: old (release 0.1.0, format level 7)");
+                        "the system table not_invented_yet can be used as soon as all nodes of the cluster understand"
+                                + " it. These have to be upgraded first: old (release 0.1.0, format level 8)");
         Expression asMutation = SqlParser.parseExpression("k IN (SELECT k FROM system.not_invented_yet)");
         assertThatThrownBy(() -> a.service.requireLevelOf(List.of(asMutation), List.of()))
                 .hasMessageContaining("old (");

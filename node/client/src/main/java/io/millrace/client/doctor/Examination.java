@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 final class Examination {
     private static final Pattern DENIAL = Pattern
             .compile("(?s)Code: 497\\..*? the grant (.+?)(?:\\. \\(ACCESS_DENIED\\).*)?");
-    private static final String UNKNOWN_TABLE = "Code: 60.";
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     /** A node that is not ready may keep each statement waiting. */
     private static final Duration TIMEOUT_UNLESS_READY = Duration.ofSeconds(5);
@@ -151,15 +150,8 @@ final class Examination {
     }
 
     private List<Finding> backgroundTasks() throws ClientFailure, InterruptedException {
-        try {
-            return given(() -> NodeChecks.backgroundTasks(ofNodes(NodeChecks.TASK_COLUMNS, "background_tasks", "")),
-                    "SELECT ON system.background_tasks");
-        } catch (ClientFailure e) {
-            if (String.valueOf(e.getMessage()).startsWith(UNKNOWN_TABLE)) {
-                return List.of(Finding.of(Level.NOTE, "Not checked, because a node runs a release before 0.4."));
-            }
-            throw e;
-        }
+        return given(() -> NodeChecks.backgroundTasks(ofNodes(NodeChecks.TASK_COLUMNS, "background_tasks", "")),
+                "SELECT ON system.background_tasks");
     }
 
     private List<Finding> backups() throws ClientFailure, InterruptedException {

@@ -57,8 +57,7 @@ record PopulateByJob(JobServices shared, LoggedDdl logged, Consumer<UUID> join,
 
     @Override
     public boolean takes(DdlStatement.CreateMaterializedView view, QueryContext context) {
-        return view.populate() && sourceOf(view, context).isPresent() && TARGETS.contains(kindOfTarget(view, context))
-                && !logged.ddl().hasNodesBehind();
+        return view.populate() && sourceOf(view, context).isPresent() && TARGETS.contains(kindOfTarget(view, context));
     }
 
     private Catalog catalog() {

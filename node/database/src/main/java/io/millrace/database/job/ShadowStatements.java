@@ -41,7 +41,6 @@ record ShadowStatements(JobServices shared, LoggedDdl logged,
         Consumer<UUID> join) implements StatementTask<JobStatement> {
     @Override
     public QueryResult run(JobStatement statement, StatementCall call) {
-        var _ = logged.ddl().requireLevelFor("A job");
         switch (statement) {
             case JobStatement.Rebuild _,JobStatement.Reprocess _ -> start(statement, call.context());
             case JobStatement.EndRebuild end -> endRebuild(end, call.context());

@@ -1,7 +1,5 @@
 package io.millrace.pipelines.feature;
 
-import io.millrace.coordination.member.ClusterLevel;
-import io.millrace.coordination.member.RecentLevel;
 import io.millrace.database.feature.Feature;
 import io.millrace.database.feature.FeatureContext;
 import io.millrace.database.feature.FeatureRegistry;
@@ -12,15 +10,12 @@ import io.millrace.pipelines.state.ClusterPipelines;
 import io.millrace.pipelines.topic.TopicFunctions;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.table.TopicTables;
-import io.millrace.storage.replica.ReplicaContext;
 
 /** The table functions that look at topics and propose pipelines, mirrors, and {@code system.kafka_pipelines} with its history. */
 public final class PipelinesFeature implements Feature {
     @Override
     public void register(FeatureContext node, FeatureRegistry registry) {
-        ReplicaContext context = node.storage().context();
-        registry.provide(TopicTables.class, new TopicFunctions(node.catalog(), node.tables(), node.services(),
-                new RecentLevel(new ClusterLevel(context.znodes()), context.ticker())));
+        registry.provide(TopicTables.class, new TopicFunctions(node.catalog(), node.tables(), node.services()));
         Mirrors mirrors = new Mirrors(node.catalog(), node.tables(), node.services());
         ClusterPipelines pipelines = new ClusterPipelines(node.facts(), node.tables(), node.services(), mirrors);
         registry.addSystemTables(pipelines.systemTables());

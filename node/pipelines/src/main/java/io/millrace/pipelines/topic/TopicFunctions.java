@@ -1,9 +1,7 @@
 package io.millrace.pipelines.topic;
 
 import io.millrace.catalog.definition.Catalog;
-import io.millrace.catalog.definition.TableSetting;
 import io.millrace.catalog.namedcollection.NamedCollection;
-import io.millrace.coordination.member.RecentLevel;
 import io.millrace.database.statement.define.DiscreetErrors;
 import io.millrace.database.statement.need.RequestScope;
 import io.millrace.database.system.Disclosure;
@@ -29,38 +27,30 @@ import io.millrace.sql.access.Need;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.GrantTarget;
-import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.QualifiedName;
-import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableSource;
 import io.millrace.sql.table.TopicCall;
 import io.millrace.sql.table.TopicTables;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Schema;
-import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Answers the table functions. Rights are asked when a query is analyzed, and the brokers as late as its columns allow. Any thread. */
-public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, TableServices services,
-        RecentLevel level) implements TopicTables {
+public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables,
+        TableServices services) implements TopicTables {
     private static final int SAMPLED_TOPICS = 10;
-    private static final String FLUSH = "kafka_flush_interval_ms";
 
     @Override
     public TableSource open(TopicCall call, QueryContext context) {
@@ -162,35 +152,12 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Table
             QueryContext context) {
         Principal principal = context.principal();
         Catalog now = catalog.get();
-        return new PipelineRequest(options.call().brokers(), withFlush(options.settings(), table),
-                leftOut(table, context), database,
+        return new PipelineRequest(options.call().brokers(), options.settings(), table.fixedKeys(), database,
                 options.text("table"), options.text("group"), options.structure(),
                 name -> principal.maySee(database, name) && now.entry(QualifiedName.of(database, name)).isPresent(),
                 !services.storage().topologies().current().isOneShard(),
                 HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt()),
                 options.lake(name -> lakeCollection(name, principal)));
-    }
-
-    /** No table flushes early until all nodes are upgraded. */
-    private List<Setting> withFlush(List<Setting> given, TransientKafkaTable table) {
-        boolean isNamed = table.fixedKeys().contains(FLUSH)
-                || given.stream().anyMatch(each -> each.name().equals(FLUSH));
-        return isNamed || level.isCurrent() ? given
-                : Stream.concat(given.stream(),
-                        Stream.of(new Setting(FLUSH, new Literal.IntegerLiteral(BigInteger.valueOf(1000))))).toList();
-    }
-
-    /** A proposal must also work during an upgrade, when a definition with a new setting is refused. */
-    private Set<String> leftOut(TransientKafkaTable table, QueryContext context) {
-        Set<String> names = new HashSet<>(table.fixedKeys());
-        if (!level.isCurrent()) {
-            String exact = FormatSetting.INPUT_FORMAT_EXACT_VALUES.settingName();
-            names.add(exact);
-            names.add(TableSetting.FORCE_SELECT_FINAL.settingName());
-            context.notice("Not all nodes are known to have this release, so the pipeline lacks " + exact
-                    + ". Its types will convert later values that they can, as an integer turns 007 into 7");
-        }
-        return names;
     }
 
     private NamedCollection lakeCollection(String name, Principal principal) {
@@ -210,7 +177,7 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Table
                 peek.topics());
     }
 
-    /** Empty unless the messages are Debezium's, and nothing else is asked for. A lake cannot follow a source, and nor can release 0.3. */
+    /** Empty unless the messages are Debezium's, and nothing else is asked for. A lake cannot follow a source. */
     private Optional<Proposal> proposeMirror(TopicOptions options, TopicSample newest, TopicPeek peek,
             QueryContext context) {
         TransientKafkaTable table = tableOf(options, context);
@@ -220,7 +187,7 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Table
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "A mirror cannot be a lake. Leave the format out, for a log of all changes");
         }
-        if (!isAsked && !(parser.table().format().isEmpty() && options.text("lake").isEmpty() && level.isCurrent()
+        if (!isAsked && !(parser.table().format().isEmpty() && options.text("lake").isEmpty()
                 && isOfDebezium(newest, parser))) {
             return Optional.empty();
         }

@@ -5,8 +5,6 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.member.ClusterLevel;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Placements;
@@ -23,8 +21,6 @@ import io.millrace.rebalance.job.RebalanceJob.RemovedShard;
 import io.millrace.rebalance.job.RebalanceMessages.Survey;
 import io.millrace.rebalance.move.MoveRequest;
 import io.millrace.rebalance.move.MoveWatch;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -62,20 +58,11 @@ final class ClusterSite implements RebalanceSite {
 
     @Override
     public RebalancePlan plan(List<UUID> only, MoveWatch watch) {
-        requireUpgraded(); // for a job that began before the upgrade; its status shows the refusal
         return plan(only, storage.topologies().fresh().shards(), shard -> shard.state() == ShardState.LEAVING, watch);
     }
 
     RebalancePlan plan(List<UUID> only, List<Shard> shards, Predicate<Shard> isLeaving, MoveWatch watch) {
         return new ClusterSurvey(services, catalog.get(), shards, isLeaving, calls, watch).plan(only);
-    }
-
-    /** @throws UserException SUPPORT_IS_DISABLED (344): an older node does not know these calls */
-    void requireUpgraded() {
-        List<NodeBehind> behind = new ClusterLevel(storage.context().znodes()).behind();
-        if (!behind.isEmpty()) {
-            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, NodeBehind.refusal("A rebalance", behind));
-        }
     }
 
     @Override

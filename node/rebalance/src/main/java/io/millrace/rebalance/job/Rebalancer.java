@@ -184,7 +184,6 @@ public final class Rebalancer implements AutoCloseable {
         if (watch == null) {
             throw new RetriableException("node " + storage.nodeName() + " is still opening its tables");
         }
-        site.requireUpgraded();
     }
 
     private List<UUID> tablesOf(Request wanted) {

@@ -3,8 +3,6 @@ package io.millrace.rebalance.move;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
-import io.millrace.coordination.member.ClusterLevel;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.ShardState;
@@ -65,11 +63,6 @@ public final class LiveMoves {
         if (request.toShard().equals(fromShard)) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "Cannot move rows of table " + table.entry().name()
                     + " to shard " + fromShard + ": node " + storage.nodeName() + " belongs to that shard");
-        }
-        List<NodeBehind> behind = new ClusterLevel(storage.context().znodes()).behind();
-        if (!behind.isEmpty()) {
-            // Retriable, so that a rebalance which began before the upgrade waits, and does not give the table up.
-            throw new RetriableException(NodeBehind.refusal("Moving rows between shards", behind));
         }
         RowChoice choice = new RowChoice(table.entry(), table.source(), tables, contexts);
         MovedRows rows = switch (request.rows()) {

@@ -317,10 +317,9 @@ final class TableWiring {
                         }))
                 .ifPresent(start::keep);
         start.keep(new Scrub(replicas, context, ScrubLimits.ofRate(config.machine().scrubBytesPerSecond())));
-        ClusterLevel level = new ClusterLevel(cluster.znodes);
         cluster.unlessRescued(() -> context.store()
                 .pending()
-                .start(start.loops(), PendingParts.SMALL_PART_WAIT, () -> level.behind().isEmpty()))
+                .start(start.loops(), PendingParts.SMALL_PART_WAIT))
                 .ifPresent(start::keep);
         start.keep(new LostPartRepair(context, replicas, storage.merges(), live.inserts().replay(),
                 storage.mergeLimits().repairAfter(),

@@ -1,6 +1,5 @@
 package io.millrace.storage.mergescheduler;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
@@ -61,7 +60,6 @@ final class MergeOffers {
                 .stream()
                 .takeWhile(name -> !canRunHere || !name.equals(replica.replica()))
                 .flatMap(name -> replica.changes().nodeOf(name).stream())
-                .filter(node -> node.formatLevel() > FormatLevel.PREVIOUS)
                 .toList();
     }
 

@@ -474,7 +474,7 @@ public final class PartStore implements AutoCloseable {
     }
 
     /**
-     * From now on new parts are pending, have statistics and store long text apart. The last release does not open the store afterwards.
+     * From now on new parts are pending, have statistics and store long text apart.
      *
      * @throws RetriableException when the disk is full or fails
      */

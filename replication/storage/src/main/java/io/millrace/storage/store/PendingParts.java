@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +36,6 @@ public final class PendingParts {
     /** The pause after a batch, in multiples of its time. */
     private static final int REST_FACTOR = 30;
     private static final Duration INTERVAL = Duration.ofSeconds(1);
-    private static final Duration LEVEL_INTERVAL = Duration.ofSeconds(5);
     private static final Duration LONGEST_REST = Duration.ofSeconds(20);
 
     private record Queued(PartId part, long sinceMs) {}
@@ -52,18 +50,10 @@ public final class PendingParts {
         this.store = store;
     }
 
-    /**
-     * Starts the thread. Close the result before the store.
-     *
-     * @param areAllUpgraded whether no node can go back to the last release, which expects every part in the database
-     */
-    public Loop start(Loops loops, Duration smallPartWait, BooleanSupplier areAllUpgraded) {
+    /** Starts the thread, which first changes the store to its second layout. Close the result before the store. */
+    public Loop start(Loops loops, Duration smallPartWait) {
         LoopSpec spec = LoopSpec.of("ingest-parts", "handing parts to RocksDB", OnFailure.RETRY, INTERVAL);
         return loops.create(spec.startingAtOnce(), running -> {
-            if (!store.hasSecondLayout() && !areAllUpgraded.getAsBoolean()) {
-                running.pauseFor(LEVEL_INTERVAL);
-                return;
-            }
             store.useSecondLayout();
             long startMs = store.nowMs();
             ingestDue(smallPartWait);

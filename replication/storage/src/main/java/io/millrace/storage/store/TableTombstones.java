@@ -11,7 +11,7 @@ public record TableTombstones(PartStore store) {
         return store.space("dropped-tables");
     }
 
-    /** Does nothing in the first layout, because the last release would not call {@link #remove}. */
+    /** Does nothing in the first layout, which has no space for them. */
     public void add(UUID table, StoreBatch batch) {
         if (store.hasSecondLayout()) {
             batch.put(space(), table.toString(), new byte[1]);

@@ -8,7 +8,7 @@
  * replaced in the log, and is kept until its replacement is local.
  *
  * <p>A part is <i>pending</i> while its file is in {@code parts} and not yet in the database; it is read from that file. Only the second
- * layout, of format level 8, has pending parts and statistics. A store changes to it once all nodes are upgraded.
+ * layout, of format level 8, has pending parts and statistics. A store changes to it when its node has started.
  *
  * <p>The file of a small inserted part is <i>unsynced</i> while the write-ahead log has a copy of it instead. Only pending parts are.
  * The copy repairs the file when it is damaged, or when its sync has failed.

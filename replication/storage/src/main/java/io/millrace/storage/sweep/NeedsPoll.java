@@ -1,10 +1,8 @@
 package io.millrace.storage.sweep;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.KnownWriter;
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.znode.ConfirmedRead;
 import io.millrace.storage.call.PeerCalls;
@@ -33,7 +31,7 @@ record NeedsPoll(ReplicaContext context, PeerCalls calls) {
         if (objects.isEmpty()) {
             return List.of();
         }
-        List<NodeInfo> nodes = context.members().live().stream().filter(node -> !isBehind(node)).toList();
+        List<NodeInfo> nodes = context.members().live();
         Replies<NeedsAnswer> replies = ask(nodes, NeedsQuestion.about(objects, false));
         replies.failures().forEach((node, e) -> LOG.debug("Step 2 will ask node {} again: {}", node, e.getMessage()));
         Set<PartId> needed = new HashSet<>();
@@ -54,10 +52,6 @@ record NeedsPoll(ReplicaContext context, PeerCalls calls) {
                         .orElseThrow(() -> new RetriableException("node " + name + " is stopped or in rescue mode."
                                 + " Start it, or remove it with SYSTEM DROP REPLICA if it will not return")))
                 .toList();
-        List<NodeBehind> behind = nodes.stream().filter(NeedsPoll::isBehind).map(NodeBehind::running).toList();
-        if (!behind.isEmpty()) {
-            throw new RetriableException(NodeBehind.refusal("The sweep of S3", behind));
-        }
         Replies<NeedsAnswer> replies = ask(nodes, NeedsQuestion.about(objects, true));
         List<NeedsAnswer> answers = registered.stream().map(node -> answerOf(node, replies)).toList();
         if (!registered().equals(registered)) {
@@ -71,10 +65,6 @@ record NeedsPoll(ReplicaContext context, PeerCalls calls) {
             ConfirmedRead.passThroughLeader(context.znodes());
             return KnownWriter.names(context.znodes());
         });
-    }
-
-    private static boolean isBehind(NodeInfo node) {
-        return node.formatLevel() < FormatLevel.CURRENT;
     }
 
     private Replies<NeedsAnswer> ask(List<NodeInfo> nodes, NeedsQuestion question) {

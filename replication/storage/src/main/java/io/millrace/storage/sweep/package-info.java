@@ -42,7 +42,7 @@
  * <p>Neither guarantee depends on the lease or on a clock: a sweeper that is paused, or one of two, deletes only dead objects. Nodes answer
  * by part id, so it does not matter which disks they have, or that two disks name one place. The grace period is only a margin.
  *
- * <p>A node that is stopped, in rescue mode or not upgraded does not answer. One that clones, lags, or has the table closed (detached,
+ * <p>A node that is stopped or in rescue mode does not answer. One that clones, lags, or has the table closed (detached,
  * kept for UNDROP) does not vouch. The cold parts of a shard that has lost all its nodes stay as long as its log.
  *
  * <p>A recovery of ZooKeeper gives the cluster a new id, and the former one may live on beside it: see {@code FolderUsers}. A copy of the

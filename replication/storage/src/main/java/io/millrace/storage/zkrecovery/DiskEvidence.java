@@ -1,10 +1,10 @@
 package io.millrace.storage.zkrecovery;
 
-import io.millrace.coordination.codec.ValueFormat;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.LogEntryCodec;
 import io.millrace.coordination.log.LogIndexes;
+import io.millrace.coordination.member.Members;
 import io.millrace.coordination.table.TruncationMark;
 import io.millrace.coordination.znode.Znode;
 import io.millrace.storage.journal.DiskReport;
@@ -34,7 +34,6 @@ record DiskEvidence(DiskReport report, SortedMap<LogId, ReplicaReport> replicas,
     /** No node can have this name, so it is that of the outdated ZooKeeper. */
     private static final String TREE = "";
     private static final long RECENT_MS = 60_000;
-    private static final ValueFormat CLUSTER_ID = new ValueFormat("cluster", 2);
 
     static DiskEvidence of(DiskReport report) {
         SortedMap<LogId, ReplicaReport> replicas = new TreeMap<>();
@@ -80,7 +79,8 @@ record DiskEvidence(DiskReport report, SortedMap<LogId, ReplicaReport> replicas,
                     .add(firstKept - 1, kept.isEmpty() ? firstKept - 1 : kept.lastKey(), kept);
         });
         Optional<Mirror> mirror = Optional.ofNullable(tree.get("/cluster/id"))
-                .map(id -> new Mirror(CLUSTER_ID.decode(id.text(), "/cluster/id").string("id"), List.of(), 0, List.of(),
+                .map(id -> new Mirror(Members.NEWEST_FORMAT.decode(id.text(), "/cluster/id").string("id"), List.of(), 0,
+                        List.of(),
                         copies, new TreeMap<>()));
         return new DiskEvidence(new DiskReport(TREE, "", List.of(), List.of(), new TreeMap<>(), mirror),
                 new TreeMap<>(),

@@ -2,15 +2,12 @@ package io.millrace.storage.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.commit.TableChange;
 import io.millrace.coordination.ddl.NodeRemoval;
-import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.thread.Threads;
@@ -112,19 +109,6 @@ final class SweepRoundsIT {
                         .filter(PartFact::isCold)
                         .map(part -> keyOf(part.partId()))
                         .collect(Collectors.toSet())));
-    }
-
-    @Test
-    void aNodeOfThePreviousReleaseHoldsTheSweepBack() {
-        String live = keyOf(a.insertCold(0, 10));
-        String garbage = orphan();
-        var _ = WriterFence.open(a.znodes, Ticker.SYSTEM, "old", "disk", "run", Duration.ofSeconds(5));
-        a.context.members()
-                .register(NodeInfo.of("old", "disk", "run", "0.1.0", 0, Map.of(), Map.of())
-                        .withFormatLevel(FormatLevel.PREVIOUS));
-        ColdCluster.await(() -> a.context.members().find("old").isPresent());
-        assertThat(sweep("a", 2)).contains("have to be upgraded first: old (");
-        assertThat(objects()).containsExactlyInAnyOrder(live, garbage);
     }
 
     @Test

@@ -16,7 +16,6 @@ import { SeekDialog } from './seek.js';
 
 /** @typedef {{pipeline: import('./pipeline.js').Pipeline, onChange: () => void}} ControlProps */
 
-const SUPPORT_IS_DISABLED = 344;
 const ACCESS_DENIED = 497;
 
 /**
@@ -25,20 +24,8 @@ const ACCESS_DENIED = 497;
  */
 const onAllNodes = async (command, table) => query(`SYSTEM ${command}${await onCluster()} ${table}`);
 
-/**
- * Until all nodes are upgraded, a restart ends the pause.
- * @param {string} table quoted
- */
-async function pause(table) {
-  try {
-    return await query(`SYSTEM PAUSE ${table} PERMANENTLY`);
-  } catch (error) {
-    if (error instanceof QueryError && error.code === SUPPORT_IS_DISABLED) {
-      return onAllNodes('PAUSE', table);
-    }
-    throw error;
-  }
-}
+/** @param {string} table quoted */
+const pause = (table) => query(`SYSTEM PAUSE ${table} PERMANENTLY`);
 
 /**
  * One node ends a permanent pause for all. Only a pause of single nodes needs the grant CLUSTER.

@@ -37,8 +37,8 @@ public record Population(CatalogHolder catalog, LiveTables tables, Definers defi
         StatementTask<DdlStatement> ddl)
         implements
             StatementTask<DdlStatement.CreateMaterializedView> {
-    private static final String JOB_NEEDS = "if its source is a MergeTree or Kafka table, its target is a MergeTree, Distributed, Null, Kafka or"
-            + " Iceberg table, and all nodes are upgraded";
+    private static final String JOB_NEEDS = "if its source is a MergeTree or Kafka table, and its target is a MergeTree, Distributed, Null, Kafka"
+            + " or Iceberg table";
 
     @Override
     public boolean takes(DdlStatement.CreateMaterializedView statement, QueryContext context) {

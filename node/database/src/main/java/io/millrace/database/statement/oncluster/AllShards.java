@@ -92,8 +92,7 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
         SharedValues values = SharedValues.collecting(query -> isShared(query, catalog, context));
         var _ = changes.prepare(statement, context, values);
         boolean isMaintenance = OnClusterStatement.isMaintenance(statement);
-        if (!isMaintenance && (values.isPartial() || OnClusterStatement.dependsOnRows(statement))
-                && onCluster().nodesBehind().isEmpty()) {
+        if (!isMaintenance && (values.isPartial() || OnClusterStatement.dependsOnRows(statement))) {
             checkInShards(statement, OnClusterAttributes.of(Kind.CHECK, statement, catalog, context).with(values),
                     catalog,
                     context);

@@ -5,8 +5,6 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.failure.RequestTooLargeException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
-import io.millrace.coordination.member.ClusterLevel;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.oncluster.ClusterQueue;
 import io.millrace.coordination.oncluster.ClusterStatement;
 import io.millrace.coordination.oncluster.OnClusterFailpoints;
@@ -40,10 +38,6 @@ record OnClusterContext(LoggedDdl logged) {
 
     StorageServices storage() {
         return logged.storage();
-    }
-
-    List<NodeBehind> nodesBehind() {
-        return new ClusterLevel(storage().context().znodes()).behind();
     }
 
     /** Queues the statement. Returns when all live shards have finished it, or at {@code distributed_ddl_task_timeout}. */

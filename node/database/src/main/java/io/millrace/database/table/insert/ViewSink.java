@@ -123,12 +123,9 @@ public final class ViewSink implements BlockSink {
                 .map(TableEngine::leastBlockAge)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
-        // Until then each part costs as much as it did in the last release, on all replicas.
-        flushDelay = !shards.storage().context().store().hasSecondLayout()
-                ? new FlushDelay(FlushDelay.LONGEST, "not all nodes are upgraded")
-                : Stream.concat(plan.tables().map(TableEngine::flushDelay),
-                        deduplication.stream().map(each -> each.rows().table().flushDelay()))
-                        .reduce(delayForWriters(plan, deduplication.isPresent()), FlushDelay::or);
+        flushDelay = Stream.concat(plan.tables().map(TableEngine::flushDelay),
+                deduplication.stream().map(each -> each.rows().table().flushDelay()))
+                .reduce(delayForWriters(plan, deduplication.isPresent()), FlushDelay::or);
         if (deduplication.isEmpty()) {
             return prepare(plan, source, List.of());
         }
