@@ -84,7 +84,10 @@ final class NativeReader extends RowReader {
         present[position] = true;
         DataType wanted = schema.field(position).type();
         if (SchemalessType.isIn(wanted)) {
+            // As in ClickHouse, a string stays a string where the column can hold one: the data has said what its type is.
             CastContext casts = Casts.context(settings.zone(), DynamicCasts.TEXT_SETTINGS.stream()
+                    .filter(setting -> setting != FormatSetting.CAST_STRING_TO_DYNAMIC_USE_INFERENCE
+                            && setting != FormatSetting.CAST_STRING_TO_VARIANT_USE_INFERENCE)
                     .collect(Collectors.toMap(FormatSetting::settingName, settings::text)));
             append(casts.between(type, wanted).apply(in.readColumn(type, rows)), position);
             return;

@@ -81,7 +81,9 @@ final class SchemalessFormatsTest {
         byte[] numbers = write(read("String", "TSV", "7".getBytes(StandardCharsets.UTF_8)), "Native");
         assertThat(write(read("Dynamic", "Native", numbers), "Values")).asString().isEqualTo("('7')");
         assertThat(write(read("Dynamic", "Native cast_string_to_dynamic_use_inference", numbers), "Values")).asString()
-                .isEqualTo("(7)");
+                .isEqualTo("('7')");
+        assertThat(write(read("Variant(String, UInt8)", "Native", numbers), "Values")).asString().isEqualTo("('7')");
+        assertThat(write(read("Variant(Date, UInt8)", "Native", numbers), "Values")).asString().isEqualTo("(7)");
         Block object = objects("{\"a\":1}");
         assertThat(packed(read(TYPE, "Native", write(read("String", "TSV", write(object, "TSV")), "Native"))))
                 .isEqualTo(packed(object));

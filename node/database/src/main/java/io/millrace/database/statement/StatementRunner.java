@@ -118,6 +118,7 @@ public final class StatementRunner implements QueryService {
         SyntaxLimits.check(parsed.statement(), settings);
         activity.idleLimits().note(settings);
         QueryContext context = context(request, principal, settings, merged.limits());
+        merged.noticeUnknown(context);
         life.tracked().settings(RowsResult.settingsOf(context));
         life.begin(parsed.statement(), context);
         request.link().started(context);
@@ -193,7 +194,7 @@ public final class StatementRunner implements QueryService {
         life.parsed(text.parsed());
         try {
             var _ = settings.change(request.settings());
-            settings.read(text.parsed());
+            settings.read(text.parsed(), request.session().client().door() != ClientFacts.Interface.LOCAL);
             return text;
         } finally {
             // If a setting is wrong, the log shows the settings that came before it.

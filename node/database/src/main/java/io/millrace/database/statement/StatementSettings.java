@@ -2,15 +2,18 @@ package io.millrace.database.statement;
 
 import io.millrace.catalog.access.ConfiguredProfiles;
 import io.millrace.catalog.access.Profiles;
+import io.millrace.catalog.deadletter.ViewErrorMode;
 import io.millrace.database.session.TemporaryTable;
 import io.millrace.sql.access.Principal;
-import io.millrace.sql.settings.KnownSetting;
+import io.millrace.sql.settings.CustomSettings;
+import io.millrace.sql.settings.InnerSettings;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.Profile;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.AccessStatement;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.DictionaryClauses;
 import io.millrace.sql.syntax.JobStatement;
 import io.millrace.sql.syntax.ParsedStatement;
 import io.millrace.sql.syntax.Query;
@@ -41,6 +44,7 @@ public final class StatementSettings {
     private Profile inForce;
     private SettingValues values;
     private boolean wasReadOnly;
+    private List<String> unknownNames = List.of();
 
     /**
      * @param principal resolved
@@ -103,8 +107,12 @@ public final class StatementSettings {
         return change(profiles.configured().custom().checked(setting));
     }
 
-    /** Takes the settings of the text, and checks those of its subqueries. */
-    void read(ParsedStatement parsed) {
+    /**
+     * Takes the settings of the text, and checks those of its subqueries.
+     *
+     * @param isNewText false for a text that a node has made or passed on, which may repeat what an earlier release accepted
+     */
+    void read(ParsedStatement parsed, boolean isNewText) {
         boolean wasEarlier = wasReadOnly || isReadOnly(values);
         List<Setting> taken = clauses(parsed);
         taken.forEach(this::change);
@@ -112,21 +120,28 @@ public final class StatementSettings {
         // By identity: a subquery may repeat what the statement says.
         Set<Setting> checked = Collections.newSetFromMap(new IdentityHashMap<>());
         checked.addAll(taken);
-        SyntaxTrees.nodes(parsed.statement())
-                .flatMap(node -> node instanceof Query.Select select ? select.settings().stream() : null)
-                .filter(setting -> setting.value() != null && !checked.contains(setting))
-                .forEach(this::checkOfSubquery);
+        List<Setting> inner = InnerSettings.of(parsed.statement()).filter(each -> !checked.contains(each)).toList();
+        if (isNewText) {
+            SettingValues ofRun = InnerSettings.ofRun(parsed.statement(), values);
+            inner.forEach(setting -> InnerSettings.check(setting, ofRun));
+        }
+        CustomSettings custom = profiles.configured().custom();
+        // Constraints do not apply to a dictionary, which no user's statement loads.
+        if (!SyntaxTrees.any(parsed.statement(), DictionaryClauses.class::isInstance)) {
+            inner.stream()
+                    .filter(setting -> inForce.constraints().containsKey(setting.name()))
+                    .forEach(setting -> inForce.requireAllowed(custom.checked(setting)));
+        }
+        unknownNames = inner.stream().map(Setting::name).filter(name -> isUnknown(name, custom)).toList();
     }
 
-    /** Only a statement's text comes here, so a stored view opens whatever its SETTINGS have. */
-    private void checkOfSubquery(Setting setting) {
-        if (namesProfile(setting)) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "The setting profile is not supported in a subquery or a"
-                    + " view. Write the profile's settings there, or name the profile for the whole statement");
-        }
-        if (inForce.constraints().containsKey(setting.name())) {
-            inForce.requireAllowed(profiles.configured().custom().checked(setting));
-        }
+    /** As in ClickHouse, a subquery may have unknown settings. The client is told of each. */
+    void noticeUnknown(QueryContext context) {
+        unknownNames.forEach(name -> context.notice("The setting " + name + " is unknown, and has no effect"));
+    }
+
+    private static boolean isUnknown(String name, CustomSettings custom) {
+        return !KnownSettings.get().isKnown(name) && !custom.has(name) && !name.equals(ViewErrorMode.SETTING);
     }
 
     private static boolean namesProfile(Setting setting) {
@@ -197,14 +212,14 @@ public final class StatementSettings {
     }
 
     /**
-     * What the clauses of these SELECTs say about a statement that has more in it. Such a clause may have any names and values, as
+     * What the clauses of these SELECTs say about a statement that has more in it. Such a clause is checked as
      * that of a subquery, and its {@code limit} and {@code offset} are about its own rows.
      */
     private static List<Setting> forStatement(List<Query> selects) {
         return selects.stream()
                 .flatMap(select -> clauseOf(select).stream())
                 .filter(setting -> KnownSettings.get().isKnown(setting.name())
-                        && KnownSettings.get().find(setting.name()).effect() != KnownSetting.Effect.DEFAULT
+                        && !KnownSettings.get().isDefaultOnly(setting.name())
                         && !setting.name().equals(QuerySettings.LIMIT.name())
                         && !setting.name().equals(QuerySettings.OFFSET.name()))
                 .toList();

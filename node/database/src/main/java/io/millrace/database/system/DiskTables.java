@@ -1,10 +1,12 @@
 package io.millrace.database.system;
 
+import io.millrace.catalog.deadletter.ViewErrorMode;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.database.activity.IdleLimits;
 import io.millrace.sql.access.Need;
+import io.millrace.sql.settings.InnerSettings;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.storage.cold.ColdDisk;
 import io.millrace.storage.mergescheduler.RunningMerge;
@@ -28,6 +30,7 @@ final class DiskTables {
     private static final Disclosure WARNINGS = Disclosure.OPEN.where((viewer,
             row) -> Disclosure.isGranted(viewer, row.systemTable()) && viewer.may(Need.global(Privilege.SHOW_TABLES)));
     private static final String MISSING_PARTS = "Queries of table {} may fail, because {}";
+    private static final String IGNORED_SETTING = "The definition of {} has the setting {}, which is ignored there";
     private static final String COPIED = "The nodes {} run on copies of one data directory, so upgrades and the DDL log"
             + " wait for only one of them. Stop each copy, delete its file installation_id, and start it again";
     private static final String DEFAULT = StorageNames.DEFAULT;
@@ -152,7 +155,17 @@ final class DiskTables {
             node.shardWarnings().forEach(warning -> sink.row(warning.message(), warning.format()));
             others.get().forEach(warning -> sink.row(warning.message(), warning.format()));
             limits.warnings().forEach(message -> sink.row(message, IdleLimits.FORMAT));
+            ignoredSettings(node).forEach(warning -> sink.row(warning.message(), warning.format()));
         });
+    }
+
+    private static Stream<ShardWarning> ignoredSettings(NodeFacts node) {
+        return node.catalog()
+                .tables()
+                .flatMap(table -> InnerSettings.ignoredIn(table.create())
+                        .stream()
+                        .filter(name -> !node.customSettings().has(name) && !name.equals(ViewErrorMode.SETTING))
+                        .map(name -> ShardWarning.of(IGNORED_SETTING, table.name(), name)));
     }
 
     private static Stream<String> missingParts(NodeFacts node) {

@@ -8,6 +8,7 @@ import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.oncluster.ClusterQueue;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.ingest.consume.ConsumerStatus;
+import io.millrace.sql.settings.CustomSettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement.ColumnDefinition;
 import io.millrace.sql.table.TableDefinition;
@@ -103,6 +104,8 @@ public interface NodeFacts {
 
     /** Settings of the default profile. */
     SettingValues profile();
+
+    CustomSettings customSettings();
 
     /** Settings of the section {@code merge_tree} that take effect. */
     Map<String, String> tableDefaults();

@@ -4,9 +4,8 @@ import io.millrace.catalog.deadletter.ViewErrorMode;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
-import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.RefreshSettings;
-import io.millrace.sql.settings.Settings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.RefreshClause;
 import io.millrace.values.error.ErrorCode;
@@ -30,7 +29,7 @@ final class RefreshCheck {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "An error mode is not supported for a refreshable view");
         }
         if (view.query().orElseThrow() instanceof Query.Select select) { // as each refresh will
-            Settings.texts(select.settings()).forEach(KnownSettings.get()::check);
+            var _ = SettingValues.DEFAULTS.withStored(select.settings());
         }
         if (clause.isAppend()) {
             return;

@@ -22,11 +22,15 @@ import io.millrace.database.table.mergetree.MergeTreeDefinition;
 import io.millrace.database.table.ttl.TableTtl;
 import io.millrace.ingest.block.ErrorPolicy;
 import io.millrace.ingest.settings.ErrorMode;
+import io.millrace.sql.settings.InnerSettings;
 import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.ViewSecurity;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** Checks, before a statement is logged, that the tables which it creates or changes could run. */
@@ -49,6 +53,7 @@ record StepCheck(TableServices services, LiveTables tables) {
                     }
                     checkTable(e.after(), step.next(), Optional.of(e.before()));
                     if (runsOtherwise) {
+                        requireNoneNewlyIgnored(e.before(), e.after());
                         checkQuery(e.after(), before, step.next());
                     }
                     new AlterCheck(e.before(), e.after(), services, tables).run(before, step.next(),
@@ -135,6 +140,14 @@ record StepCheck(TableServices services, LiveTables tables) {
         if (view.kind() == TableKind.MATERIALIZED_VIEW) {
             new ViewCheck(before, after, services, tables).ofView(view);
         }
+    }
+
+    private static void requireNoneNewlyIgnored(TableEntry before, TableEntry after) {
+        List<String> ignored = new ArrayList<>(InnerSettings.ignoredIn(after.create()));
+        ignored.removeAll(InnerSettings.ignoredIn(before.create()));
+        InnerSettings.of(after.create())
+                .filter(setting -> ignored.contains(setting.name()))
+                .forEach(setting -> InnerSettings.check(setting, SettingValues.DEFAULTS));
     }
 
     /** As in ClickHouse, not those of subqueries. */

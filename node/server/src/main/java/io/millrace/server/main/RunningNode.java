@@ -30,6 +30,7 @@ import io.millrace.database.table.outbox.Outbox;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.health.OpenPortWarning;
+import io.millrace.sql.settings.CustomSettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.table.TableDefinition;
@@ -150,6 +151,11 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
         } catch (RetriableException e) {
             return List.of();
         }
+    }
+
+    @Override
+    public CustomSettings customSettings() {
+        return inForce.get().profiles().custom();
     }
 
     @Override

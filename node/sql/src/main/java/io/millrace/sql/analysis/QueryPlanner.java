@@ -63,12 +63,12 @@ public final class QueryPlanner implements Analyzer.Planner {
 
     private static PlannedQuery withinLimits(Analyzer analyzer, Query.Select select, @Nullable SelectScope outer) {
         PlannedQuery planned = analyzer.limits().select(new SelectAnalyzer(analyzer, select, outer)::plan);
-        new ColumnLimits(analyzer.context().withSettings(analyzer.clauseSettings()).guards()).check(planned.node());
+        new ColumnLimits(analyzer.context().guards()).check(planned.node());
         return planned;
     }
 
-    /** The settings {@code limit} and {@code offset} of a subquery. Those of a statement are applied when its answer is sent. */
-    private static PlanNode limited(PlanNode node, SettingValues settings) {
+    /** The settings {@code limit} and {@code offset} of a clause. Those of the outermost SELECT are left to whoever runs it. */
+    public static PlanNode limited(PlanNode node, SettingValues settings) {
         long limit = settings.get(QuerySettings.LIMIT);
         long offset = settings.get(QuerySettings.OFFSET);
         return limit == 0 && offset == 0 ? node : new LimitNode(node, limit == 0 ? Long.MAX_VALUE : limit, offset);

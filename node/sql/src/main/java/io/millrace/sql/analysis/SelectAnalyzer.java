@@ -22,7 +22,6 @@ import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.SortNode;
 import io.millrace.sql.plan.TiesNode;
-import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Query;
@@ -130,8 +129,7 @@ final class SelectAnalyzer {
 
     /** A bare number is the place of a column in the SELECT list. */
     private Bound positional(Expression expression) {
-        if (expression instanceof Literal.IntegerLiteral i && i.value().signum() != 0
-                && analyzer.context().settings().get(QuerySettings.ENABLE_POSITIONAL_ARGUMENTS)) {
+        if (expression instanceof Literal.IntegerLiteral i && i.value().signum() != 0) {
             int place = i.value().intValue() < 0 ? items.size() + i.value().intValue() + 1 : i.value().intValue();
             if (place < 1 || place > items.size()) {
                 throw scope.error(ErrorCode.BAD_ARGUMENTS,

@@ -9,7 +9,6 @@ import io.millrace.sql.expression.Layout;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.RecursionNode;
 import io.millrace.sql.plan.ValuesNode;
-import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.QueryContext;
@@ -99,11 +98,10 @@ final class WithTable {
     }
 
     private Function<List<Batch>, RecursionNode.Step> steps(SetOperations members, PlannedQuery first) {
-        SettingValues settings = analyzer.clauseSettings();
         QueryContext context = analyzer.context();
         return rows -> {
             long heldBefore = analyzer.heldBytes();
-            PlanNode step = analyzer.within(context, settings,
+            PlanNode step = analyzer.within(context,
                     () -> analyzer.optimize(members.converted(step(members, first, rows), first.node().layout()))
                             .plan());
             return new RecursionNode.Step(step, analyzer.handOverSince(heldBefore));

@@ -6,6 +6,7 @@ import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.function.ValueSettings;
 import io.millrace.sql.operator.Operator;
 import io.millrace.sql.operator.Run;
 import io.millrace.sql.plan.AggregateNode;
@@ -107,7 +108,7 @@ public final class CompiledView {
         });
         this.required = Set.copyOf(names);
         this.picked = picks(planned);
-        List<PlanNode> steps = withoutErrorMode(planned.node()).steps().toList();
+        List<PlanNode> steps = withoutSpentSettings(planned.node()).steps().toList();
         this.takesPieces = !looksAside && steps.stream().anyMatch(AggregateNode.class::isInstance)
                 && steps.stream()
                         .allMatch(step -> isRowByRow(step) || (step instanceof AggregateNode && isStable(step)));
@@ -274,7 +275,7 @@ public final class CompiledView {
         String column = null;
         try {
             PlannedQuery planned = plan(context, new BlockInFlight(source, block));
-            if (withoutErrorMode(planned.node()) instanceof ProjectNode project) {
+            if (withoutSpentSettings(planned.node()) instanceof ProjectNode project) {
                 drain(project.input(), context);
                 for (int i = 0; i < planned.outputs().size(); i++) {
                     Bound.Slot output = planned.outputs().get(i);
@@ -300,12 +301,14 @@ public final class CompiledView {
         }
     }
 
-    /** The settings of a view's error mode do not change its rows. */
-    private static PlanNode withoutErrorMode(PlanNode node) {
+    /** The settings of a view's error mode do not change its rows, and those of functions are in its bound calls already. */
+    private static PlanNode withoutSpentSettings(PlanNode node) {
         return node instanceof SettingsNode clause
-                && clause.settings().without(name -> name.startsWith("materialized_view")).isEmpty()
-                        ? clause.input()
-                        : node;
+                && clause.settings()
+                        .without(name -> name.startsWith("materialized_view") || ValueSettings.has(name))
+                        .isEmpty()
+                                ? clause.input()
+                                : node;
     }
 
     private Block concatenated(List<Block> blocks) {
@@ -382,7 +385,8 @@ public final class CompiledView {
     /** Empty unless the plan is a projection over the scan. */
     private static Map<Integer, String> picks(PlannedQuery planned) {
         Map<Integer, String> names = new HashMap<>();
-        if (withoutErrorMode(planned.node()) instanceof ProjectNode project && project.input() instanceof ScanNode scan
+        if (withoutSpentSettings(planned.node()) instanceof ProjectNode project
+                && project.input() instanceof ScanNode scan
                 && scan.table() instanceof BlockInFlight) {
             for (int i = 0; i < planned.outputs().size(); i++) {
                 if (project.valueOf(planned.outputs().get(i)) instanceof Bound.Slot slot

@@ -1,6 +1,7 @@
 package io.millrace.sql.expression;
 
 import io.millrace.sql.function.ByTypeKernel;
+import io.millrace.sql.function.CallFormats;
 import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.HigherOrderFunction;
@@ -28,6 +29,7 @@ import io.millrace.values.type.time.TimeType;
 import java.time.ZoneId;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -121,6 +123,7 @@ public sealed interface Bound {
         private final DataType declaredType;
         private final Kernel kernel;
         private final @Nullable CallOrigin origin;
+        private final Map<String, String> formats;
         private final boolean mayThrow;
         private final boolean isVolatile;
         private final int hash;
@@ -138,6 +141,9 @@ public sealed interface Bound {
             this.type = declaredType.valueType();
             this.declaredType = declaredType;
             this.kernel = kernel;
+            this.formats = origin instanceof CallOrigin.BuiltIn bound
+                    ? CallFormats.of(function, bound.arguments(), type, bound.settings())
+                    : Map.of();
             this.mayThrow = function.has(Trait.MAY_THROW) || failsInThisForm(function.name(), arguments, type)
                     || this.arguments.stream().anyMatch(a -> a.mayThrow() || a.type() instanceof MixedType);
             this.isVolatile = function.has(Trait.VOLATILE) && !function.name().equals("materialize")
@@ -185,6 +191,11 @@ public sealed interface Bound {
             return declaredType;
         }
 
+        /** The settings of formats that change its value, in order of name. */
+        List<String> formats() {
+            return formats.entrySet().stream().map(each -> each.getKey() + "=" + each.getValue()).toList();
+        }
+
         Kernel kernel() {
             return kernel;
         }
@@ -217,7 +228,7 @@ public sealed interface Bound {
             // As in ClickHouse two calls of rand() are one value; rand(1) and rand(2) are two.
             return this == other || other instanceof Call that && hash == that.hash
                     && function.name().equals(that.function.name()) && type.equals(that.type)
-                    && arguments.equals(that.arguments);
+                    && formats.equals(that.formats) && arguments.equals(that.arguments);
         }
 
         @Override

@@ -40,7 +40,7 @@ public final class Fingerprints {
                 case Bound.Parameter parameter ->
                     hashed("parameter", expression, List.of(Integer.toString(parameter.id())));
                 case Bound.Constant constant -> hashed("constant", expression, List.of(values(constant.value())));
-                case Bound.Call call -> hashed(call.function().name(), expression, List.of());
+                case Bound.Call call -> hashed(call.function().name(), expression, call.formats());
                 case Bound.HigherOrder call ->
                     hashed(call.name(), expression, call.parameters().stream().map(this::of).toList());
                 case Bound.Membership in -> hashed(in.negated() ? "notInSet" : "inSet", expression,

@@ -7,8 +7,11 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.type.CastContext;
+import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.NullableType;
 import io.millrace.values.type.dynamic.DynamicCasts;
+import io.millrace.values.type.dynamic.MixedType;
 import io.millrace.values.type.dynamic.VariantType;
 import io.millrace.values.type.state.StateType;
 import java.util.HashMap;
@@ -38,9 +41,28 @@ public final class CastSettings {
         }
     }
 
+    /** The type that a cast gives. With {@code cast_keep_nullable} it can hold NULL if the value can, and if there is such a type. */
+    public static DataType keepingNullable(DataType from, DataType to, FunctionContext context) {
+        boolean keeps = keepsNullable(context) && (from.isNullable() || from instanceof MixedType);
+        return keeps && to.valueType().canBeNullable() && !to.isNullable() ? new NullableType(to.valueType()) : to;
+    }
+
+    static boolean keepsNullable(FunctionContext context) {
+        return context.settings().get(QuerySettings.CAST_KEEP_NULLABLE);
+    }
+
+    /** The conversion of a function that has {@link Trait#CONVERTS}. */
+    public static Conversion between(DataType from, DataType to, FunctionContext context) {
+        return of(context, CallFormats.ofConversion(from, to, context.settings())).between(from, to);
+    }
+
     /** Casts as the query wants them. */
     public static CastContext of(FunctionContext context) {
-        Map<String, String> changed = new HashMap<>();
+        return of(context, Map.of());
+    }
+
+    private static CastContext of(FunctionContext context, Map<String, String> formats) {
+        Map<String, String> changed = new HashMap<>(formats);
         if (forgivesAddresses(context)) {
             changed.put(FormatSetting.INPUT_FORMAT_IPV4_DEFAULT_ON_CONVERSION_ERROR.settingName(), "1");
             changed.put(FormatSetting.INPUT_FORMAT_IPV6_DEFAULT_ON_CONVERSION_ERROR.settingName(), "1");

@@ -124,7 +124,8 @@ final class DynamicCall implements Kernel {
     }
 
     private boolean hasValueForNull() {
-        return answersNull || SEARCHES.contains(function.name()) || CONVERSION.matcher(function.name()).matches();
+        return answersNull || SEARCHES.contains(function.name())
+                || CONVERSION.matcher(function.name()).matches() && !CastSettings.keepsNullable(context);
     }
 
     private DataType dynamicResult() {

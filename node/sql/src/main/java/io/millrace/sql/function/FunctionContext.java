@@ -36,6 +36,9 @@ public interface FunctionContext {
 
     SettingValues settings();
 
+    /** The value of {@code max_threads}, with the number that {@code auto} and 0 stand for. */
+    long maxThreads();
+
     /** Whether stored rows are sorted, partitioned or sharded by the results, so that these must stay as earlier releases had them. */
     boolean isForStoredKeys();
 

@@ -1,12 +1,21 @@
 package io.millrace.sql.function;
 
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataTypeParser;
 import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Columns as a string argument gives them: {@code 'a UInt8, b String'}. */
 public final class Structure {
@@ -32,6 +41,29 @@ public final class Structure {
             fields.add(new Field(name, DataTypes.parse(column.substring(nameEnd).trim())));
         }
         return fields;
+    }
+
+    /** The columns as a table would have them: with {@code flatten_nested}, an array for each element of a Nested column. */
+    public static Schema asInTable(List<Field> columns, SettingValues settings) {
+        List<Field> flat = !settings.get(QuerySettings.FLATTEN_NESTED) ? columns
+                : columns.stream().flatMap(Structure::flattened).toList();
+        Set<String> names = new HashSet<>();
+        for (Field column : flat) {
+            if (!names.add(column.name())) {
+                throw new UserException(ErrorCode.ILLEGAL_COLUMN,
+                        "Column name '" + column.name() + "' is repeated in the structure of a table function");
+            }
+        }
+        return new Schema(flat);
+    }
+
+    private static Stream<Field> flattened(Field column) {
+        if (!(column.type() instanceof ArrayType array && array.isNested()
+                && array.element() instanceof TupleType row)) {
+            return Stream.of(column);
+        }
+        return IntStream.range(0, row.elements().size())
+                .mapToObj(i -> new Field(column.name() + "." + row.nameAt(i), new ArrayType(row.elements().get(i))));
     }
 
     /** If a parenthesis or a quote is not closed, the last one has all the rest. */

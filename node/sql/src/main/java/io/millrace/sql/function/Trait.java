@@ -18,6 +18,10 @@ public enum Trait {
     KEEPS_NULLS,
     /** Sees SimpleAggregateFunction in the types of its arguments; otherwise only the type of the values. */
     SEES_DECLARED_TYPES,
+    /** Converts its first argument, and obeys the settings that {@link CallFormats} names for the two types. */
+    CONVERTS,
+    /** Obeys the settings of JSON output. */
+    WRITES_JSON,
     /** Found in any letter case. */
     ANY_CASE
 }

@@ -68,7 +68,8 @@ final class FilterDescent {
         };
     }
 
-    /** Whether equal calls have equal values on both sides. Only JSON_VALUE follows the settings of a subquery. */
+    /** Whether equal calls have equal values on both sides. Calls under other settings of formats are not equal, and the other
+     * settings of functions only decide whether a call fails, or change its type. */
     private static boolean keepsMeanings(SettingsNode node) {
         return node.definer().isEmpty()
                 && !node.settings().isSet(QuerySettings.FUNCTION_JSON_VALUE_RETURN_TYPE_ALLOW_COMPLEX);

@@ -14,7 +14,7 @@ public record KnownSetting(String name, SettingType type, String defaultText, Ef
         HONOURED,
         /** Any value is fine: what it asks for holds anyway, or it only steers speed. */
         HINT,
-        /** A limit that does not hold. Any value is accepted, with a warning. */
+        /** A limit that does not hold, or a setting that clients send unasked and that is not obeyed. Any value is accepted, with a warning. */
         WARNING,
         /** Only the default is possible; another value is refused. */
         DEFAULT

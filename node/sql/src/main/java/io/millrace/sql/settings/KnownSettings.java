@@ -45,6 +45,11 @@ public final class KnownSettings {
         return byName.containsKey(name);
     }
 
+    /** False for an unknown name. */
+    public boolean isDefaultOnly(String name) {
+        return isKnown(name) && find(name).effect() == KnownSetting.Effect.DEFAULT;
+    }
+
     /**
      * Checks one assignment.
      *

@@ -191,8 +191,6 @@ public final class QuerySettings {
     public static final SettingKey<Boolean> DO_NOT_MERGE_ACROSS_PARTITIONS_SELECT_FINAL = bool(
             "do_not_merge_across_partitions_select_final", false,
             "FINAL combines rows only within each table partition.");
-    public static final SettingKey<Boolean> ENABLE_POSITIONAL_ARGUMENTS = fixed("enable_positional_arguments", true,
-            "A bare number in GROUP BY or ORDER BY is the place of a column in the SELECT list.");
     public static final SettingKey<String> EXCEPT_DEFAULT_MODE = oneOf("except_default_mode",
             "ALL", List.of("", "ALL", "DISTINCT"), "What a bare EXCEPT means.");
     public static final SettingKey<Boolean> EXTREMES = bool("extremes", false,
@@ -335,6 +333,8 @@ public final class QuerySettings {
     public static final SettingKey<Boolean> CAST_IPV4_IPV6_DEFAULT_ON_CONVERSION_ERROR = bool(
             "cast_ipv4_ipv6_default_on_conversion_error", false,
             "A cast turns a text that is not an IP address into the zero address.");
+    public static final SettingKey<Boolean> CAST_KEEP_NULLABLE = bool("cast_keep_nullable", false,
+            "A cast of a Nullable, Dynamic or Variant value gives a Nullable type.");
     public static final SettingKey<Boolean> DYNAMIC_THROW_ON_TYPE_MISMATCH = bool("dynamic_throw_on_type_mismatch",
             true, "With 0, a function gives NULL for a Dynamic value of a type that it does not take.");
     public static final SettingKey<Boolean> ENABLE_NAMED_COLUMNS_IN_FUNCTION_TUPLE = bool(
@@ -576,7 +576,7 @@ public final class QuerySettings {
     public static final SettingKey<Boolean> ENABLE_LIGHTWEIGHT_DELETE = bool("enable_lightweight_delete", true,
             "With 0, DELETE FROM is refused.");
     public static final SettingKey<Boolean> FLATTEN_NESTED = bool("flatten_nested", true,
-            "Create an array for each column of a Nested.");
+            "Create an array for each column of a Nested, in a table and in the structure of a table function.");
     public static final SettingKey<Long> LIGHTWEIGHT_DELETES_SYNC = unsigned("lightweight_deletes_sync", 2,
             "As mutations_sync, for DELETE FROM.");
     public static final SettingKey<Boolean> MATERIALIZE_TTL_AFTER_MODIFY = bool("materialize_ttl_after_modify", true,
@@ -676,12 +676,6 @@ public final class QuerySettings {
 
     private static SettingKey<Boolean> bool(String name, boolean usual, String description) {
         return declare(name, SettingType.BOOL, usual ? "1" : "0", description, "1"::equals);
-    }
-
-    /** A statement may set only the default. Stored queries are not checked, and may have the other value. */
-    private static SettingKey<Boolean> fixed(String name, boolean usual, String description) {
-        return declare(new KnownSetting(name, SettingType.BOOL, usual ? "1" : "0", Effect.DEFAULT, description),
-                "1"::equals);
     }
 
     /** From 0. What a long cannot hold is read as the largest long. */

@@ -37,12 +37,18 @@ public final class SettingValues {
     }
 
     /**
-     * From the clause of a subquery or a stored query, which may have unknown names and unsupported values. The word DEFAULT sets
-     * nothing. Throws as {@link KnownSettings#spelled} does.
+     * From the clause of a subquery or a stored query. An unknown name is kept as a custom setting. A setting that can only have its
+     * default is left out, because an earlier release may have stored another value. The word DEFAULT sets nothing. Throws as
+     * {@link KnownSettings#spelled} does.
      */
     public static SettingValues ofLenient(List<Setting> clause) {
-        Map<String, String> texts = Settings.texts(clause);
-        texts.replaceAll((name, text) -> KnownSettings.get().spelled(name, text));
+        KnownSettings known = KnownSettings.get();
+        Map<String, String> texts = new HashMap<>();
+        for (Setting setting : clause) {
+            if (setting.value() != null && !known.isDefaultOnly(setting.name())) {
+                texts.put(setting.name(), Profile.text(setting.name(), setting.value()));
+            }
+        }
         return new SettingValues(texts);
     }
 
@@ -105,6 +111,11 @@ public final class SettingValues {
                     : KnownSettings.get().check(setting.name(), Settings.text(setting)));
         }
         return with(new SettingValues(later));
+    }
+
+    /** As {@link #with(List)}, for the clause of a stored definition: settings that can only have their default are left out. */
+    public SettingValues withStored(List<Setting> clause) {
+        return with(clause.stream().filter(setting -> !KnownSettings.get().isDefaultOnly(setting.name())).toList());
     }
 
     /** What is set in {@code later} wins. */

@@ -3,6 +3,7 @@ package io.millrace.sql.table;
 import io.millrace.formats.compression.FileCompression;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Structure;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.error.ErrorCode;
@@ -32,6 +33,11 @@ public record FileCall(String path, Optional<String> format, Optional<Schema> st
                                 "Table function file takes constant strings, not " + SqlText.format(argument))))
                 .toList();
         return of(FUNCTION, given);
+    }
+
+    /** The columns that the structure stands for under these settings. Empty if the call has none. */
+    public Optional<Schema> columns(SettingValues settings) {
+        return structure.map(written -> Structure.asInTable(written.fields(), settings));
     }
 
     /** @param given the path, and perhaps the format, the structure and the compression */

@@ -4,6 +4,7 @@ import io.millrace.sql.access.Principal;
 import io.millrace.sql.access.Rights;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.ValueSettings;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.settings.Profile;
 import io.millrace.sql.settings.QuerySettings;
@@ -75,7 +76,12 @@ public final class QueryContext implements FunctionContext {
     }
 
     public QueryContext forStoredKeys() {
-        return new QueryContext(made, settings, this, now, hasGuards, acting, true);
+        return new QueryContext(made, forStoredParts().settings, this, now, hasGuards, acting, true);
+    }
+
+    /** For the expressions of indexes and projections, whose values parts keep. */
+    public QueryContext forStoredParts() {
+        return new QueryContext(made, settings.without(ValueSettings::isIgnoredInParts), this, now, hasGuards, acting);
     }
 
     @Override
@@ -194,6 +200,12 @@ public final class QueryContext implements FunctionContext {
         long most = made.isOnOneThread ? 1 : settings.get(QuerySettings.MAX_THREADS).orElse(0);
         int cores = made.taskGroup.coreCount();
         return new Workers(made.taskGroup, most <= 0 ? cores : (int) Math.min(most, cores), made.allowance);
+    }
+
+    @Override
+    public long maxThreads() {
+        long written = settings.get(QuerySettings.MAX_THREADS).orElse(0);
+        return written == 0 ? made.taskGroup.coreCount() : written;
     }
 
     /** For a query with a function that only the query's own thread may call. Call it during planning. */

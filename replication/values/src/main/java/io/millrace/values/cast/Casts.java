@@ -56,7 +56,7 @@ public final class Casts {
         return of(from, to, new Context(serverZone, Map.of()));
     }
 
-    /** Casts that read text with some format settings changed. */
+    /** Casts that read and write text with some format settings changed. */
     public static CastContext context(ZoneId serverZone, Map<String, String> formatSettings) {
         return new Context(serverZone, Map.copyOf(formatSettings));
     }
@@ -160,7 +160,7 @@ public final class Casts {
                     : own;
         }
         if (to == StringType.STRING) {
-            return TextCasts.toText(from, context.serverZone());
+            return TextCasts.toText(from, context.serverZone(), context.formatSettings());
         }
         if (StringType.isStringLike(from)) {
             return TextCasts.fromText(to, context.serverZone(), context.formatSettings());

@@ -16,6 +16,7 @@ import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.ValueText;
+import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateType;
@@ -29,15 +30,18 @@ public final class TextCasts {
 
     private TextCasts() {}
 
-    static Conversion toText(DataType from, ZoneId zone) {
+    static Conversion toText(DataType from, ZoneId zone, Map<String, String> formatSettings) {
         if (from == StringType.STRING) {
             return column -> column;
         }
         if (from instanceof FixedStringType) {
             return column -> withoutPadding((FixedBytesColumn) column);
         }
+        // As in ClickHouse, settings change only the text of a value with parts.
+        FormatSettings settings = FormatSettings.defaults(zone)
+                .with(from instanceof JsonType || !from.innerTypes().isEmpty() ? formatSettings : Map.of());
         return column -> {
-            ValueText values = new ValueText(from, FormatSettings.defaults(zone));
+            ValueText values = new ValueText(from, settings);
             ByteSink text = new ByteSink(64);
             int n = column.rowCount();
             StringColumnBuilder out = new StringColumnBuilder(n);

@@ -83,6 +83,8 @@ public enum FormatSetting {
     CAST_STRING_TO_DYNAMIC_USE_INFERENCE(Type.BOOL, "0",
             "A cast to Dynamic infers the type of a string from its text."),
     CAST_STRING_TO_VARIANT_USE_INFERENCE(Type.BOOL, "1", "A cast to Variant chooses the type of a string by its text."),
+    JSON_TYPE_ESCAPE_DOTS_IN_KEYS(Type.BOOL, "0",
+            "The type JSON keeps a key with dots as one key. Its path has %2E for each dot."),
     TYPE_JSON_SKIP_DUPLICATED_PATHS(Type.BOOL, "0", Text.GENERAL),
     TYPE_JSON_SKIP_INVALID_TYPED_PATHS(Type.BOOL, "0", Text.GENERAL),
     INPUT_FORMAT_CSV_DESERIALIZE_SEPARATE_COLUMNS_INTO_TUPLE(Type.BOOL, "1",

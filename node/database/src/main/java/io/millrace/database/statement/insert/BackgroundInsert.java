@@ -27,7 +27,7 @@ public final class BackgroundInsert {
     public static QueryContext context(List<Setting> clause, TableServices services, String database,
             QueryResources resources) {
         QueryContext server = services.contexts().get();
-        SettingValues settings = server.settings().with(clause);
+        SettingValues settings = server.settings().withStored(clause);
         String zone = settings.text(FormatSetting.SESSION_TIMEZONE);
         return resources.newContext(server.principal(), settings)
                 .now(server.now())

@@ -12,6 +12,6 @@ public record SelectRows(TableResolver tables) implements StatementTask<Statemen
     @Override
     public QueryResult run(Statement.SelectStatement statement, StatementCall call) {
         call.context().allowPartialAnswer();
-        return call.rows(SelectExecutor.execute(statement.query(), call.context(), tables));
+        return call.rows(SelectExecutor.answer(statement.query(), call.context(), tables));
     }
 }

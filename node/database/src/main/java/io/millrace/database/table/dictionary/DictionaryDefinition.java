@@ -262,7 +262,8 @@ public final class DictionaryDefinition {
 
     /** For reading the source. */
     SettingValues settings() {
-        return SettingValues.of(Settings.texts(clauses.settings()));
+        return SettingValues.DEFAULTS
+                .withStored(clauses.settings().stream().filter(setting -> setting.value() != null).toList());
     }
 
     String sourceDatabase() {

@@ -64,7 +64,7 @@ public record FileFunction(ServerDefaults server) {
         server.files().user().check(call.path());
         FileShape shape = shape(call, formats(settings, context), context);
         FileEncoding encoding = shape.encoding(call.format());
-        return new FileSource(definition(call.structure().orElseGet(() -> shape.columns(encoding))), encoding,
+        return new FileSource(definition(call.columns(settings).orElseGet(() -> shape.columns(encoding))), encoding,
                 scan -> FileSet.of(list(server.files().user(), call.path(), encoding, settings, scan)),
                 Optional.empty());
     }
@@ -78,7 +78,7 @@ public record FileFunction(ServerDefaults server) {
         FileShape shape = shape(call, formats, context);
         FileEncoding encoding = shape.encoding(call.format());
         return new FileCall(call.path(), Optional.of(encoding.format()),
-                call.structure().or(() -> Optional.of(shape.columns(encoding))), call.compression());
+                call.columns(context.settings()).or(() -> Optional.of(shape.columns(encoding))), call.compression());
     }
 
     /** @param selected the columns of the INSERT's query; empty if it has data instead */
@@ -86,7 +86,7 @@ public record FileFunction(ServerDefaults server) {
         context.principal().require(Need.source(Privilege.WRITE, Privilege.FILE));
         FileShape shape = shape(call, formats(context.settings(), context), context);
         FileEncoding encoding = shape.encoding(call.format());
-        Schema schema = call.structure().or(selected).orElseGet(() -> shape.columns(encoding));
+        Schema schema = call.columns(context.settings()).or(selected).orElseGet(() -> shape.columns(encoding));
         return new Target(definition(schema),
                 () -> new FileOutput(server.files().user(), call.path(), encoding, schema, context.settings()));
     }

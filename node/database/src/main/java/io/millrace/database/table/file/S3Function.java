@@ -77,7 +77,8 @@ public record S3Function(ServerDefaults server, S3Access access) {
             throw new UserException(ErrorCode.DATABASE_ACCESS_DENIED,
                     "Cannot write to '" + path.text() + "': a URL with wildcards can only be read");
         }
-        Shape found = shape(checked, checked.files().structure().or(selected), context.settings(), context,
+        Shape found = shape(checked, checked.files().columns(context.settings()).or(selected), context.settings(),
+                context,
                 () -> context.principal().require(Need.source(Privilege.READ, Privilege.S3)));
         TableDefinition definition = definition(found.columns());
         Optional<CompiledExpressions> partitions = partitionBy.map(value -> CompiledExpressions.compile(List.of(value),
@@ -123,7 +124,7 @@ public record S3Function(ServerDefaults server, S3Access access) {
             }, FileShape.Wording.S3);
             FileEncoding encoding = shape.encoding(call.files().format());
             return new Shape(encoding,
-                    columns.or(call.files()::structure).orElseGet(() -> shape.columns(encoding)));
+                    columns.or(() -> call.files().columns(settings)).orElseGet(() -> shape.columns(encoding)));
         } finally {
             listed.forEach(FileSet::close);
         }

@@ -87,7 +87,7 @@ public final class SkipIndex implements IndexRecipe {
         List<IndexRecipe> indexes = new ArrayList<>();
         for (DdlStatement.IndexDefinition index : table.elements().indexes()) {
             try {
-                indexes.add(new SkipIndex(index, new AliasColumns(table), layout, contexts.get()));
+                indexes.add(new SkipIndex(index, new AliasColumns(table), layout, contexts.get().forStoredParts()));
             } catch (UserException e) {
                 throw e.withDetail(": in index " + index.name() + " of table " + table.name());
             }

@@ -71,7 +71,7 @@ public final class CompiledProjection implements ProjectionRecipe {
         List<ProjectionRecipe> projections = new ArrayList<>();
         for (DdlStatement.ProjectionDefinition each : table.elements().projections()) {
             try {
-                QueryContext context = contexts.get();
+                QueryContext context = contexts.get().forStoredParts();
                 ProjectionQuery query = ProjectionQuery.of(each,
                         Definitions.of(table, List.of()), context);
                 projections.add(new CompiledProjection(each.name(), query, new ProjectionModes(table, combinesRows),

@@ -198,12 +198,6 @@ public final class CallBinder implements ExpressionFactory {
                         .line() + NearestNames.hint(name, names));
     }
 
-    /** Other functions see only the statement's settings: stored views that set more must go on making the same rows. */
-    private QueryContext contextOf(FunctionDefinition definition) {
-        QueryContext context = analyzer.context();
-        return definition.name().equals("JSON_VALUE") ? context.withSettings(analyzer.clauseSettings()) : context;
-    }
-
     @Override
     public Bound.Slot newSlot(DataType type, String name) {
         return analyzer.newSlot(type, name);
@@ -237,7 +231,7 @@ public final class CallBinder implements ExpressionFactory {
                         a instanceof Bound.Constant c ? c.value()
                                 : null))
                 .toList();
-        QueryContext context = contextOf(definition);
+        QueryContext context = analyzer.context();
         Resolved resolved;
         try {
             resolved = FunctionBinder.bind(definition, described, context);

@@ -43,10 +43,8 @@ public final class PolicyCondition {
         QueryContext user = analyzer.context();
         CallBinder calls = ExpressionBinder.apart(analyzer).calls();
         return joined(user, table, filter,
-                (condition, clean) -> analyzer.within(clean, SettingValues.DEFAULTS,
-                        () -> bound(analyzer, table, condition, columns)),
-                (function, terms) -> analyzer.within(surroundings(user, table), SettingValues.DEFAULTS,
-                        () -> calls.call(function, terms)));
+                (condition, clean) -> analyzer.within(clean, () -> bound(analyzer, table, condition, columns)),
+                (function, terms) -> analyzer.within(surroundings(user, table), () -> calls.call(function, terms)));
     }
 
     /** @throws UserException ACCESS_DENIED (497) for stored work, which would otherwise lose all rows unnoticed */

@@ -51,8 +51,8 @@ final class InlineValues {
                     "Table function 'values' requires 1 or more arguments");
         }
         List<Field> fields = structured
-                ? Structure.parse(((Literal.StringLiteral) arguments.getFirst()).value(), "values",
-                        ErrorCode.CANNOT_EXTRACT_TABLE_STRUCTURE)
+                ? Structure.asInTable(Structure.parse(((Literal.StringLiteral) arguments.getFirst()).value(), "values",
+                        ErrorCode.CANNOT_EXTRACT_TABLE_STRUCTURE), analyzer.context().settings()).fields()
                 : inferred(rows);
         if (fields.size() == 1 && TypeTraits.plain(fields.getFirst().type()) instanceof TupleType) {
             // The parentheses were those of the one value, not of a row.

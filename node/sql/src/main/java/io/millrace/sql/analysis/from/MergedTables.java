@@ -290,7 +290,7 @@ final class MergedTables {
                 .getFirst()
                 .column(slot.name())
                 .map(column -> analyzer.within(onlyOfPolicy.getOrDefault(slot.name(), analyzer.context()),
-                        analyzer.clauseSettings(), column.value()))
+                        column.value()))
                 .orElseGet(() -> switch (slot.name()) {
                     case "_database" -> Bound.Constant.of(Objects.requireNonNull(table.database()));
                     case "_table" -> Bound.Constant.of(table.name());

@@ -117,7 +117,8 @@ record StructuredTables(ExpressionBinder binder, Expression.FunctionCall call) {
     }
 
     private Schema schema(int position) {
-        return new Schema(Structure.parse(text(position), call.name(), ErrorCode.SYNTAX_ERROR));
+        return Structure.asInTable(Structure.parse(text(position), call.name(), ErrorCode.SYNTAX_ERROR),
+                binder.scope().analyzer().context().settings());
     }
 
     private String text(int position) {

@@ -8,9 +8,12 @@ import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.plan.FilterNode;
+import io.millrace.sql.settings.InnerSettings;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.table.QueryContext;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ByteText;
 import io.millrace.values.column.Column;
@@ -76,9 +79,12 @@ final class TableFilters {
         Bound condition;
         try {
             // A subquery in the condition may read the same table, so it is not filtered.
-            condition = analyzer.withSettings(SettingValues.DEFAULTS.with(QuerySettings.ADDITIONAL_TABLE_FILTERS, ""),
-                    () -> scope.withoutAggregates("in a table filter",
-                            () -> binder.bind(SqlParser.parseExpression(text))));
+            QueryContext unfiltered = analyzer.context()
+                    .withNodesSettings(SettingValues.DEFAULTS.with(QuerySettings.ADDITIONAL_TABLE_FILTERS, ""));
+            Expression written = SqlParser.parseExpression(text);
+            InnerSettings.of(written).forEach(setting -> InnerSettings.check(setting, unfiltered.settings()));
+            condition = analyzer.within(unfiltered,
+                    () -> scope.withoutAggregates("in a table filter", () -> binder.bind(written)));
             if (!Evaluator.isCondition(condition.type())) {
                 throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_COLUMN_FOR_FILTER,
                         "Invalid type for filter: " + condition.type().text());

@@ -75,7 +75,7 @@ record TableFunctionCalls(SelectScope scope, ExpressionBinder binder, FromAnalyz
     }
 
     private SettingValues settings() {
-        return scope.analyzer().context().settings().with(scope.analyzer().clauseSettings());
+        return scope.analyzer().context().settings();
     }
 
     private FromClause dictionary(FromItem.Table t) {

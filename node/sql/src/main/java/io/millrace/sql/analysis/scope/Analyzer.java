@@ -51,7 +51,7 @@ public final class Analyzer {
     private static final int SUBQUERY_BYTES = 4096;
     private static final int OUTPUT_BYTES = 256;
 
-    /** Replaced while the query of a view with a definer is planned. */
+    /** Replaced while a query with a SETTINGS clause, a view with a definer or a row policy is planned. */
     private QueryContext context;
     private final TableResolver resolver;
     private final Planner planner;
@@ -69,8 +69,6 @@ public final class Analyzer {
     private long heldBytes;
     private boolean perQuery;
     private boolean isMaterializedView;
-    /** The SETTINGS clauses around what is being planned, as one. */
-    private SettingValues clauses = SettingValues.DEFAULTS;
 
     /** Plans the clauses of a query. Expressions and FROM reach it only through the analyzer, for their subqueries. */
     public interface Planner {
@@ -97,8 +95,7 @@ public final class Analyzer {
 
     /** Applies the rules to a plan that is about to run. */
     public Rules.Outcome optimize(PlanNode plan) {
-        return Rules.apply(plan,
-                new Rewrite(clauses.isEmpty() ? context : context.withSettings(clauses), planner.expressions(this)));
+        return Rules.apply(plan, new Rewrite(context, planner.expressions(this)));
     }
 
     /** As {@link #plan}, but FINAL is ignored for a table that has none. Stored views may have it, and must not stop ingestion. */
@@ -113,12 +110,12 @@ public final class Analyzer {
 
     /** The value of a setting for the SELECT that is being planned. */
     public <T> T setting(SettingKey<T> key) {
-        return (clauses.isSet(key) ? clauses : context.settings()).get(key);
+        return context.settings().get(key);
     }
 
     /** Whether the statement, its session or a profile names the setting. */
     public boolean isSet(SettingKey<?> key) {
-        return clauses.isSet(key) || context.settings().isSet(key);
+        return context.settings().isSet(key);
     }
 
     /** With {@code wait_for_kafka}, returns when the table has the messages that its topics hold. */
@@ -126,11 +123,6 @@ public final class Analyzer {
         if (setting(QuerySettings.WAIT_FOR_KAFKA)) {
             context.usage().awaitKafka(table, setting(QuerySettings.WAIT_FOR_KAFKA_TIMEOUT_MS));
         }
-    }
-
-    /** All SETTINGS clauses around what is being planned, as one. */
-    public SettingValues clauseSettings() {
-        return clauses;
     }
 
     public boolean isInSubquery() {
@@ -185,6 +177,7 @@ public final class Analyzer {
         return ownValueCount;
     }
 
+    /** The context of what is being planned, with all SETTINGS clauses around it. */
     public QueryContext context() {
         return context;
     }
@@ -209,7 +202,7 @@ public final class Analyzer {
     }
 
     public FormatSettings formatSettings() {
-        return context.settings().with(clauses).formats(FormatSettings.defaults(context.serverZone()));
+        return context.settings().formats(FormatSettings.defaults(context.serverZone()));
     }
 
     int newSubqueryNumber() {
@@ -272,28 +265,19 @@ public final class Analyzer {
         }
     }
 
-    /** Plans what a SETTINGS clause applies to. */
+    /** Plans what a SETTINGS clause encloses, in the context that its {@link SettingsNode} gives when the plan runs. */
     public <T> T withSettings(SettingValues settings, Supplier<T> planning) {
-        SettingValues outer = clauses;
-        clauses = outer.with(settings);
-        try {
-            return planning.get();
-        } finally {
-            clauses = outer;
-        }
+        return within(settings.isEmpty() ? context : context.withSettings(settings), planning);
     }
 
-    /** Plans with this context and these SETTINGS clauses in place of the present ones. */
-    public <T> T within(QueryContext other, SettingValues otherClauses, Supplier<T> planning) {
+    /** Plans with this context in place of the present one. */
+    public <T> T within(QueryContext other, Supplier<T> planning) {
         QueryContext outer = context;
-        SettingValues outerClauses = clauses;
         context = other;
-        clauses = otherClauses;
         try {
             return planning.get();
         } finally {
             context = outer;
-            clauses = outerClauses;
         }
     }
 
@@ -306,8 +290,7 @@ public final class Analyzer {
         if (definer.isEmpty()) {
             return plan(query, arguments);
         }
-        PlannedQuery planned = within(context.withSettings(clauses).inside(definer.get()), SettingValues.DEFAULTS,
-                () -> plan(query, arguments));
+        PlannedQuery planned = within(context.inside(definer.get()), () -> plan(query, arguments));
         return planned.with(new SettingsNode(planned.node(), SettingValues.DEFAULTS, definer));
     }
 

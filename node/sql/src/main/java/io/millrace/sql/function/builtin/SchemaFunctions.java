@@ -11,15 +11,12 @@ import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Structure;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
-import io.millrace.values.type.array.ArrayType;
-import io.millrace.values.type.tuple.TupleType;
 import java.util.List;
 import java.util.function.BiFunction;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The schemas that formats generate for columns. */
 final class SchemaFunctions implements FunctionFamily {
@@ -33,21 +30,10 @@ final class SchemaFunctions implements FunctionFamily {
         String name = "structureTo" + format + "Schema";
         r.add(name, takes(TEXT).optional(TEXT), (a, c) -> {
             List<Field> given = Structure.parse(Signatures.constantString(name, a, 0), name, ErrorCode.SYNTAX_ERROR);
-            Schema columns = new Schema(given.stream().flatMap(SchemaFunctions::asInTable).toList());
+            Schema columns = Structure.asInTable(given, SettingValues.DEFAULTS);
             SchemalessLayout.checkFormat(format, columns, false);
             return Kernels.constantString(
                     shown.apply(columns, a.size() > 1 ? Signatures.constantString(name, a, 1) : "Message"));
         });
-    }
-
-    /** A table has an array for each element of Nested. */
-    private static Stream<Field> asInTable(Field column) {
-        if (column.type() instanceof ArrayType array && array.isNested()
-                && array.element() instanceof TupleType tuple) {
-            return IntStream.range(0, tuple.elements().size())
-                    .mapToObj(i -> new Field(column.name() + "." + tuple.nameAt(i),
-                            new ArrayType(tuple.elements().get(i))));
-        }
-        return Stream.of(column);
     }
 }

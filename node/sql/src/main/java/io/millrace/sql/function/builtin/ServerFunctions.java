@@ -190,6 +190,9 @@ final class ServerFunctions implements FunctionFamily {
         if (custom.isPresent()) {
             return custom(custom.get());
         }
+        if (name.equals(QuerySettings.MAX_THREADS.name())) {
+            return Kernels.constantLong(NumberType.UINT64, c.maxThreads());
+        }
         String value = c.settings().text(KnownSettings.get().find(name));
         try {
             return Kernels.constantLong(NumberType.UINT64, Long.parseLong(value));

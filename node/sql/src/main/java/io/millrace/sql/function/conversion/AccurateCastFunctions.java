@@ -1,6 +1,7 @@
 package io.millrace.sql.function.conversion;
 
 import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.CastSettings;
 import io.millrace.sql.function.ExactOrder;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
@@ -28,6 +29,7 @@ import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.map.MapType;
@@ -58,7 +60,7 @@ public final class AccurateCastFunctions implements FunctionFamily {
 
     @Override
     public void register(FunctionRegistry.Registration r) {
-        r.add("accurateCast", (a, c) -> strict(a, c), Trait.HANDLES_NULLS, Trait.MAY_THROW);
+        r.add("accurateCast", (a, c) -> strict(a, c), Trait.HANDLES_NULLS, Trait.MAY_THROW, Trait.CONVERTS);
         r.add("accurateCastOrNull", (a, c) -> {
             Signatures.count("accurateCastOrNull", a, 2);
             return orNull("accurateCastOrNull", a,
@@ -180,11 +182,14 @@ public final class AccurateCastFunctions implements FunctionFamily {
     private static Resolved strict(List<Argument> a, FunctionContext c) {
         Signatures.count("accurateCast", a, 2);
         DataType from = a.getFirst().type();
-        DataType to = ConversionFunctions.keepingZone(from, target("accurateCast", a));
+        DataType to = CastSettings.keepingNullable(from,
+                ConversionFunctions.keepingZone(from, target("accurateCast", a)), c);
         if (NothingType.isNothing(from) && from.isNullable() && !to.isNullable()) {
             throw new UserException(ErrorCode.CANNOT_CONVERT_TYPE, "Cannot convert NULL to a non-nullable type");
         }
-        Conversion conversion = strict(from, to, c.serverZone());
+        Conversion conversion = TypeTraits.plain(to) instanceof JsonType || TypeTraits.plain(to) == StringType.STRING
+                ? CastSettings.between(from, to, c)
+                : strict(from, to, c.serverZone());
         return new Resolved(to, (columns, n) -> conversion.apply(Columns.full(columns[0])));
     }
 
@@ -276,8 +281,13 @@ public final class AccurateCastFunctions implements FunctionFamily {
     private static Resolved orDefault(List<Argument> a, FunctionContext c) {
         Signatures.count("accurateCastOrDefault", a, 2, 3);
         Resolved attempt = orNull("accurateCastOrDefault", a, target("accurateCastOrDefault", a), c);
-        DataType to = TypeTraits.withoutNullable(attempt.type());
+        DataType to = orDefaultType(a.getFirst().type(), TypeTraits.withoutNullable(attempt.type()), c);
         return withDefault(attempt, to, a.size() == 3 ? Casts.of(a.get(2).type(), to, c.serverZone()) : null);
+    }
+
+    /** The NULL of a Dynamic value arrives here with the type Nothing, and must still become the default. */
+    static DataType orDefaultType(DataType from, DataType to, FunctionContext c) {
+        return NothingType.isNothing(from) ? to : CastSettings.keepingNullable(from, to, c);
     }
 
     /** Replaces the NULLs of {@code attempt} by the converted last argument, or by the type's zero if there is no conversion. */

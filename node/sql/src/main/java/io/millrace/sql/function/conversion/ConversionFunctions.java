@@ -73,7 +73,7 @@ public final class ConversionFunctions implements FunctionFamily {
                 ofNullableText("toUnixTimestamp", a,
                         (given, from) -> new DateTimeType(zone("toUnixTimestamp", given, 1)), 2, c),
                 new NullableType(NumberType.UINT32), c));
-        r.add("toString", (a, c) -> string(a, c), Trait.MAY_THROW);
+        r.add("toString", (a, c) -> string(a, c), Trait.MAY_THROW, Trait.CONVERTS);
         r.add("toFixedString", takes(TEXT, INTEGER), (a, c) -> {
             long length = Signatures.constantInteger("toFixedString", a, 1);
             if (length <= 0 || length > MAX_FIXED_STRING) {
@@ -84,9 +84,9 @@ public final class ConversionFunctions implements FunctionFamily {
         }, Trait.MAY_THROW);
         r.add("CAST", (a, c) -> castTo("CAST", a, c, true), Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY,
                 Trait.MAY_THROW,
-                Trait.ANY_CASE);
+                Trait.ANY_CASE, Trait.CONVERTS);
         r.add("_CAST", (a, c) -> castTo("_CAST", a, c, false), Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY,
-                Trait.MAY_THROW);
+                Trait.MAY_THROW, Trait.CONVERTS);
         r.add("toLowCardinality", takes(t -> t instanceof LowCardinalityType || t.canBeLowCardinality()), (a, c) -> {
             DataType from = a.getFirst().type();
             return cast(from, from instanceof LowCardinalityType ? from : new LowCardinalityType(from), c);
@@ -221,7 +221,7 @@ public final class ConversionFunctions implements FunctionFamily {
     }
 
     private static Resolved cast(DataType from, DataType to, FunctionContext context) {
-        Conversion conversion = CastSettings.of(context).between(from, to);
+        Conversion conversion = CastSettings.between(from, to, context);
         return new Resolved(to, (columns, n) -> conversion.apply(columns[0]));
     }
 
@@ -235,11 +235,11 @@ public final class ConversionFunctions implements FunctionFamily {
         return cast(inZone(from, zone), StringType.STRING, c);
     }
 
-    private static Resolved castTo(String name, List<Argument> a, FunctionContext c, boolean keepsZone) {
+    private static Resolved castTo(String name, List<Argument> a, FunctionContext c, boolean isWrittenByUser) {
         Signatures.count(name, a, 2);
         DataType written = DataTypes.parseDeclared(Signatures.constantString(name, a, 1));
         DataType from = a.getFirst().type();
-        DataType to = keepsZone ? keepingZone(from, written) : written;
+        DataType to = isWrittenByUser ? CastSettings.keepingNullable(from, keepingZone(from, written), c) : written;
         if (NothingType.isNothing(from) && from.isNullable() && !to.isNullable() && !(to instanceof MixedType)) {
             throw new UserException(ErrorCode.CANNOT_CONVERT_TYPE, "Cannot convert NULL to a non-nullable type");
         }
@@ -296,7 +296,8 @@ public final class ConversionFunctions implements FunctionFamily {
         return AccurateCastFunctions.withDefault(
                 AccurateCastFunctions.orNull(from, new NullableType(to), c.serverZone(),
                         AccurateCastFunctions.Fit.OR_DEFAULT),
-                isDefaultNullable ? new NullableType(to) : to, hasDefault ? column -> column : null);
+                isDefaultNullable ? new NullableType(to) : AccurateCastFunctions.orDefaultType(from, to, c),
+                hasDefault ? column -> column : null);
     }
 
     private static boolean takesParameters(String name) {

@@ -2,6 +2,7 @@ package io.millrace.sql.function.json;
 
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.ArgumentCasts;
+import io.millrace.sql.function.CallFormats;
 import io.millrace.sql.function.Composition;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
@@ -43,6 +44,7 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /** JSONExtract and related functions over strings. */
 public final class JsonFunctions implements FunctionFamily {
@@ -64,12 +66,12 @@ public final class JsonFunctions implements FunctionFamily {
         r.add("JSONExtract", (a, c) -> {
             DataType type = namedType("JSONExtract", a);
             return extract("JSONExtract", a.subList(0, a.size() - 1), type, true, c);
-        });
+        }, Trait.CONVERTS);
         r.add("JSONExtractKeysAndValues", (a, c) -> {
             DataType type = namedType("JSONExtractKeysAndValues", a);
             return members("JSONExtractKeysAndValues", a.subList(0, a.size() - 1), type,
-                    () -> new JsonReader(type, c.serverZone())::tryRead);
-        });
+                    () -> new JsonReader(type, c)::tryRead);
+        }, Trait.CONVERTS);
         r.add("JSONExtractKeysAndValuesRaw",
                 (a, c) -> members("JSONExtractKeysAndValuesRaw", a, StringType.STRING, JsonFunctions::rawReader));
         r.add("JSONExtractRaw", (a, c) -> raw("JSONExtractRaw", a));
@@ -82,14 +84,16 @@ public final class JsonFunctions implements FunctionFamily {
         r.add("isValidJSON",
                 (a, c) -> Kernels.measureString("isValidJSON", a, NumberType.UINT8, (b, from, end) -> new JsonCursor()
                         .open(b, from, end) ? 1 : 0));
-        registration.add("toJSONString", (a, c) -> toJson(a, c), Trait.PLAIN_RESULT, Trait.KEEPS_NULLS);
+        registration.add("toJSONString", (a, c) -> toJson(a, c), Trait.PLAIN_RESULT, Trait.KEEPS_NULLS,
+                Trait.WRITES_JSON);
     }
 
     /** None of these is LowCardinality when its argument is. They see a JSON column as its text. */
     record Plain(FunctionRegistry.Registration registration) {
-        void add(String name, ScalarFunction function) {
+        void add(String name, ScalarFunction function, Trait... more) {
             registration.add(name, ArgumentCasts.casting(t -> t instanceof JsonType ? StringType.STRING : t, function),
-                    Trait.PLAIN_RESULT, Trait.KEEPS_NULLS);
+                    Stream.concat(Stream.of(Trait.PLAIN_RESULT, Trait.KEEPS_NULLS), Stream.of(more))
+                            .toArray(Trait[]::new));
         }
     }
 
@@ -146,7 +150,7 @@ public final class JsonFunctions implements FunctionFamily {
 
     /** Every integer other than 0 is true. Other values are read as a Bool. */
     private static BiPredicate<JsonCursor, ColumnBuilder> truthReader(FunctionContext c) {
-        JsonReader bools = new JsonReader(BoolType.BOOL, c.serverZone());
+        JsonReader bools = new JsonReader(BoolType.BOOL, c);
         return (cursor, out) -> {
             if (!Integers.isInteger(cursor.bytes(), cursor.valueFrom(), cursor.valueEnd())) {
                 return bools.tryRead(cursor, out);
@@ -159,7 +163,7 @@ public final class JsonFunctions implements FunctionFamily {
     private static Resolved extract(String name, List<Argument> a, DataType type, boolean takesBooleans,
             FunctionContext c) {
         return extract(name, a, type, () -> {
-            JsonReader reader = new JsonReader(type, c.serverZone());
+            JsonReader reader = new JsonReader(type, c);
             return (cursor, out) -> (takesBooleans || JsonKind.of(cursor.kind()) != JsonKind.BOOLEAN)
                     && reader.tryRead(cursor, out);
         });
@@ -307,8 +311,9 @@ public final class JsonFunctions implements FunctionFamily {
     private static Resolved toJson(List<Argument> a, FunctionContext c) {
         Signatures.count("toJSONString", a, 1);
         DataType type = a.getFirst().type();
+        FormatSettings settings = FormatSettings.defaults(c.serverZone()).with(CallFormats.ofWriting(c.settings()));
         return new Resolved(StringType.STRING, (columns, n) -> {
-            ValueText values = new ValueText(type, FormatSettings.defaults(c.serverZone()));
+            ValueText values = new ValueText(type, settings);
             return Kernels.strings(n, (row, out) -> values.writeJson(columns[0], row, out));
         });
     }

@@ -23,7 +23,8 @@ public final class DynamicCasts {
             FormatSetting.CAST_STRING_TO_DYNAMIC_USE_INFERENCE,
             FormatSetting.INPUT_FORMAT_TRY_INFER_DATES, FormatSetting.INPUT_FORMAT_TRY_INFER_DATETIMES,
             FormatSetting.INPUT_FORMAT_TRY_INFER_DATETIMES_ONLY_DATETIME64,
-            FormatSetting.TYPE_JSON_SKIP_DUPLICATED_PATHS, FormatSetting.TYPE_JSON_SKIP_INVALID_TYPED_PATHS);
+            FormatSetting.TYPE_JSON_SKIP_DUPLICATED_PATHS, FormatSetting.TYPE_JSON_SKIP_INVALID_TYPED_PATHS,
+            FormatSetting.JSON_TYPE_ESCAPE_DOTS_IN_KEYS);
 
     private DynamicCasts() {}
 

@@ -6,6 +6,7 @@ import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.TextEscapes;
 import io.millrace.values.type.string.BytesWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** Nests the paths again: as an object in JSON formats, and as a string in other text. */
@@ -14,6 +15,7 @@ final class JsonObjectWriter extends BytesWriter {
     private final boolean escapesSlash;
     private final boolean validatesUtf8;
     private final boolean isBinaryText;
+    private final boolean unescapesDots;
     private final ByteSink text = new ByteSink(256);
     /** The keys of the objects that are open, each with a dot after it. */
     private final ByteSink open = new ByteSink(64);
@@ -25,6 +27,7 @@ final class JsonObjectWriter extends BytesWriter {
         this.entries = new JsonEntries(type, settings);
         this.escapesSlash = settings.isOn(FormatSetting.OUTPUT_FORMAT_JSON_ESCAPE_FORWARD_SLASHES);
         this.validatesUtf8 = settings.isOn(FormatSetting.OUTPUT_FORMAT_JSON_VALIDATE_UTF8);
+        this.unescapesDots = settings.isOn(FormatSetting.JSON_TYPE_ESCAPE_DOTS_IN_KEYS);
         this.isBinaryText = settings.isOn(FormatSetting.OUTPUT_FORMAT_BINARY_WRITE_JSON_AS_STRING);
     }
 
@@ -109,7 +112,14 @@ final class JsonObjectWriter extends BytesWriter {
 
     private void key(int from, int end, ByteSink out) {
         newLine(out);
-        TextEscapes.json(entries.path, from, end - from, escapesSlash, validatesUtf8, out);
+        if (unescapesDots) {
+            byte[] key = new String(entries.path, from, end - from, StandardCharsets.ISO_8859_1)
+                    .replace(JsonType.ESCAPED_DOT, ".")
+                    .getBytes(StandardCharsets.ISO_8859_1);
+            TextEscapes.json(key, 0, key.length, escapesSlash, validatesUtf8, out);
+        } else {
+            TextEscapes.json(entries.path, from, end - from, escapesSlash, validatesUtf8, out);
+        }
         out.put(isPretty ? ": " : ":");
     }
 

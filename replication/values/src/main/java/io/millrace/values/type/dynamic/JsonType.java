@@ -18,7 +18,9 @@ import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +30,14 @@ public final class JsonType implements SchemalessType {
     private static final int MAX_PATHS = 10_000;
     public static final JsonType JSON = new JsonType(DEFAULT_PATHS, DynamicType.DYNAMIC, List.of(), SkippedPaths.NONE);
 
+    /** Stands in a path for a dot within a key, under {@code json_type_escape_dots_in_keys}. */
+    static final String ESCAPED_DOT = "%2E";
+
     private final int maxPaths;
     private final DynamicType dynamic;
     private final List<TypedPath> typedPaths;
+    /** The typed paths that have other typed paths below them. */
+    private final Set<TypedPath> typedParents = new HashSet<>();
     final SkippedPaths skipped;
     /** Made on first use. Threads that race make equal values. */
     private volatile @Nullable JsonType inArrays;
@@ -48,6 +55,14 @@ public final class JsonType implements SchemalessType {
             String name = this.typedPaths.get(i).name();
             if (name.equals(this.typedPaths.get(i - 1).name())) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS, "The JSON path '" + name + "' is declared twice");
+            }
+        }
+        for (TypedPath path : typedPaths) {
+            for (int p = 0; p < path.utf8.length; p++) {
+                TypedPath parent = path.utf8[p] == '.' ? findTyped(path.utf8, 0, p) : null;
+                if (parent != null) {
+                    typedParents.add(parent);
+                }
             }
         }
     }
@@ -124,6 +139,10 @@ public final class JsonType implements SchemalessType {
                 .filter(typed -> typed.name().startsWith(path + "."))
                 .map(typed -> new TypedPath(typed.name().substring(path.length() + 1), typed.type()))
                 .toList(), skipped);
+    }
+
+    boolean hasTypedBelow(TypedPath parent) {
+        return typedParents.contains(parent);
     }
 
     @Nullable

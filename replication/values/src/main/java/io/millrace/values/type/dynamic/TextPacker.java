@@ -11,6 +11,9 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.time.TimeGuard;
 import io.millrace.values.type.time.TimeType;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Packs text: flattens objects to paths, and infers the types of dynamic values. Owned by one thread. */
 final class TextPacker {
@@ -25,6 +28,7 @@ final class TextPacker {
     private final EntrySorter sorter;
     private final FormatSettings settings;
     private final boolean skipsInvalid;
+    private final boolean escapesDots;
     /** The current path, behind those of the objects whose arrays hold the current object. */
     private final ByteSink path = new ByteSink(64);
     private long pathBytesLeft;
@@ -38,6 +42,7 @@ final class TextPacker {
         this.guesses = new TypeGuess(tape, context);
         this.sorter = new EntrySorter(settings);
         this.skipsInvalid = settings.isOn(FormatSetting.TYPE_JSON_SKIP_INVALID_TYPED_PATHS);
+        this.escapesDots = settings.isOn(FormatSetting.JSON_TYPE_ESCAPE_DOTS_IN_KEYS);
         this.declared = new DeclaredPacker(tape, settings, out, this::schemaless);
     }
 
@@ -109,21 +114,61 @@ final class TextPacker {
 
     private void members(JsonType type, int node, int pathFrom) {
         int parentEnd = path.length();
+        Set<TypedPath> withPlainValue = null; // found only once a typed path has an object
         for (int key = node + 1; key < tape.next(node); key = tape.next(key + 1)) {
-            tape.load(key);
-            path.put(tape.text, tape.textFrom, tape.textEnd - tape.textFrom);
+            appendKey(key);
             pathBytesLeft -= path.length() - pathFrom;
             if (pathBytesLeft < 0) {
                 throw tape.refuse(0, "has paths that are together more than " + PATH_BYTES_PER_TEXT_BYTE
                         + " times as long as its text");
             }
-            member(type, key + 1, pathFrom);
+            TypedPath typed = type.findTyped(path.array(), pathFrom, path.length());
+            // As in ClickHouse, an object is not the value of a typed path that has typed paths below it, or that has
+            // another value under the same key. Its members are then paths of their own.
+            if (typed != null && tape.kind(key + 1) == JsonKind.OBJECT) {
+                if (withPlainValue == null) {
+                    path.truncate(parentEnd);
+                    withPlainValue = typedWithPlainValue(type, node, pathFrom);
+                    appendKey(key);
+                }
+                typed = type.hasTypedBelow(typed) || withPlainValue.contains(typed) ? null : typed;
+            }
+            member(type, typed, key + 1, pathFrom);
             path.truncate(parentEnd);
         }
     }
 
-    private void member(JsonType type, int node, int pathFrom) {
-        TypedPath typed = type.findTyped(path.array(), pathFrom, path.length());
+    private void appendKey(int key) {
+        tape.load(key);
+        int from = tape.textFrom;
+        for (int p = from; escapesDots && p < tape.textEnd; p++) {
+            if (tape.text[p] == '.') {
+                path.put(tape.text, from, p - from);
+                path.put(JsonType.ESCAPED_DOT);
+                from = p + 1;
+            }
+        }
+        path.put(tape.text, from, tape.textEnd - from);
+    }
+
+    /** The typed paths to which members of this object give a value that is no object. Types that are made of objects do not count. */
+    private Set<TypedPath> typedWithPlainValue(JsonType type, int node, int pathFrom) {
+        int parentEnd = path.length();
+        Set<TypedPath> found = new HashSet<>();
+        for (int key = node + 1; key < tape.next(node); key = tape.next(key + 1)) {
+            if (tape.kind(key + 1) != JsonKind.OBJECT) {
+                appendKey(key);
+                TypedPath typed = type.findTyped(path.array(), pathFrom, path.length());
+                if (typed != null && !typed.holdsObjects()) {
+                    found.add(typed);
+                }
+                path.truncate(parentEnd);
+            }
+        }
+        return found;
+    }
+
+    private void member(JsonType type, @Nullable TypedPath typed, int node, int pathFrom) {
         if (typed == null && type.skipped.covers(path.array(), pathFrom, path.length())) {
             return;
         }

@@ -1,5 +1,6 @@
 package io.millrace.values.type.dynamic;
 
+import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ReadContext;
 import io.millrace.values.type.DataType;
@@ -9,8 +10,10 @@ import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.regex.Pattern;
 
 /**
  * Infers the types of values on a tape. So that nothing is allocated, a guess is an int: a bit for each kind of value found at the
@@ -36,6 +39,7 @@ final class TypeGuess {
 
     private static final int KINDS = ARRAY - 1 - NULL;
     private static final int TIMES = DATE | FAR_DATE | TIME | PRECISE_TIME;
+    private static final Pattern QUOTED_NUMBER = Pattern.compile("[-+]?\\d{1,300}(\\.\\d*)?");
     private static final byte[] MAX_UNSIGNED = Long.toUnsignedString(-1).getBytes(StandardCharsets.US_ASCII);
 
     /** The types at the bottom, each with the kinds that it holds. The first that fits is taken. */
@@ -80,10 +84,12 @@ final class TypeGuess {
     final TimeGuess time;
     /** The last integer or Bool that was looked at. */
     long integer;
+    private boolean readsQuotedNumbers;
 
     TypeGuess(JsonTape tape, ReadContext context) {
         this.tape = tape;
         this.time = new TimeGuess(context);
+        this.readsQuotedNumbers = context.settings.isOn(FormatSetting.INPUT_FORMAT_JSON_TRY_INFER_NUMBERS_FROM_STRINGS);
     }
 
     /** A string or a Bool is left loaded on the tape. */
@@ -91,7 +97,7 @@ final class TypeGuess {
         return switch (tape.kind(node)) {
             case NULL -> NULL;
             case OBJECT -> OBJECT;
-            case ARRAY -> array(node);
+            case ARRAY -> readsQuotedNumbers ? arrayWithQuotedNumbers(node) : array(node);
             case NUMBER -> number(node);
             case BOOLEAN -> {
                 tape.load(node);
@@ -100,9 +106,42 @@ final class TypeGuess {
             }
             case STRING -> {
                 tape.load(node);
-                yield time.read(tape.text, tape.textFrom, tape.textEnd);
+                int number = readsQuotedNumbers ? quotedNumber() : STRING;
+                yield number == STRING ? time.read(tape.text, tape.textFrom, tape.textEnd) : number;
             }
         };
+    }
+
+    /** The kind of number that the loaded string spells, or else {@link #STRING}. */
+    private int quotedNumber() {
+        String text = new String(tape.text, tape.textFrom, tape.textEnd - tape.textFrom, StandardCharsets.ISO_8859_1);
+        if (!QUOTED_NUMBER.matcher(text).matches()) {
+            return STRING;
+        }
+        if (text.contains(".")) {
+            return FLOAT;
+        }
+        BigInteger whole = new BigInteger(text);
+        integer = whole.longValue();
+        if (whole.bitLength() < Long.SIZE) {
+            return integer < 0 ? NEGATIVE : NATURAL;
+        }
+        return whole.signum() > 0 && whole.bitLength() == Long.SIZE ? HUGE : FLOAT;
+    }
+
+    /** Quoted numbers beside other strings stay strings. */
+    private int arrayWithQuotedNumbers(int node) {
+        int guess = array(node);
+        if ((guess & MIXED) == 0) {
+            return guess;
+        }
+        readsQuotedNumbers = false;
+        try {
+            int asStrings = array(node);
+            return (asStrings & MIXED) == 0 ? asStrings : guess;
+        } finally {
+            readsQuotedNumbers = true;
+        }
     }
 
     private int number(int node) {

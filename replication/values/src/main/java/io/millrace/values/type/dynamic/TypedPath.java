@@ -2,6 +2,8 @@ package io.millrace.values.type.dynamic;
 
 import io.millrace.values.column.Shape;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.map.MapType;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -25,6 +27,11 @@ public final class TypedPath {
 
     public DataType type() {
         return type;
+    }
+
+    boolean holdsObjects() {
+        DataType plain = TypeTraits.plain(type);
+        return plain instanceof JsonType || plain instanceof MapType;
     }
 
     int compareWith(byte[] path, int from, int end) {
