@@ -57,4 +57,9 @@ final class CellWords {
         String plain = plain(text);
         return NumberSpelling.of(plain) != null || DateSpelling.of(plain) != null;
     }
+
+    /** Whether it is a date that could not be a number. */
+    static boolean isDate(String text) {
+        return isValue(text) && NumberSpelling.of(plain(text)) == null;
+    }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** One of the first records of a text. */
 record HeadLine(long line, List<String> cells, boolean hasStrayQuote) {
@@ -57,6 +58,21 @@ record HeadLine(long line, List<String> cells, boolean hasStrayQuote) {
         List<String> values = cells.stream().filter(CellWords::isValue).toList();
         return filledCount() > values.size() && values.size() != 1
                 && values.stream().distinct().filter(YEAR.asMatchPredicate()).count() == values.size();
+    }
+
+    /** The positions of its dates, if it has no other values but years, and if the columns below them have cells but no date. */
+    List<Integer> datesAbove(List<HeadLine> rows) {
+        List<Integer> dates = IntStream.range(0, cells.size()).filter(i -> CellWords.isDate(cell(i))).boxed().toList();
+        boolean hasNumber = cells.stream()
+                .anyMatch(cell -> CellWords.isValue(cell) && !CellWords.isDate(cell)
+                        && !YEAR.matcher(cell.strip()).matches());
+        // A header may be repeated further down.
+        List<String> below = rows.stream()
+                .filter(row -> !row.cells.equals(cells))
+                .flatMap(row -> dates.stream().map(row::cell))
+                .filter(cell -> !cell.isEmpty() && CellWords.meaning(cell) != CellWords.Meaning.NOTHING)
+                .toList();
+        return hasNumber || below.isEmpty() || below.stream().anyMatch(CellWords::isDate) ? List.of() : dates;
     }
 
     Excerpt excerpt(int separator) {

@@ -84,16 +84,25 @@ record SheetLayout(List<String> header, List<String> names, long firstLine, List
         if (options.is(LoadOption.HEADER, "yes")) {
             return Math.max(at, 0);
         }
+        int candidate = Math.max(at, 0);
+        List<Integer> dates = lines.get(candidate).datesAbove(below(lines, candidate));
+        if (dates.size() > 1 && dates.stream().allMatch(column -> isValueColumn(below(lines, candidate), column))) {
+            return candidate; // dates above numbers
+        }
         boolean isDoubtful = at < 0 ? top.canBeNames() && !isRepeated(lines, 0) : isRepeated(lines, at);
         if (isDoubtful && at <= 0 && valueColumns(lines.subList(1, lines.size()), width).contains(true)
                 && IntStream.range(0, width).anyMatch(i -> !top.cell(i).isEmpty() && isValueColumn(lines, i))) {
             return 0; // a word above numbers
         }
-        if (isDoubtful) {
-            throw new OpenQuestion(LoadOption.HEADER, lines.get(Math.max(at, 0)).excerpt(separator),
+        if (isDoubtful || !dates.isEmpty()) {
+            throw new OpenQuestion(LoadOption.HEADER, lines.get(candidate).excerpt(separator),
                     "may be the header or a row. Is there a header", "yes", "no");
         }
         return at;
+    }
+
+    private static List<HeadLine> below(List<HeadLine> lines, int at) {
+        return lines.subList(at + 1, lines.size());
     }
 
     /** The line that names the most columns of the table, with at least half of its cells. */
@@ -127,7 +136,8 @@ record SheetLayout(List<String> header, List<String> names, long firstLine, List
                         .stream()
                         .anyMatch(
                                 above -> above.cells().size() == width && above.filledCount() > Math.max(2, width / 2));
-                return line.canBeNames() && !isBelowRows ? i : -1;
+                boolean canBeNames = line.canBeNames() || !line.datesAbove(below(lines, i)).isEmpty();
+                return canBeNames && !isBelowRows ? i : -1;
             }
         }
         return -1;

@@ -73,6 +73,19 @@ class LenientFileTest {
     }
 
     @Test
+    void datesAboveNumbersAreTheHeader() {
+        String rows = "North,105,1125\nSouth,75,8\n";
+        for (String head : List.of("store,2026-01-01,2026-01-02\n", ",31.01.2026,28.02.2026\n",
+                "Sales\n\nstore,1/31/2026,2/28/2026\n")) {
+            assertThat(LoadedFile.of(head + rows, "").cells()).as(head).isEqualTo("North,105,1125|South,75,8");
+        }
+        assertThat(LoadedFile.of("2026-01-01,2026-01-02\n1,2\n", "").cells()).isEqualTo("1,2");
+        assertThat(LoadedFile.of("a,2026-01-01,2026-01-02\nb,2026-02-01,2026-02-02\n", "").cells()).startsWith("a,");
+        asks("name,2026-01-01,2026-01-02\nAnn,early,late\n", "header", "Line 1", "yes", "Ann,early,late");
+        asks("store,2026-01-01\nNorth,105\n", "header", "Line 1", "yes", "North,105");
+    }
+
+    @Test
     void asksForAnEncodingThatIsNotWestern() {
         byte[] russian = "n,city\n1,Москва\n".getBytes(Charset.forName("windows-1251"));
         assertThatThrownBy(() -> LoadedFile.of(russian, "")).hasMessageContainingAll("Line 2", "--encoding");
