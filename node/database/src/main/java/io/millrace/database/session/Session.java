@@ -17,6 +17,7 @@ public final class Session {
     private ClientFacts client = ClientFacts.LOCAL;
     private Optional<Set<String>> chosenRoles = Optional.empty();
     private boolean knowsOfShards;
+    private boolean isOfOtherNode;
 
     public Session(String database) {
         this(database, new HashMap<>(), new HashMap<>());
@@ -26,6 +27,17 @@ public final class Session {
         this.parameters = parameters;
         this.database = database;
         this.tables = tables;
+    }
+
+    /** For a statement that another node has accepted and passed on. That node may be of an earlier release. */
+    public static Session ofOtherNode(String database) {
+        Session session = new Session(database);
+        session.isOfOtherNode = true;
+        return session;
+    }
+
+    public boolean isOfOtherNode() {
+        return isOfOtherNode;
     }
 
     /** A session in another database, with the present settings and roles, and the same temporary tables and parameters. */

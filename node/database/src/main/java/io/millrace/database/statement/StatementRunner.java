@@ -194,7 +194,7 @@ public final class StatementRunner implements QueryService {
         life.parsed(text.parsed());
         try {
             var _ = settings.change(request.settings());
-            settings.read(text.parsed(), request.session().client().door() != ClientFacts.Interface.LOCAL);
+            settings.read(text.parsed(), !request.session().isOfOtherNode());
             return text;
         } finally {
             // If a setting is wrong, the log shows the settings that came before it.

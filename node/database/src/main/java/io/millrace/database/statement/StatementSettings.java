@@ -110,7 +110,7 @@ public final class StatementSettings {
     /**
      * Takes the settings of the text, and checks those of its subqueries.
      *
-     * @param isNewText false for a text that a node has made or passed on, which may repeat what an earlier release accepted
+     * @param isNewText false for a text that another node has accepted, perhaps under the rules of an earlier release
      */
     void read(ParsedStatement parsed, boolean isNewText) {
         boolean wasEarlier = wasReadOnly || isReadOnly(values);

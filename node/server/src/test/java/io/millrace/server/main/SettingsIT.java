@@ -19,10 +19,14 @@ import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every setting that affects results is obeyed or refused, in every place where SETTINGS can stand. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class SettingsIT {
     /** These have tests of their own below. */
     private static final Set<String> TRIED_APART = Set.of("limit", "offset", "additional_table_filters", "profile",
@@ -37,7 +41,7 @@ final class SettingsIT {
     private record Place(String name, String... statements) {}
 
     private static final String QUERY = "$select FROM one_row $settings";
-    private static final String JUDGE = "SELECT groupArray(v) = [$v] FROM ";
+    private static final String JUDGE = "SELECT if((groupArray(v) AS given) = [$v], '1', toString(given)) FROM ";
     private static final List<Place> PLACES = List.of(new Place("FROM", JUDGE + "(" + QUERY + ")"),
             new Place("IN", "SELECT $v IN (" + QUERY + ")"),
             new Place("a scalar", "SELECT (" + QUERY + ") = $v"),
@@ -229,6 +233,33 @@ final class SettingsIT {
                         "The definition of default.mistyped has the setting no_such_setting, which is ignored there");
     }
 
+    /** It is the last test, because merges and mutations go on after the restart. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void whatAnEarlierReleaseStoredGoesOnWorkingAndIsReported() throws Exception {
+        String query = "SELECT toUInt64(count()) AS n FROM numbers(3) GROUP BY 1 = 1 SETTINGS transform_null_in = 1";
+        node.run("CREATE DATABASE old");
+        Stream.of("CREATE VIEW old.plain AS " + query,
+                "CREATE MATERIALIZED VIEW old.refreshed REFRESH EVERY 1 YEAR APPEND" + INTO + query,
+                "CREATE DICTIONARY old.words (n UInt64) PRIMARY KEY n SOURCE(CLICKHOUSE(QUERY '" + query
+                        + "')) LAYOUT(HASHED()) LIFETIME(0) SETTINGS(precise_float_parsing = 0)")
+                .forEach(node::runFromOtherNode);
+        node.run("DETACH TABLE old.plain", "ATTACH TABLE old.plain", "DETACH TABLE old.refreshed",
+                "ATTACH TABLE old.refreshed");
+        assertThat(node.ask("BACKUP DATABASE old TO File('old')")).contains("BACKUP_CREATED");
+        assertThat(node.ask("RESTORE DATABASE old AS restored FROM File('old')")).contains("RESTORED");
+        node = cluster.restart("s1r1");
+        node.run("SYSTEM REFRESH VIEW old.refreshed",
+                "SYSTEM WAIT VIEW old.refreshed");
+        for (String table : List.of("old.plain", "old.refreshed", "old.words", "restored.plain", "restored.words")) {
+            assertThat(node.ask("SELECT DISTINCT n FROM " + table)).as(table).isEqualTo("3");
+        }
+        assertThat(node.ask("SELECT extract(message, 'old.(.*),') FROM system.warnings WHERE message LIKE '% old.%'")
+                .lines()).containsExactlyInAnyOrder("plain has the setting transform_null_in",
+                        "refreshed has the setting transform_null_in", "words has the setting transform_null_in",
+                        "words has the setting precise_float_parsing");
+    }
+
     /** The places must give what the query gives as a statement. */
     private static void assertObeyed(String select, String clause, Set<String> refusing) throws Exception {
         String value = node.ask(select + " FROM one_row " + clause + " FORMAT RawBLOB");
@@ -236,7 +267,7 @@ final class SettingsIT {
         SoftAssertions softly = new SoftAssertions();
         for (Place place : PLACES) {
             softly.assertThat(answer(place, select, clause, value))
-                    .as(place.name())
+                    .as("%s with %s", place.name(), clause)
                     .startsWith(refusing.contains(place.name()) ? REFUSED : "1");
         }
         softly.assertAll();
@@ -248,6 +279,9 @@ final class SettingsIT {
         String answer = "";
         for (int i = 0; i < place.statements().length && answer.isEmpty(); i++) {
             answer = node.ask(filled(place.statements()[i], select, clause, value, name));
+        }
+        if (place.name().equals("a row policy")) {
+            node.run("DROP ROW POLICY IF EXISTS " + name + " ON " + name); // a policy closes some system tables
         }
         return answer;
     }

@@ -9,17 +9,26 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.feature.Feature;
 import io.millrace.database.feature.FeatureContext;
+import io.millrace.database.session.QueryRequest;
+import io.millrace.database.session.QueryService;
+import io.millrace.database.session.Session;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.health.ProcessEnd;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.settings.SettingValues;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -35,6 +44,7 @@ public final class TestNode implements AutoCloseable {
     private final NodeServer server;
     private final HttpClient client;
     private final AtomicReference<FeatureContext> inside = new AtomicReference<>();
+    private final AtomicReference<QueryService> statements = new AtomicReference<>();
 
     private TestNode(Path data, String name, String keys) throws IOException {
         this(data, name, keys, _ -> true);
@@ -45,7 +55,10 @@ public final class TestNode implements AutoCloseable {
         this.name = name;
         Path config = configure(keys);
         ConfigInForce inForce = new ConfigInForce(() -> ConfigFiles.load(config));
-        Feature peeking = (node, _) -> inside.set(node);
+        Feature peeking = (node, registry) -> {
+            inside.set(node);
+            registry.whenServing(statements::set);
+        };
         server = NodeServer.start(inForce, List.of(),
                 Stream.concat(NodeFeatures.all(inForce).stream().filter(isWanted), Stream.of(peeking)).toList(), end);
         client = HttpClient.newHttpClient();
@@ -91,6 +104,15 @@ public final class TestNode implements AutoCloseable {
     /** For a test that runs a background task itself, at a time of its choice. */
     public FeatureContext inside() {
         return inside.get();
+    }
+
+    /** Runs a statement as one that another node has passed on. */
+    public void runFromOtherNode(String statement) {
+        statements.get()
+                .execute(new QueryRequest(UUID.randomUUID().toString(), Session.ofOtherNode("default"), Principal.NODE,
+                        new ByteArrayInputStream(statement.getBytes(StandardCharsets.UTF_8)), SettingValues.DEFAULTS,
+                        Map.of()))
+                .close();
     }
 
     public int httpPort() {

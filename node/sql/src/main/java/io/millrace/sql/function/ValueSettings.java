@@ -44,7 +44,7 @@ public final class ValueSettings {
 
     /**
      * The settings of this SELECT's own clause that a node before format level 9 would ignore there. Such a node gives the clause
-     * neither to functions, but for JSON_VALUE, nor to the subqueries of expressions, but for their planning.
+     * neither to functions, except JSON_VALUE, nor to the scans of scalar and IN subqueries.
      */
     public static Stream<String> ignoredBeforeLevel9(Query.Select select) {
         boolean readsAny = SyntaxTrees.any(select,

@@ -40,8 +40,8 @@ record RandomColumns(RandomGenerator random, int maxStringLength, int maxArrayLe
         return switch (type) {
             case LowCardinalityType low -> ColumnShapes.toDictionary(low, next(low.inner(), count));
             case NullableType _ -> ColumnShapes.withMask(next(TypeTraits.withoutNullable(type), count), nulls(count));
-            case ArrayType array -> arrays(array.element(), count);
-            case MapType map -> arrays(map.entry(), count);
+            case ArrayType array -> arrays(array.element(), count, this);
+            case MapType map -> arrays(map.entry(), count, this);
             case TupleType tuple ->
                 new TupleColumn(tuple.elements().stream().map(element -> next(element, count)).toList(), count);
             case StringType _ -> strings(count);
@@ -101,8 +101,9 @@ record RandomColumns(RandomGenerator random, int maxStringLength, int maxArrayLe
         return mask;
     }
 
-    private Column arrays(DataType element, int count) {
-        int[] offsets = offsets(count, maxArrayLength);
+    /** @param lengths chooses the lengths of the arrays */
+    Column arrays(DataType element, int count, RandomColumns lengths) {
+        int[] offsets = lengths.offsets(count, maxArrayLength);
         return new ArrayColumn(offsets, 0, count, next(element, offsets[count]));
     }
 

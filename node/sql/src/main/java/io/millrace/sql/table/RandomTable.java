@@ -1,9 +1,12 @@
 package io.millrace.sql.table;
 
+import io.millrace.values.column.Column;
 import io.millrace.values.column.Shape;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.array.ArrayType;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
@@ -29,15 +32,28 @@ public record RandomTable(Schema columns, long seed, int maxStringLength, int ma
                 .toList();
         double rowBytes = columns.fields().stream().mapToDouble(field -> maxBytes(field.type())).sum();
         int rowCount = Math.clamp((long) (BLOCK_BYTES / rowBytes), 1, BLOCK_ROWS);
+        List<Supplier<Column>> makers = positions.stream()
+                .map(at -> maker(columns.field(at), sources.get(at), rowCount))
+                .toList();
         Supplier<@Nullable Block> blocks = () -> {
             context.checkRunning();
-            Block block = new Block(schema,
-                    positions.stream().map(at -> sources.get(at).next(columns.field(at).type(), rowCount)).toList(),
-                    rowCount);
+            Block block = new Block(schema, makers.stream().map(Supplier::get).toList(), rowCount);
             context.addRead(rowCount, block.sizeBytes());
             return block;
         };
         return BlockStream.of(schema, blocks, () -> {});
+    }
+
+    /** The arrays {@code n.a} and {@code n.b} of a Nested column draw their lengths from equal seeds, so that the lengths are equal. */
+    private Supplier<Column> maker(Field field, RandomColumns source, int rowCount) {
+        int dot = field.name().indexOf('.');
+        if (dot < 0 || !(field.type() instanceof ArrayType array)) {
+            return () -> source.next(field.type(), rowCount);
+        }
+        RandomColumns lengths = new RandomColumns(
+                new SplittableRandom(seed + field.name().substring(0, dot).hashCode()), maxStringLength,
+                maxArrayLength);
+        return () -> source.arrays(array.element(), rowCount, lengths);
     }
 
     /** Of one value, roughly. */

@@ -52,7 +52,7 @@ record NodeStatement(String text, Principal principal, String database, String q
     }
 
     QueryRequest request(ClientLink link) {
-        return new QueryRequest(queryId, new Session(database), principal,
+        return new QueryRequest(queryId, Session.ofOtherNode(database), principal,
                 new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), settings, parameters, link);
     }
 }

@@ -11,11 +11,13 @@ import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.function.CastSettings;
 import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.syntax.ToTimeCalls;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
@@ -222,7 +224,9 @@ record DictionaryQuery(DictionaryDefinition meaning) implements DictionarySource
     }
 
     private Query select(String option, String text) {
-        if (SqlParser.parse(text).statement() instanceof Statement.SelectStatement select) {
+        Statement parsed = ToTimeCalls.renamed(SqlParser.parse(text).statement(),
+                meaning.settings().get(QuerySettings.USE_LEGACY_TO_TIME));
+        if (parsed instanceof Statement.SelectStatement select) {
             return select.query();
         }
         throw meaning.error(ErrorCode.INCORRECT_QUERY, "The " + option + " of the source must be a SELECT");

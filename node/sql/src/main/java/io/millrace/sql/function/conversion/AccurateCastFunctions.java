@@ -1,6 +1,7 @@
 package io.millrace.sql.function.conversion;
 
 import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.CallFormats;
 import io.millrace.sql.function.CastSettings;
 import io.millrace.sql.function.ExactOrder;
 import io.millrace.sql.function.FunctionContext;
@@ -65,8 +66,8 @@ public final class AccurateCastFunctions implements FunctionFamily {
             Signatures.count("accurateCastOrNull", a, 2);
             return orNull("accurateCastOrNull", a,
                     ConversionFunctions.keepingZone(a.getFirst().type(), target("accurateCastOrNull", a)), c);
-        }, Trait.HANDLES_NULLS);
-        r.add("accurateCastOrDefault", (a, c) -> orDefault(a, c), Trait.HANDLES_NULLS);
+        }, Trait.HANDLES_NULLS, Trait.CONVERTS);
+        r.add("accurateCastOrDefault", (a, c) -> orDefault(a, c), Trait.HANDLES_NULLS, Trait.CONVERTS);
     }
 
     private static DataType target(String name, List<Argument> a) {
@@ -258,7 +259,13 @@ public final class AccurateCastFunctions implements FunctionFamily {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Type " + to.text() + " is not supported for "
                     + name + " because it cannot be inside Nullable");
         }
-        return orNull(a.getFirst().type(), new NullableType(to), c.serverZone(), Fit.ACCURATE_CAST);
+        DataType from = a.getFirst().type();
+        NullableType type = new NullableType(to);
+        if (CallFormats.ofConversion(from, to, c.settings()).isEmpty()) {
+            return orNull(from, type, c.serverZone(), Fit.ACCURATE_CAST);
+        }
+        Conversion conversion = CastSettings.between(from, to, c);
+        return new Resolved(type, (columns, n) -> rowByRow(conversion, type, Columns.full(columns[0])));
     }
 
     static Resolved orNull(DataType from, NullableType type, ZoneId zone, Fit fit) {
