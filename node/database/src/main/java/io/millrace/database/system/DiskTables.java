@@ -6,7 +6,7 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.database.activity.IdleLimits;
 import io.millrace.sql.access.Need;
-import io.millrace.sql.settings.InnerSettings;
+import io.millrace.sql.analysis.scope.InnerSettings;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.storage.cold.ColdDisk;
 import io.millrace.storage.mergescheduler.RunningMerge;

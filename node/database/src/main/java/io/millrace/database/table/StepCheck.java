@@ -22,7 +22,7 @@ import io.millrace.database.table.mergetree.MergeTreeDefinition;
 import io.millrace.database.table.ttl.TableTtl;
 import io.millrace.ingest.block.ErrorPolicy;
 import io.millrace.ingest.settings.ErrorMode;
-import io.millrace.sql.settings.InnerSettings;
+import io.millrace.sql.analysis.scope.InnerSettings;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Query;

@@ -1,6 +1,10 @@
-package io.millrace.sql.settings;
+package io.millrace.sql.analysis.scope;
 
 import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.DictionaryClauses;
