@@ -1,14 +1,10 @@
 package io.millrace.sql.json;
 
-import io.millrace.sql.function.CallFormats;
-import io.millrace.sql.function.FunctionContext;
-import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.column.TupleColumnBuilder;
 import io.millrace.values.text.ByteSink;
-import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.JsonKind;
 import io.millrace.values.text.JsonScan;
@@ -16,7 +12,6 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.ValueText;
 import io.millrace.values.type.map.MapType;
-import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.tuple.TupleType;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -37,19 +32,15 @@ public final class JsonReader {
     private int nextPlace;
     private boolean anyElementFits;
 
-    public JsonReader(DataType type, FunctionContext context) {
+    public JsonReader(DataType type, FormatSettings settings) {
         DataType plain = TypeTraits.plain(type);
         this.isNullable = type.isNullable();
-        this.inner = plain.innerTypes().stream().map(t -> new JsonReader(t, context)).toList();
+        this.inner = plain.innerTypes().stream().map(t -> new JsonReader(t, settings)).toList();
         this.isMap = plain instanceof MapType;
         this.names = plain instanceof TupleType tuple
                 ? tuple.names().stream().map(n -> n.getBytes(StandardCharsets.UTF_8)).toList()
                 : List.of();
-        // As in ClickHouse, the keys of an extracted object are never escaped.
-        SettingValues settings = context.settings()
-                .without(FormatSetting.JSON_TYPE_ESCAPE_DOTS_IN_KEYS.settingName()::equals);
-        this.values = new ValueText(plain, FormatSettings.defaults(context.serverZone())
-                .with(CallFormats.ofConversion(StringType.STRING, plain, settings)), true);
+        this.values = new ValueText(plain, settings, true);
     }
 
     /** Appends one row: the cursor's current value, or the default. Tells whether the value fitted. The cursor may move. */

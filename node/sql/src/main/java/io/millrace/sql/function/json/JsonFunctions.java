@@ -14,6 +14,7 @@ import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.json.JsonCursor;
 import io.millrace.sql.json.JsonReader;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.column.Append;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.Column;
@@ -25,6 +26,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.Integers;
 import io.millrace.values.text.JsonKind;
@@ -70,7 +72,7 @@ public final class JsonFunctions implements FunctionFamily {
         r.add("JSONExtractKeysAndValues", (a, c) -> {
             DataType type = namedType("JSONExtractKeysAndValues", a);
             return members("JSONExtractKeysAndValues", a.subList(0, a.size() - 1), type,
-                    () -> new JsonReader(type, c)::tryRead);
+                    () -> newReader(type, c)::tryRead);
         }, Trait.CONVERTS);
         r.add("JSONExtractKeysAndValuesRaw",
                 (a, c) -> members("JSONExtractKeysAndValuesRaw", a, StringType.STRING, JsonFunctions::rawReader));
@@ -150,7 +152,7 @@ public final class JsonFunctions implements FunctionFamily {
 
     /** Every integer other than 0 is true. Other values are read as a Bool. */
     private static BiPredicate<JsonCursor, ColumnBuilder> truthReader(FunctionContext c) {
-        JsonReader bools = new JsonReader(BoolType.BOOL, c);
+        JsonReader bools = newReader(BoolType.BOOL, c);
         return (cursor, out) -> {
             if (!Integers.isInteger(cursor.bytes(), cursor.valueFrom(), cursor.valueEnd())) {
                 return bools.tryRead(cursor, out);
@@ -163,7 +165,7 @@ public final class JsonFunctions implements FunctionFamily {
     private static Resolved extract(String name, List<Argument> a, DataType type, boolean takesBooleans,
             FunctionContext c) {
         return extract(name, a, type, () -> {
-            JsonReader reader = new JsonReader(type, c);
+            JsonReader reader = newReader(type, c);
             return (cursor, out) -> (takesBooleans || JsonKind.of(cursor.kind()) != JsonKind.BOOLEAN)
                     && reader.tryRead(cursor, out);
         });
@@ -306,6 +308,14 @@ public final class JsonFunctions implements FunctionFamily {
         Resolved names = listing("JSONKey", a.subList(0, a.size() - 1), '{');
         Composition.Term keys = new Composition.Term(new Argument(names.type(), null), names.kernel());
         return Composition.of(f -> f.call("arrayElement", keys, f.argument(a.size() - 1))).resolve(a, c);
+    }
+
+    /** As in ClickHouse, the keys of an extracted object are never escaped. */
+    private static JsonReader newReader(DataType type, FunctionContext c) {
+        SettingValues settings = c.settings()
+                .without(FormatSetting.JSON_TYPE_ESCAPE_DOTS_IN_KEYS.settingName()::equals);
+        return new JsonReader(type, FormatSettings.defaults(c.serverZone())
+                .with(CallFormats.ofConversion(StringType.STRING, type, settings)));
     }
 
     private static Resolved toJson(List<Argument> a, FunctionContext c) {
