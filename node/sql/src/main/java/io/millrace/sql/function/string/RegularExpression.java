@@ -22,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 final class RegularExpression {
     private static final Pattern REPEATED_GROUP = Pattern.compile("\\)[*+{]");
     private static final Pattern IGNORES_CASE = Pattern.compile("\\(\\?[a-zA-Z]*i");
-    /** RE2/J 1.8 never ends folding the case of the letters U+1C80 to U+1C88, also inside a range. */
-    private static final Pattern MAY_NOT_FOLD = Pattern
-            .compile("[\\x{1C80}-\\x{1C88}]|-[^\\x00-\\x{1C7F}]|\\\\x\\{\\p{XDigit}{4}");
     private static final Pattern UNICODE_CLASS = Pattern.compile("\\\\[pP]");
 
     private final boolean seesBytes;
@@ -56,7 +53,7 @@ final class RegularExpression {
 
     /** Null for what only Java's engine can do, such as back references. */
     private static com.google.re2j.@Nullable Pattern linear(String regexp, boolean seesBytes) {
-        if (IGNORES_CASE.matcher(regexp).find() && (seesBytes || MAY_NOT_FOLD.matcher(regexp).find())) {
+        if (seesBytes && IGNORES_CASE.matcher(regexp).find()) {
             return null;
         }
         try {
