@@ -71,6 +71,8 @@ record ReachedNames(Set<QualifiedName> names, Set<Optional<String>> patterns, bo
             switch (node) {
                 case FromItem.Table from -> names.add(from.name());
                 case FromItem.Function from -> names.add(QualifiedName.of(from.call().name()));
+                case Expression.FunctionCall call when call.name().equals("mergeTreeTextIndex") ->
+                    patterns.add(databaseOf(call.arguments().stream().limit(2).toList()));
                 case Expression.FunctionCall call when call.name().equals("merge") ->
                     patterns.add(databaseOf(call.arguments()));
                 case Expression.FunctionCall call when MEMBERSHIPS.contains(call.name()) -> call.arguments()

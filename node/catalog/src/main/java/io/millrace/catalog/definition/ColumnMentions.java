@@ -58,7 +58,8 @@ record ColumnMentions(TableEntry table, String column) {
         return new DdlStatement.TableElements(old.columns(),
                 old.indexes()
                         .stream()
-                        .map(i -> new DdlStatement.IndexDefinition(i.name(), renamed(i.expression(), to), i.type(),
+                        .map(i -> new DdlStatement.IndexDefinition(i.name(), renamed(i.expression(), to),
+                                withPreprocessor(i.type(), to),
                                 i.granularity()))
                         .toList(),
                 old.constraints()
@@ -67,6 +68,16 @@ record ColumnMentions(TableEntry table, String column) {
                                 renamed(c.condition(), to)))
                         .toList(),
                 old.projections());
+    }
+
+    /** Of the arguments of an index type, only the preprocessor names columns. */
+    private Expression withPreprocessor(Expression indexType, String to) {
+        return SyntaxTrees.replaceBelow(indexType, Expression.FunctionCall.class,
+                pair -> pair.arguments().size() == 2
+                        && pair.arguments().getFirst().equals(Expression.Identifier.of("preprocessor"))
+                                ? Expression.FunctionCall.of(pair.name(), pair.arguments().getFirst(),
+                                        renamed(pair.arguments().getLast(), to))
+                                : pair);
     }
 
     /** Whether an index, a constraint or a TTL other than its own uses the column. */

@@ -124,6 +124,8 @@ public record Renaming(UnaryOperator<QualifiedName> tables, UnaryOperator<String
             } else {
                 arguments = withPair(arguments, 1);
             }
+        } else if (call.name().equals("mergeTreeTextIndex")) {
+            arguments = withPair(arguments, 0);
         } else if (call.name().equals("merge")) {
             arguments = withDatabase(arguments);
         }

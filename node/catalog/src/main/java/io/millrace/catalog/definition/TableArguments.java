@@ -94,6 +94,8 @@ public final class TableArguments {
         if (arguments.size() > 1 && call.name().matches("cluster(AllReplicas)?|remote(Secure)?")) {
             arguments.set(1, arguments.size() == 2 ? table(arguments.get(1), database, aliases)
                     : database(arguments.get(1), database));
+        } else if (!arguments.isEmpty() && call.name().equals("mergeTreeTextIndex")) {
+            arguments.set(0, database(arguments.getFirst(), database));
         } else if (!arguments.isEmpty() && call.name().equals("merge")) {
             arguments.addFirst(arguments.size() == 1 ? new Literal.StringLiteral(database)
                     : withCurrent(database(arguments.removeFirst(), database), database));

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /** {@code system.clusters}: the nodes that a Distributed table reads, stopped ones too. */
 final class ClustersTable {
-    private static final String CLUSTER = "default";
+    static final String CLUSTER = "default";
 
     private ClustersTable() {}
 
@@ -41,16 +41,23 @@ final class ClustersTable {
                     // The addresses of a stopped node were deleted with its session.
                     Optional<String> address = node.live().flatMap(ClustersTable::httpAddress);
                     Optional<String> host = address.map(text -> text.substring(0, text.lastIndexOf(':')));
-                    int port = address.map(text -> Integer.parseInt(text.substring(text.lastIndexOf(':') + 1)))
-                            .orElse(0);
                     sink.row(CLUSTER, shard.number(), shard.weight(), ++replicaNumber,
-                            host.orElse(node.name()), host.orElse(""), port, node.name().equals(facts.nodeName()),
+                            host.orElse(node.name()), host.orElse(""), portOf(node),
+                            node.name().equals(facts.nodeName()),
                             "default", "", facts.errorsOf(node.name()), facts.slowdownsOf(node.name()), shard.name(),
                             true, shard.name(),
                             node.name(), node.live().isPresent(), CLUSTER);
                 }
             }
         });
+    }
+
+    /** 0 for a stopped node. */
+    static int portOf(ShardNode node) {
+        return node.live()
+                .flatMap(ClustersTable::httpAddress)
+                .map(text -> Integer.parseInt(text.substring(text.lastIndexOf(':') + 1)))
+                .orElse(0);
     }
 
     private static Optional<String> httpAddress(NodeInfo node) {

@@ -44,7 +44,7 @@ public final class SystemTables {
                         MutationTables.mutations(node, storage.merges()), PartTables.detachedParts(node, storage),
                         ZooKeeperTables.znodes(node, storage.zooKeeper()),
                         ZooKeeperTables.connection(storage.zooKeeper()),
-                        ReplicaTables.replicas(node), ClusterQueueTable.of(node),
+                        ReplicaTables.replicas(node), ClusterQueueTable.of(node), ClusterQueueTable.ofInserts(),
                         ReplicationQueueTable.of(node),
                         ClustersTable.of(node), KafkaTables.consumers(node), KafkaTables.ledger(node),
                         OutboxStatus.table(node), OutboxStatus.ofLakes(node), NewFieldStatus.table(node),
@@ -61,7 +61,8 @@ public final class SystemTables {
         tables.addAll(ActivityTables.of(node, activity, history));
         tables.addAll(DialectTables.all(node));
         tables.addAll(InformationSchema.views());
-        Stream.of("numbers", "zeros").forEach(name -> tables.add(BuiltInTables.system(DATABASE, name).orElseThrow()));
+        Stream.of("numbers", "numbers_mt", "zeros", "zeros_mt")
+                .forEach(name -> tables.add(BuiltInTables.system(DATABASE, name).orElseThrow()));
         return tables;
     }
 

@@ -22,8 +22,10 @@ import io.millrace.database.statement.alter.SmallTableChange;
 import io.millrace.database.statement.alter.TableCheck;
 import io.millrace.database.statement.alter.TargetTables;
 import io.millrace.database.statement.alter.TruncateTable;
+import io.millrace.database.statement.define.CloneTable;
 import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.database.statement.define.TemporaryTableDdl;
+import io.millrace.database.statement.define.ViewComments;
 import io.millrace.database.statement.insert.Population;
 import io.millrace.database.statement.oncluster.AfterBacklog;
 import io.millrace.database.statement.oncluster.AllNodes;
@@ -129,6 +131,7 @@ final class NodeStatements {
         tasks.add(DdlStatement.class, temporary);
         Population inexact = new Population(catalog, tables, logged.services().server().definers(), logged);
         StatementTask<DdlStatement.CreateMaterializedView> population = jobs.populate(logged, inexact);
+        tasks.add(DdlStatement.CreateTable.class, new CloneTable(logged, tasks));
         tasks.add(DdlStatement.class, new PartialFill(logged, population));
         tasks.add(DdlStatement.class, new ShardedDdl(changes, population));
         tasks.add(DdlStatement.class, new SmallTableChange(targets, tables));
@@ -137,7 +140,9 @@ final class NodeStatements {
         tasks.add(DdlStatement.DeleteFrom.class, new LightweightDelete(targets, logged.ddl()));
         tasks.add(DdlStatement.AlterTable.class, new AlterIndexes(targets, tables, logged));
         tasks.add(DdlStatement.AlterTable.class, new AlterRows(targets, logged.ddl()));
-        tasks.add(DdlStatement.AlterTable.class, new AlterTable(targets, parts, logged));
+        AlterTable alter = new AlterTable(targets, parts, logged);
+        tasks.add(DdlStatement.AlterTable.class, new ViewComments(logged, alter));
+        tasks.add(DdlStatement.AlterTable.class, alter);
         tasks.add(DdlStatement.CreateMaterializedView.class, population);
         tasks.add(DdlStatement.CreateMaterializedView.class, inexact);
         tasks.add(DdlStatement.class, logged);
@@ -176,6 +181,11 @@ final class NodeStatements {
             storage.context().store().coldParts().dropCaches();
             return call.done();
         });
+        tasks.add(Set.of(SystemAction.DROP_QUERY_CONDITION_CACHE, SystemAction.CLEAR_QUERY_CONDITION_CACHE),
+                (_, call) -> {
+                    storage.context().store().dropConditionCaches();
+                    return call.done();
+                });
         // System tables are made when they are read, so nothing is ever waiting to be flushed.
         tasks.add(Set.of(SystemAction.FLUSH_LOGS), (_, call) -> call.done());
     }

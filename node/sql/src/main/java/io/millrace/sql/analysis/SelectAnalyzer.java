@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,8 @@ final class SelectAnalyzer {
     private final GroupingStep grouping;
     private final WindowStep windows;
     private List<SelectScope.Unfolding> afterWindows = List.of();
+    /** Those that multiply the groups, and not the rows that are grouped. */
+    private List<SelectScope.Unfolding> afterGroups = List.of();
     private @Nullable Bound qualify;
     private final Substitution overGroups = new Substitution(this::overGroup);
     /** Puts the slots of random values in their place once they are drawn before the filter, which may look at them, too. */
@@ -94,12 +97,30 @@ final class SelectAnalyzer {
                                 scope.aggregates().stream().flatMap(call -> call.arguments().stream()))
                                 .flatMap(each -> each));
         aggregated = select.groupBy() != null || !scope.aggregates().isEmpty();
+        afterGroups = aggregated ? unfoldingsOfGroups(unfoldingsBeforeFilter) : List.of();
         if (having != null && !aggregated) {
             filter = filter == null ? having : binder.calls().call("and", List.of(filter, having));
             having = null;
             unfoldingsBeforeFilter = scope.unfoldings().size() - afterWindows.size();
         }
         return build(filter, unfoldingsBeforeFilter, having, order, limitKeys);
+    }
+
+    /** All that neither the filter, a key nor the argument of an aggregate function needs. The filter needs the first ones. */
+    private List<SelectScope.Unfolding> unfoldingsOfGroups(int countOfFilter) {
+        List<SelectScope.Unfolding> all = scope.unfoldings();
+        Set<Bound.Slot> needed = Parts.slotsOf(Stream.concat(grouping.keys().stream(),
+                scope.aggregates().stream().flatMap(call -> call.arguments().stream())).toList());
+        List<SelectScope.Unfolding> late = new ArrayList<>();
+        // From the last, because an array may come from an earlier unfolding.
+        for (SelectScope.Unfolding unfolding : all.subList(countOfFilter, all.size()).reversed()) {
+            if (needed.contains(unfolding.slot())) {
+                needed.addAll(Parts.slotsOf(List.of(unfolding.array())));
+            } else {
+                late.addFirst(unfolding);
+            }
+        }
+        return late;
     }
 
     /** {@code ORDER BY ALL}, in any letter case: by every column of the result, in their order. */
@@ -164,7 +185,7 @@ final class SelectAnalyzer {
             node = new FilterNode(node, overRows.apply(filter));
         }
         for (int i = unfoldingsBeforeFilter; i < unfoldings.size(); i++) {
-            if (!grouping.needsGroups(unfoldings.get(i).array())) {
+            if (!afterGroups.contains(unfoldings.get(i))) {
                 node = new SelectScope.Unfolding(overRows.apply(unfoldings.get(i).array()),
                         unfoldings.get(i).slot())
                         .of(node);
@@ -172,7 +193,7 @@ final class SelectAnalyzer {
         }
         node = aggregated ? grouping.plan(aggregate(node), groupFilter) : node;
         for (SelectScope.Unfolding u : unfoldings) {
-            if (grouping.needsGroups(u.array())) {
+            if (afterGroups.contains(u)) {
                 node = unfoldLate(u, node);
             }
         }
@@ -208,6 +229,7 @@ final class SelectAnalyzer {
             Bound value = afterAggregation(item.value());
             DataType type = value.type().equals(item.value().type()) ? item.value().declaredType() : value.type();
             outputs.add(projection.add(value, analyzer.newSlot(type, item.name())));
+            analyzer.origins().noteCopy(outputs.getLast(), () -> List.of(item.value()));
         }
         List<OrderColumn> sortKeys = new ArrayList<>();
         for (int i = 0; i < order.size(); i++) {
@@ -317,6 +339,6 @@ final class SelectAnalyzer {
         return scope.unfoldings()
                 .stream()
                 .anyMatch(u -> u.slot().id() == slot.id()
-                        && (grouping.needsGroups(u.array()) || afterWindows.contains(u)));
+                        && (afterGroups.contains(u) || afterWindows.contains(u)));
     }
 }

@@ -133,6 +133,8 @@ record SetOperations(Analyzer analyzer, Query.Union union) {
                     .map(Bound::type)
                     .toList());
             slots.add(analyzer.newSlot(type, names.get(c)));
+            List<Bound> branches = queries.stream().<Bound> map(query -> query.outputs().get(at)).toList();
+            analyzer.origins().noteCopy(slots.getLast(), () -> branches);
         }
         return new Layout(slots);
     }

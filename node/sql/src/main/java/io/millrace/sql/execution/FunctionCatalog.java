@@ -29,13 +29,11 @@ public final class FunctionCatalog {
             "Arrays", "arrayFold arrayJoin arrayReduce",
             "Dates and Times",
             "addDate addInterval dateAdd dateSub date_add date_bin date_sub subDate subtractInterval time_bucket "
-                    + "timestampAdd timestamp_add tumble tumbleEnd tumbleStart toIntervalNanosecond toIntervalMicrosecond "
-                    + "toIntervalMillisecond toIntervalSecond toIntervalMinute toIntervalHour toIntervalDay toIntervalWeek "
-                    + "toIntervalMonth toIntervalQuarter toIntervalYear",
+                    + "timestampAdd timestamp_add tumble tumbleEnd tumbleStart",
             "Dictionary", "joinGet joinGetOrNull " + String.join(" ", DictionaryCalls.names()),
             "Logical", "caseWithExpression globalIn globalNotIn in isDistinctFrom notIn",
             "Other",
-            "finalizeAggregation formatRow formatRowNoNewline grouping initializeAggregation runningAccumulate",
+            "finalizeAggregation formatRow formatRowNoNewline grouping indexHint initializeAggregation runningAccumulate",
             "Tuple", "tuple untuple",
             AGGREGATES, "distinctDynamicTypes distinctJSONPaths distinctJSONPathsAndTypes");
 

@@ -21,6 +21,7 @@ import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.RowComparator;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.dynamic.MixedType;
 import io.millrace.values.type.number.NumberRules;
@@ -151,10 +152,11 @@ public sealed interface Bound {
             this.hash = Objects.hash(function.name(), this.arguments);
         }
 
-        /** A decimal divided by zero, and a time before its origin. The usual forms never fail, and are faster without the trait. */
+        /** A decimal divided by zero, arrays of two sizes, and a time before its origin. The usual forms never fail, and are faster without the trait. */
         private static boolean failsInThisForm(String function, List<Bound> arguments, DataType type) {
             return switch (function) {
-                case "divide" -> TypeTraits.plain(type) instanceof DecimalType;
+                case "divide" -> TypeTraits.contains(type, DecimalType.class::isInstance);
+                case "plus", "minus" -> TypeTraits.contains(type, ArrayType.class::isInstance);
                 case "toStartOfInterval" -> TimeType.isTime(TypeTraits.plain(arguments.getLast().type()));
                 default -> false;
             };

@@ -171,13 +171,17 @@ final class DdlReader {
         TableElements elements = definitions.elements(context.tableElements());
         CreateMode mode = context.CREATE() == null ? CreateMode.REPLACE
                 : context.REPLACE() != null ? CreateMode.CREATE_OR_REPLACE : CreateMode.CREATE;
+        boolean isClone = context.EMPTY() != null && PlainWords.isClone(context.EMPTY().getSymbol());
+        if (isClone && (context.qualifiedName().size() < 2 || context.TEMPORARY() != null)) {
+            throw SyntaxErrors.because("CLONE AS takes the name of a table, and makes no temporary one");
+        }
         CreateSource source = null;
         if (context.selectUnion() != null) {
             source = new CreateSource.OfQuery(tree.queries().union(context.selectUnion()), context.EMPTY() == null);
         } else if (context.functionCall() != null) {
             source = new CreateSource.OfFunction(tree.expressions().primaries().call(context.functionCall()));
         } else if (context.AS() != null) {
-            source = new CreateSource.OfTable(tree.name(context.qualifiedName(1)));
+            source = new CreateSource.OfTable(tree.name(context.qualifiedName(1)), isClone);
         }
         Storage storage = definitions.storage(context.tableElements(), context.storageClause());
         return new DdlStatement.CreateTable(mode, context.TEMPORARY() != null, context.ifNotExists() != null,

@@ -141,6 +141,9 @@ final class PrimaryReader {
 
     FunctionCall call(FunctionCallContext context) {
         String name = LiteralReader.identifier(context.functionName().getText());
+        if (context.functionName().getStart().getType() == SqlLexer.EXTRACT) {
+            name = "extract"; // the keyword, in any letter case
+        }
         if (context.NULLS() != null) {
             name = context.RESPECT() != null ? OrderReader.respectingNulls(name) : OrderReader.ignoringNulls(name);
         }

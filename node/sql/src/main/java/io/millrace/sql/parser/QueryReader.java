@@ -57,6 +57,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.antlr.v4.runtime.ParserRuleContext;
 import org.jspecify.annotations.Nullable;
 
@@ -99,7 +100,7 @@ final class QueryReader {
                 : context.withClause()
                         .withElement()
                         .stream()
-                        .map(element -> withElement(element, context.withClause().RECURSIVE() != null))
+                        .flatMap(element -> withElement(element, context.withClause().RECURSIVE() != null).stream())
                         .toList();
         return new Select(with, context.DISTINCT() != null,
                 context.selectList().selectItem().stream().map(this::item).toList(),
@@ -113,17 +114,17 @@ final class QueryReader {
                 limits.withTies);
     }
 
-    private WithElement withElement(WithElementContext context, boolean isRecursive) {
+    /** Empty for an expression without a name, which nothing can use. */
+    private Optional<WithElement> withElement(WithElementContext context, boolean isRecursive) {
         return switch (context) {
-            case WithQueryContext query -> new WithElement.CommonTable(TreeReader.identifier(query.identifier()),
-                    query.columnName().stream().map(TreeReader::columnName).toList(), union(query.selectUnion()),
-                    isRecursive);
-            case WithExpressionContext named -> {
-                if (expressions().aliased(named.aliasedExpression()) instanceof Aliased aliased) {
-                    yield new WithElement.Named(aliased);
-                }
-                throw SyntaxErrors.because("an expression in WITH needs a name: WITH expression AS name");
-            }
+            case WithQueryContext query ->
+                Optional.of(new WithElement.CommonTable(TreeReader.identifier(query.identifier()),
+                        query.columnName().stream().map(TreeReader::columnName).toList(), union(query.selectUnion()),
+                        isRecursive));
+            case WithExpressionContext named ->
+                expressions().aliased(named.aliasedExpression()) instanceof Aliased aliased
+                        ? Optional.of(new WithElement.Named(aliased))
+                        : Optional.empty();
             default -> throw LiteralReader.unknown(context);
         };
     }

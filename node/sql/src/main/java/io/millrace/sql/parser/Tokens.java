@@ -2,7 +2,6 @@ package io.millrace.sql.parser;
 
 import io.millrace.sql.grammar.SqlLexer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import org.antlr.v4.runtime.CommonToken;
 import org.antlr.v4.runtime.Lexer;
@@ -22,6 +21,7 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
         List<Token> tokens = new ArrayList<>();
         int dataOffset = -1;
         int depth = 0;
+        List<Token> leadingWith = List.of();
         boolean insertHead = false;
         boolean readsInput = false;
         int end = text.length;
@@ -44,6 +44,13 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
             if (tokens.size() == 1) {
                 insertHead = type == SqlLexer.INSERT;
             }
+            if (depth == 0 && type == SqlLexer.INTO && tokens.getFirst().getType() == SqlLexer.WITH
+                    && tokens.get(tokens.size() - 2).getType() == SqlLexer.INSERT) {
+                List<Token> with = tokens.subList(0, tokens.size() - 2);
+                leadingWith = List.copyOf(with);
+                with.clear();
+                insertHead = true;
+            }
             depth += depthChange(type);
             readsInput |= opensInput(tokens);
             if (readsInput && depth == 0 && namesFormat(tokens)) {
@@ -62,11 +69,12 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
                 }
             }
         }
+        putBeforeSelect(leadingWith, tokens);
         tokens.add(endToken(tokens, end));
-        moveLeadingWith(tokens);
         ParameterValues.mark(tokens);
         DescendingKeys.mark(tokens);
         ReservedNames.mark(tokens);
+        PlainWords.mark(tokens);
         return new Tokens(text, List.copyOf(tokens), dataOffset);
     }
 
@@ -170,25 +178,20 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
 
     /**
      * Turns {@code WITH … INSERT INTO t SELECT} into {@code INSERT INTO t WITH … SELECT}. A rule in the grammar would have to look past
-     * the WITH of every query.
+     * the WITH of every query. An INSERT of data has no SELECT, and cannot use the names of the WITH, which is then left out.
      */
-    private static void moveLeadingWith(List<Token> tokens) {
-        if (tokens.getFirst().getType() != SqlLexer.WITH) {
-            return;
-        }
-        int insert = -1;
+    private static void putBeforeSelect(List<Token> with, List<Token> insert) {
         int depth = 0;
-        for (int i = 1; i < tokens.size(); i++) {
-            int type = tokens.get(i).getType();
-            depth += depthChange(type);
-            if (depth == 0 && type == SqlLexer.INTO && tokens.get(i - 1).getType() == SqlLexer.INSERT) {
-                insert = i - 1;
-            } else if (depth == 0 && type == SqlLexer.SELECT) {
-                if (insert > 0) {
-                    Collections.rotate(tokens.subList(0, i), -insert);
-                }
+        for (int i = 0; i < insert.size() && !with.isEmpty(); i++) {
+            int type = insert.get(i).getType();
+            if (depth == 0 && type == SqlLexer.SELECT) {
+                insert.addAll(i, with);
                 return;
             }
+            depth += depthChange(type);
+        }
+        if (insert.stream().anyMatch(token -> token.getType() == SqlLexer.SELECT)) {
+            insert.addAll(0, with); // the grammar refuses it, so a query in parentheses cannot silently lose its WITH
         }
     }
 }

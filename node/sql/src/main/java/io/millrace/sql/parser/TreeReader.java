@@ -114,6 +114,10 @@ final class TreeReader {
         if (value == null) {
             throw new UserException(ErrorCode.UNKNOWN_QUERY_PARAMETER, "Substitution `" + name + "` is not set");
         }
+        if (value.isEmpty()) {
+            throw new UserException(ErrorCode.BAD_QUERY_PARAMETER,
+                    "Query parameter `" + name + "` stands for a name, so it cannot be empty");
+        }
         return value;
     }
 

@@ -20,7 +20,7 @@ final class Unsupported {
             "FETCH PARTITION", "FORGET PARTITION");
 
     private static final List<String> CLAUSES = List.of("INTO OUTFILE", "FROM INFILE",
-            "TO INNER UUID", "CLONE AS",
+            "TO INNER UUID",
             "PARALLEL WITH", "IF EMPTY", "UNIQUE KEY", "STATISTICS");
 
     /** In tokens: how far before the refused token its clause may begin. */

@@ -91,8 +91,12 @@ public sealed interface DdlStatement extends Statement
         /** Makes the statement a CREATE DICTIONARY. */
         record OfDictionary(DictionaryClauses clauses) implements CreateSource {}
 
-        /** {@code AS other_table}: its columns, and its engine if none is written. */
-        record OfTable(QualifiedName name) implements CreateSource {}
+        /** {@code AS other_table}: its columns, its engine if none is written, and its rows if CLONE is written. */
+        record OfTable(QualifiedName name, boolean withRows) implements CreateSource {
+            public OfTable(QualifiedName name) {
+                this(name, false);
+            }
+        }
 
         record OfFunction(Expression.FunctionCall call) implements CreateSource {}
 

@@ -131,7 +131,8 @@ final class DdlText {
                 comment(create.comment());
                 return;
             }
-            case CreateSource.OfTable table -> out.text(" AS ").text(SqlText.name(table.name()));
+            case CreateSource.OfTable table ->
+                out.text(table.withRows() ? " CLONE AS " : " AS ").text(SqlText.name(table.name()));
             case CreateSource.OfFunction function -> {
                 out.text(" AS ");
                 expressions.write(function.call());

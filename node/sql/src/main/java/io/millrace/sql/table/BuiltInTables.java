@@ -31,8 +31,8 @@ public final class BuiltInTables {
         }
         return switch (name) {
             case "one" -> Optional.of(one("system", "one"));
-            case "numbers" -> Optional.of(new Sequence("system", "numbers", 0, Long.MAX_VALUE, 1, true));
-            case "zeros" -> Optional.of(new Sequence("system", "zeros", 0, Long.MAX_VALUE, 0, false));
+            case "numbers", "numbers_mt" -> Optional.of(new Sequence("system", name, 0, Long.MAX_VALUE, 1, true));
+            case "zeros", "zeros_mt" -> Optional.of(new Sequence("system", name, 0, Long.MAX_VALUE, 0, false));
             default -> Optional.empty();
         };
     }

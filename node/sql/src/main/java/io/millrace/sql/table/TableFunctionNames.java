@@ -6,7 +6,8 @@ import java.util.List;
 public final class TableFunctionNames {
     public static final List<String> ALL = List.of("cluster", "clusterAllReplicas", "dictionary", "file", "format",
             "generateRandom", "generateSeries", "generate_series",
-            "input", "kafkaMessages", "kafkaSample", "kafkaTopics", "merge", "null", "numbers", "numbers_mt", "one",
+            "input", "kafkaMessages", "kafkaSample", "kafkaTopics", "merge", "mergeTreeTextIndex", "null", "numbers",
+            "numbers_mt", "one",
             "proposePipeline", "remote", "remoteSecure", "s3", "values", "view",
             "zeros", "zeros_mt");
 

@@ -61,6 +61,11 @@ public interface TableSource {
         return definition().sortingKey();
     }
 
+    /** Of the table that has the rows. */
+    default List<TextIndexDefinition> textIndexes() {
+        return List.of();
+    }
+
     /** The unsigned integer after SAMPLE BY. */
     default Optional<Expression> samplingKey() {
         return Optional.empty();

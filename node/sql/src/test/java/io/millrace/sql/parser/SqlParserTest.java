@@ -326,4 +326,12 @@ class SqlParserTest {
         assertRefused("SELECT * FROM {t:Identifier}", ErrorCode.UNKNOWN_QUERY_PARAMETER,
                 "Substitution `t` is not set");
     }
+
+    @Test
+    void refusesAnEmptyNameAsAParameter() {
+        assertThatThrownBy(
+                () -> SqlParser.parse("SELECT * FROM {t:Identifier}".getBytes(StandardCharsets.UTF_8), Map.of("t", "")))
+                .isInstanceOfSatisfying(UserException.class,
+                        e -> assertThat(e.code()).isEqualTo(ErrorCode.BAD_QUERY_PARAMETER));
+    }
 }

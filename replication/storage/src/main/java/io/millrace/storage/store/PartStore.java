@@ -510,4 +510,9 @@ public final class PartStore implements AutoCloseable {
                     + ", this program reads versions 1 and 2; start the program that wrote it");
         }
     }
+
+    /** Makes all parts forget what conditions have found in their granules. */
+    public void dropConditionCaches() {
+        stored.values().forEach(StoredPart::dropConditionCache);
+    }
 }

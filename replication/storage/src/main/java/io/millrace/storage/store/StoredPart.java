@@ -251,6 +251,10 @@ public final class StoredPart {
         return cache.of(condition, manifest().granuleCount());
     }
 
+    void dropConditionCache() {
+        conditions = null;
+    }
+
     /** Whether the first granule of a JSON column has paths that are stored apart; call it while holding a reference. */
     public boolean startsSplit(int columnId) {
         try {

@@ -22,6 +22,7 @@ import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.IntervalType;
 import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.tuple.TupleType;
 import io.millrace.values.type.uuid.UuidType;
@@ -43,6 +44,7 @@ public final class DataTypes {
             DateType.families(),
             DateTimeType.families(),
             TimeOfDayType.families(),
+            IntervalType.families(),
             EnumType.families(),
             UuidType.families(),
             IpType.families(),

@@ -28,6 +28,7 @@ import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
@@ -35,6 +36,7 @@ import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -56,6 +58,12 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
      * @param further is asked last
      */
     public void runAs(DdlStatement written, UnaryOperator<DdlStatement> toLog, DdlGuard further, StatementCall call) {
+        runAs(written, toLog, further, Optional.empty(), call);
+    }
+
+    /** @param cloning gives a new table the parts of the table that the statement clones */
+    void runAs(DdlStatement written, UnaryOperator<DdlStatement> toLog, DdlGuard further,
+            Optional<Consumer<QualifiedName>> cloning, StatementCall call) {
         QueryContext context = call.context();
         String database = context.currentDatabase();
         DdlStatement statement = completed(withSecurity(written, context), database);
@@ -66,7 +74,7 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "ATTACH DATABASE is not supported");
         }
         Runnable execution = () -> discreetly(statement, context,
-                () -> execute(statement, toLog, further, context));
+                () -> execute(statement, toLog, further, cloning, context));
         if (statement instanceof DdlStatement.AlterTable alter) {
             Catalog now = catalog.catalog();
             now.attached(alter.name().inDatabase(database))
@@ -132,7 +140,7 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
     }
 
     private void execute(DdlStatement statement, UnaryOperator<DdlStatement> toLog, DdlGuard further,
-            QueryContext context) {
+            Optional<Consumer<QualifiedName>> cloning, QueryContext context) {
         String database = context.currentDatabase();
         Duration timeout = timeout(context);
         SettingValues settings = context.settings();
@@ -161,11 +169,15 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
             guards.forEach(DdlHook.Guard::finish);
             return done;
         };
-        Optional<TableReplacement> replacement = TableReplacement.of(statement, catalog.catalog(), database);
+        Optional<Consumer<QualifiedName>> fill = statement instanceof DdlStatement.CreateTable create
+                && create.as() instanceof DdlStatement.CreateSource.OfQuery query && query.withRows()
+                        ? Optional.of(table -> inserts.fill(table, query.query(), context))
+                        : cloning;
+        Consumer<DdlStatement> tidy = drop -> ddl.execute(drop, database, timeout, _ -> List.of());
+        Optional<TableReplacement> replacement = fill
+                .flatMap(_ -> TableReplacement.of(statement, catalog.catalog(), database));
         if (replacement.isPresent()) {
-            replacement.get()
-                    .run(database, run, drop -> ddl.execute(drop, database, timeout, _ -> List.of()),
-                            (table, query) -> inserts.fill(table, query, context));
+            replacement.get().run(database, run, tidy, fill.orElseThrow());
             return;
         }
         boolean isSync = settings.get(QuerySettings.DATABASE_ATOMIC_WAIT_FOR_DROP_AND_DETACH_SYNCHRONOUSLY);
@@ -175,10 +187,14 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         if (!isThere && statement instanceof DdlStatement.CreateTable create) {
             new ReuseNotices(tables, services, context).warnOf(create, catalog.catalog());
         }
-        if (!isThere && statement instanceof DdlStatement.CreateTable create
-                && create.as() instanceof DdlStatement.CreateSource.OfQuery query && query.withRows()
+        if (!isThere && statement instanceof DdlStatement.CreateTable create && fill.isPresent()
                 && !wasOvertaken(logged)) {
-            inserts.fill(create.name().inDatabase(database), query.query(), context);
+            QualifiedName name = create.name().inDatabase(database);
+            if (cloning.isPresent()) {
+                TableReplacement.dropOnFailure(name, tidy, () -> cloning.get().accept(name));
+            } else {
+                fill.get().accept(name);
+            }
         }
     }
 

@@ -4,33 +4,30 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
-import io.millrace.sql.syntax.Query;
 import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * CREATE OR REPLACE TABLE … AS SELECT. The new table is filled under another name, so the query can read the old one, and a failure
+ * CREATE OR REPLACE TABLE … AS SELECT, or CLONE AS. The new table is filled under another name, so the query can read the old one, and a failure
  * leaves the old one as it is. Used by one thread.
  */
-public record TableReplacement(DdlStatement.CreateTable create, Query query) {
+public record TableReplacement(DdlStatement.CreateTable create) {
     /** Empty if no table is replaced, or if two tables could not have this definition at once. */
     static Optional<TableReplacement> of(DdlStatement statement, Catalog catalog, String database) {
         if (!(statement instanceof DdlStatement.CreateTable create)
-                || !(create.as() instanceof DdlStatement.CreateSource.OfQuery(Query query, boolean withRows))
-                || !withRows
+
                 || create.mode() == DdlStatement.CreateMode.CREATE || create.ifNotExists() || create.uuid() != null) {
             return Optional.empty();
         }
         return catalog.attached(create.name().inDatabase(database))
                 .filter(old -> !namesPlace(create.storage()) && old.unread() == null)
-                .map(_ -> new TableReplacement(create, query));
+                .map(_ -> new TableReplacement(create));
     }
 
     /** Whether the engine names a place that a second table could not have too. */
@@ -42,25 +39,34 @@ public record TableReplacement(DdlStatement.CreateTable create, Query query) {
 
     /** @param tidy drops the table under the other name, for which the author needs no right */
     void run(String database, UnaryOperator<DdlStatement> ddl, Consumer<DdlStatement> tidy,
-            BiConsumer<QualifiedName, Query> fill) {
+            Consumer<QualifiedName> fill) {
         QualifiedName name = create.name().inDatabase(database);
         QualifiedName scratch = QualifiedName.of(Objects.requireNonNull(name.database()),
                 "_tmp_replace_" + UUID.randomUUID());
-        DdlStatement drop = new DdlStatement.Drop(DdlStatement.EntityKind.TABLE, false, true, List.of(scratch), null,
-                true);
         var _ = ddl.apply(new DdlStatement.CreateTable(create.mode(), create.temporary(), false, scratch, null,
                 create.cluster(), create.definition(), create.storage(), create.as(), create.comment()));
-        try {
-            fill.accept(scratch, query);
+        dropOnFailure(scratch, tidy, () -> {
+            fill.accept(scratch);
             var _ = ddl.apply(new DdlStatement.Exchange(scratch, name, null));
+        });
+        tidy.accept(dropOf(scratch));
+    }
+
+    /** Runs the work on a new table, and drops that table if the work fails. */
+    static void dropOnFailure(QualifiedName table, Consumer<DdlStatement> tidy, Runnable work) {
+        try {
+            work.run();
         } catch (RuntimeException e) {
             try {
-                tidy.accept(drop);
+                tidy.accept(dropOf(table));
             } catch (UserException also) {
                 e.addSuppressed(also);
             }
             throw e;
         }
-        tidy.accept(drop);
+    }
+
+    private static DdlStatement dropOf(QualifiedName table) {
+        return new DdlStatement.Drop(DdlStatement.EntityKind.TABLE, false, true, List.of(table), null, true);
     }
 }

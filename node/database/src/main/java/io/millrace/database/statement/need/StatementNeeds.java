@@ -289,7 +289,7 @@ public final class StatementNeeds {
         if (statement instanceof DdlStatement.CreateTable create) {
             scope.require(GrantTarget.ALL, Privilege.CREATE_TEMPORARY_TABLE);
             StoredExpressions.requireTables(create.definition(), scope);
-            if (create.as() instanceof DdlStatement.CreateSource.OfTable(QualifiedName model)
+            if (create.as() instanceof DdlStatement.CreateSource.OfTable(QualifiedName model, _)
                     && !(hasOwnDefinition(model, scope) && create.definition().isEmpty())) {
                 copy(model, scope);
             }
@@ -309,7 +309,11 @@ public final class StatementNeeds {
         DdlStatement.CreateTable create = qualified(written, scope);
         StoredExpressions.requireTables(List.of(create.definition(), create.storage()), scope);
         DdlStatement.Storage storage = create.storage();
-        if (create.as() instanceof DdlStatement.CreateSource.OfTable(QualifiedName name)) {
+        if (create.as() instanceof DdlStatement.CreateSource.OfTable(QualifiedName name, boolean withRows)) {
+            if (withRows) {
+                scope.requireWhole(name);
+                scope.require(create.name(), Privilege.INSERT);
+            }
             Optional<TableEntry> model = copy(name, scope);
             if (model.isPresent()) {
                 storage = CopiedStorage.of(create, model.get());

@@ -16,6 +16,7 @@ import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.ToTimeCalls;
 import io.millrace.sql.table.BlockStream;
@@ -48,7 +49,7 @@ import org.slf4j.LoggerFactory;
 record DictionaryQuery(DictionaryDefinition meaning) implements DictionarySource {
     private static final Logger LOG = LoggerFactory.getLogger(DictionaryQuery.class);
     private static final Set<String> OPTIONS = Set.of("DB", "TABLE", "WHERE", "QUERY", "INVALIDATE_QUERY", "HOST",
-            "PORT", "USER", "PASSWORD");
+            "PORT", "USER", "PASSWORD", "UPDATE_FIELD", "UPDATE_LAG");
     private static final String WANTED_KEYS = "_wanted_dictionary_keys";
 
     @Override
@@ -65,8 +66,13 @@ record DictionaryQuery(DictionaryDefinition meaning) implements DictionarySource
                 && (option("WHERE").isPresent() || !meaning.clauses().expressions().isEmpty())) {
             throw meaning.unsupported("QUERY together with WHERE or EXPRESSION");
         }
+        if (!option("UPDATE_LAG").stream().allMatch(seconds -> seconds.matches("\\d+"))) {
+            throw meaning.error(ErrorCode.BAD_ARGUMENTS,
+                    "UPDATE_LAG must be a number of seconds, not " + option("UPDATE_LAG").orElseThrow());
+        }
         query();
         invalidateQuery();
+        updateField();
     }
 
     /** Other errors are left to the load: the source may be made later. */
@@ -114,7 +120,7 @@ record DictionaryQuery(DictionaryDefinition meaning) implements DictionarySource
 
     @Override
     public BlockStream open(Reading reading) {
-        return run(query(), reading);
+        return run(newestWinning(query(), reading), reading);
     }
 
     /**
@@ -202,8 +208,36 @@ record DictionaryQuery(DictionaryDefinition meaning) implements DictionarySource
     private Query query() {
         // ClickHouse puts the wanted keys in the place of {condition}. Here they filter the result.
         return option("QUERY")
-                .map(text -> select("QUERY", meaning.layout().fetchesKeys() ? text.replace("{condition}", "1") : text))
+                .map(text -> select("QUERY",
+                        meaning.layout().fetchesKeys() || updateField().isPresent() ? text.replace("{condition}", "1")
+                                : text))
                 .orElseGet(() -> tableQuery(where().orElse(null)));
+    }
+
+    private Optional<Expression> updateField() {
+        return option("UPDATE_FIELD").filter(text -> !text.isBlank()).map(SqlParser::parseExpression);
+    }
+
+    /**
+    * ClickHouse reads only the rows whose UPDATE_FIELD is recent, and lets them replace older ones. Here each load reads all rows, in the order
+    * in which the layout keeps the newest row of a key. A QUERY with {condition} need not return that field, and is then taken as it is.
+    */
+    private Query newestWinning(Query all, Reading reading) {
+        Expression field = updateField().orElse(null);
+        if (field == null) {
+            return all;
+        }
+        Query.Select rows = option("TABLE").isPresent() ? (Query.Select) all
+                : Query.Select.allOf(new FromItem.QuerySource(all, null));
+        if (option("QUERY").filter(text -> text.contains("{condition}")).isPresent()
+                && SelectExecutor.describe(all, reading.context(), reading.tables())
+                        .indexOf(SqlText.format(field)) < 0) {
+            return all;
+        }
+        Query.OrderBy order = new Query.OrderBy(field, meaning.layout() != DictionaryLayout.FLAT,
+                meaning.layout() == DictionaryLayout.FLAT, null);
+        return new Query.Select(List.of(), false, rows.columns(), rows.from(), null, rows.where(), null, null,
+                List.of(order), null, null, null, List.of());
     }
 
     private Query tableQuery(@Nullable Expression where) {

@@ -22,6 +22,7 @@ import io.millrace.sql.table.TablePattern;
 import io.millrace.sql.table.TableProjection;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
+import io.millrace.sql.table.TextIndexDefinition;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
@@ -85,6 +86,11 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
     @Override
     public List<Expression> sortingKey() {
         return storing().sortingKey();
+    }
+
+    @Override
+    public List<TextIndexDefinition> textIndexes() {
+        return storing().textIndexes();
     }
 
     @Override

@@ -86,7 +86,7 @@ public enum RowOrigin {
             String name = function.call().name();
             if (OVER_CLUSTER.contains(name) || name.equals("dictionary") || S3Call.isOne(function.call())) {
                 found.add(WHOLE_CLUSTER);
-            } else if (name.equals("merge")) {
+            } else if (name.equals("merge") || name.equals("mergeTreeTextIndex")) {
                 found.add(OWN_SHARD);
             } else if (name.equals(FileCall.FUNCTION) && !function.hasNamedArguments()) {
                 found.add(OWN_NODE);

@@ -41,10 +41,15 @@ record ViewEngine(TableEntry entry, ServerDefaults server, TableResolver resolve
     private TableDefinition describe(Principal principal) {
         TableDefinition shape = Definitions.of(entry, List.of());
         return new TableDefinition(shape.database(), shape.name(), shape.uuid(), shape.engine(),
-                fields(principal).stream().map(f -> ColumnDefinition.plain(f.name(), f.declaredType())).toList(),
+                fields(principal).stream().map(this::withComment).toList(),
                 List.of(),
                 List.of(),
                 List.of(), null);
+    }
+
+    private ColumnDefinition withComment(Field field) {
+        return new ColumnDefinition(field.name(), field.declaredType(), ColumnDefinition.Kind.PLAIN, null,
+                entry.column(field.name()).map(column -> column.written().comment()).orElse(""));
     }
 
     /** None while they depend on parameters. */

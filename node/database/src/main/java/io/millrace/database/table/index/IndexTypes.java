@@ -1,5 +1,6 @@
 package io.millrace.database.table.index;
 
+import io.millrace.sql.function.string.Tokenizer;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
@@ -11,16 +12,12 @@ import io.millrace.values.type.state.StateType;
 import io.millrace.values.type.string.StringType;
 import java.math.BigInteger;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Reads and checks what follows TYPE. */
 final class IndexTypes {
 
     private static final double DEFAULT_RATE = 0.025;
-    private static final Pattern TOKENIZER = Pattern.compile("tokenizer = '?(\\w+)'?(?:\\((.*)\\))?");
     /** The filters of the type {@code text}. Stored summaries depend on the seed, which is 0. */
     private static final double TEXT_RATE = 0.001;
     private static final int TEXT_BYTES = 32768;
@@ -28,7 +25,7 @@ final class IndexTypes {
 
     private IndexTypes() {}
 
-    /** @param types of the index's expressions */
+    /** @param types of the index's expressions, after the preprocessor of a text index */
     static IndexType<?> of(DdlStatement.IndexDefinition index, List<DataType> types) {
         List<String> arguments = index.type() instanceof Expression.FunctionCall call
                 ? call.arguments().stream().map(SqlText::format).toList()
@@ -41,7 +38,7 @@ final class IndexTypes {
             case "bloom_filter" -> bloom(arguments, types);
             case "tokenbf_v1" -> text(false, arguments, types);
             case "ngrambf_v1" -> text(true, arguments, types);
-            case "text" -> tokenized(arguments, types);
+            case "text" -> tokenized(TextArguments.of(index).tokenizer(), types.getFirst());
             case "sparse_grams", "hypothesis", "vector_similarity" ->
                 throw new UserException(ErrorCode.NOT_IMPLEMENTED,
                         "Index type " + index.typeName() + " is not supported; for text, use tokenbf_v1 or ngrambf_v1");
@@ -74,32 +71,10 @@ final class IndexTypes {
     }
 
     /** {@code text(tokenizer = name)}. ClickHouse lists the rows of each term; here the terms go into a filter. */
-    private static IndexType<?> tokenized(List<String> arguments, List<DataType> types) {
-        if (types.size() != 1) {
-            throw new UserException(ErrorCode.INCORRECT_NUMBER_OF_COLUMNS,
-                    "text takes one expression, not " + types.size());
-        }
-        refuse(types, type -> !StringType.isStringLike(SummaryColumns.elementType(type)), ErrorCode.BAD_ARGUMENTS,
-                "text needs strings or arrays of strings");
-        if (arguments.size() > 1) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    "Of the arguments " + arguments + " of text, only tokenizer is supported");
-        }
-        Matcher tokenizer = TOKENIZER.matcher(String.join("", arguments));
-        String name = tokenizer.matches() ? tokenizer.group(1) : "";
-        String parameter = name.isEmpty() ? "" : Objects.requireNonNullElse(tokenizer.group(2), "");
-        if (name.equals("ngrams")) {
-            int length = parameter.isEmpty() ? 3 : (int) number(parameter, "n-gram length", 1, 255);
-            return new TextIndex(1, length, TEXT_BYTES, TEXT_HASHES, 0);
-        }
-        if (name.equals("splitByNonAlpha") && parameter.isEmpty()) {
-            return new TextIndex(1, TextIndex.TOKENS, TEXT_BYTES, TEXT_HASHES, 0);
-        }
-        if (name.equals("array") && parameter.isEmpty()) {
-            return new BloomIndex(List.of(SummaryColumns.elementType(types.getFirst())), TEXT_RATE);
-        }
-        throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                "text supports tokenizer = splitByNonAlpha, ngrams(n) or array, not " + arguments);
+    private static IndexType<?> tokenized(Tokenizer tokenizer, DataType type) {
+        return tokenizer instanceof Tokenizer.Whole
+                ? new BloomIndex(List.of(SummaryColumns.elementType(type)), TEXT_RATE)
+                : new TextIndex(1, tokenizer, TEXT_BYTES, TEXT_HASHES, 0);
     }
 
     private static TextIndex text(boolean hasNgrams, List<String> arguments, List<DataType> types) {
@@ -112,7 +87,8 @@ final class IndexTypes {
         refuse(types, type -> !StringType.isStringLike(SummaryColumns.elementType(type)), ErrorCode.BAD_ARGUMENTS,
                 "Tokens and n-grams need strings or arrays of strings");
         return new TextIndex(types.size(),
-                hasNgrams ? (int) number(arguments.getFirst(), "n-gram length", 1, 255) : TextIndex.TOKENS,
+                hasNgrams ? new Tokenizer.Ngrams((int) number(arguments.getFirst(), "n-gram length", 1, 255))
+                        : Tokenizer.WORDS,
                 (int) number(arguments.get(first), "size in bytes", 1, BloomBits.MAX_BYTES),
                 (int) number(arguments.get(first + 1), "number of hash functions", 1, BloomBits.MAX_HASHES),
                 number(arguments.get(first + 2), "seed", 0, Long.MAX_VALUE));

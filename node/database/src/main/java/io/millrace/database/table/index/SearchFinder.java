@@ -4,6 +4,9 @@ import io.millrace.database.table.index.ValueSearch.Match;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.string.TokenFunctions;
+import io.millrace.sql.function.string.Tokenizer;
 import io.millrace.values.column.Column;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
@@ -12,6 +15,7 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.map.MapType;
+import io.millrace.values.type.string.StringType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -72,10 +76,29 @@ final class SearchFinder {
             case "startsWith" -> addOne(positionOfValue(operand), Match.PREFIX, constant);
             case "endsWith" -> addOne(positionOfValue(operand), Match.SUFFIX, constant);
             case "hasToken" -> addOne(positionOfValue(operand), Match.TOKEN, constant);
+            case "hasAnyTokens" -> addTokens(operand, false);
+            case "hasAllTokens" -> addTokens(operand, true);
             case "multiSearchAny" -> addEach(positionOfValue(operand), Match.SUBSTRING, constant, false);
             default -> {
                 // no search
             }
+        }
+    }
+
+    private void addTokens(Bound operand, boolean needsAll) {
+        List<Bound> arguments = goal.condition().children();
+        int position = operand.type() instanceof ArrayType ? indexed.positionOf(operand) : positionOfValue(operand);
+        if (position < 0 || !(arguments.get(1) instanceof Bound.Constant needles) || needles.value().isNull(0)) {
+            return;
+        }
+        Tokenizer tokenizer = arguments.size() > 2 && arguments.get(2) instanceof Bound.Constant name
+                ? Tokenizer.parse(new Argument(name.type(), name.value()).string())
+                : Tokenizer.WORDS;
+        Column tokens = TokenFunctions.tokensOfNeedles(needles.value(), needles.type(), tokenizer);
+        if (tokenizer instanceof Tokenizer.Whole) {
+            add(position, Match.WHOLE, StringType.STRING, tokens, needsAll);
+        } else if (tokens.rowCount() <= MAX_VALUES) {
+            found.add(new ValueSearch(position, Match.SUBSTRING, StringType.STRING, tokens, needsAll, tokenizer));
         }
     }
 
@@ -123,7 +146,7 @@ final class SearchFinder {
         if (position >= 0 && !SchemalessType.isIn(type) && values.rowCount() <= MAX_VALUES
                 && IntStream.range(0, values.rowCount()).noneMatch(values::isNull)) {
             found.add(new ValueSearch(position, match, TypeTraits.plain(type),
-                    ColumnShapes.withoutNulls(ColumnShapes.flat(Columns.full(values))), needsAll));
+                    ColumnShapes.withoutNulls(ColumnShapes.flat(Columns.full(values))), needsAll, null));
         }
     }
 }

@@ -15,6 +15,7 @@ import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TextIndexDefinition;
 import io.millrace.storage.part.ByteWriter;
 import io.millrace.storage.part.IndexDirectory;
 import io.millrace.storage.part.IndexRecipe;
@@ -30,8 +31,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** One skip index of one version of a table. Immutable; any thread. */
 public final class SkipIndex implements IndexRecipe {
@@ -48,19 +52,23 @@ public final class SkipIndex implements IndexRecipe {
     private final List<Bound.Slot> slots;
     private final List<TableColumn> columns;
     private final IndexType<?> type;
+    private final Optional<TextIndexDefinition> text;
     private final String surroundings;
     private final String signature;
 
     private SkipIndex(DdlStatement.IndexDefinition definition, AliasColumns aliases, TableLayout layout,
             QueryContext context) {
         this.definition = definition;
-        List<Expression> written = definition.expressions()
-                .stream()
-                .map(each -> aliases.expand(each, "Index " + definition.name()))
-                .toList();
-        written.forEach(SkipIndex::requireDeterministic);
-
+        UnaryOperator<Expression> expand = each -> aliases.expand(each, "Index " + definition.name());
+        List<Expression> indexed = definition.expressions().stream().map(expand).toList();
+        indexed.forEach(SkipIndex::requireDeterministic);
         ExpressionAnalyzer analyzer = new ExpressionAnalyzer(layout.schema(), context);
+        this.text = definition.typeName().equals("text")
+                ? Optional.of(TextArguments.of(definition).over(definition.name(), indexed, expand, analyzer))
+                : Optional.empty();
+        // Summaries describe the preprocessed text, so only conditions on that text can use them.
+        List<Expression> written = text.map(index -> List.of(index.preprocessed(index.expression()))).orElse(indexed);
+        written.forEach(SkipIndex::requireDeterministic);
         this.expressions = written.stream().map(analyzer::bind).toList();
         if (expressions.isEmpty()
                 || expressions.stream().anyMatch(each -> !Parts.any(each, Bound.Slot.class::isInstance))) {
@@ -95,6 +103,14 @@ public final class SkipIndex implements IndexRecipe {
         return layout.withIndexes(indexes);
     }
 
+    /** The indexes of the type {@code text}, in the order of the definition. */
+    public static List<TextIndexDefinition> textIndexesOf(TableLayout layout) {
+        return layout.indexes()
+                .stream()
+                .flatMap(recipe -> recipe instanceof SkipIndex index ? index.text.stream() : Stream.empty())
+                .toList();
+    }
+
     private static void requireDeterministic(Expression expression) {
         if (ExpressionTraits.findNondeterministic(expression).isPresent()
                 || ExpressionTraits.parts(expression).anyMatch(Expression.Subquery.class::isInstance)) {
@@ -123,6 +139,9 @@ public final class SkipIndex implements IndexRecipe {
     }
 
     private static int versionOf(List<Expression> written) {
+        if (ExpressionTraits.hasLaterCorrection(written)) {
+            return VERSION + 1;
+        }
         boolean mayDiffer = written.stream()
                 .flatMap(ExpressionTraits::parts)
                 .anyMatch(part -> part instanceof Expression.FunctionCall call ? !AS_IN_VERSION_1.contains(call.name())

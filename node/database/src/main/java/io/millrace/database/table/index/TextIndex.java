@@ -1,5 +1,6 @@
 package io.millrace.database.table.index;
 
+import io.millrace.sql.function.string.Tokenizer;
 import io.millrace.storage.part.ByteReader;
 import io.millrace.storage.part.ByteWriter;
 import io.millrace.values.column.Column;
@@ -14,15 +15,9 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/**
- * {@code ngrambf_v1} and {@code tokenbf_v1}: a Bloom filter of fixed size over the terms of strings.
- *
- * @param ngramLength in characters; {@link #TOKENS} if the terms are tokens
- */
-record TextIndex(int expressionCount, int ngramLength, int sizeBytes, int hashCount,
+/** {@code ngrambf_v1}, {@code tokenbf_v1} and {@code text}: a Bloom filter of fixed size over the tokens of strings. */
+record TextIndex(int expressionCount, Tokenizer tokenizer, int sizeBytes, int hashCount,
         long seed) implements IndexType<List<BloomBits>> {
-
-    static final int TOKENS = 0;
 
     @Override
     public Collector newCollector() {
@@ -51,42 +46,11 @@ record TextIndex(int expressionCount, int ngramLength, int sizeBytes, int hashCo
     }
 
     private void terms(byte[] text, int from, int end, LongConsumer hashes) {
-        int start = from;
-        while (start < end) {
-            int length = ngramLength == TOKENS ? tokenBytes(text, start, end) : ngramBytes(text, start, end);
-            if (length > 0) {
-                hashes.accept(XxHash.hash64(text, start, length) ^ seed);
-            }
-            start += ngramLength == TOKENS ? length + 1 : 1;
-        }
+        tokenizer.split(text, from, end, (start, stop) -> hashes.accept(hashOf(text, start, stop)));
     }
 
-    private static int tokenBytes(byte[] text, int start, int end) {
-        int at = start;
-        while (at < end && isInToken(text[at])) {
-            at++;
-        }
-        return at - start;
-    }
-
-    /** As in hasToken. */
-    private static boolean isInToken(byte b) {
-        return b < 0 || (b >= '0' && b <= '9') || ((b | 0x20) >= 'a' && (b | 0x20) <= 'z');
-    }
-
-    /** 0 if none begins here. Only the n-gram's own bytes decide, so a text has all n-grams of its pieces, also in invalid UTF-8. */
-    private int ngramBytes(byte[] text, int start, int end) {
-        if ((text[start] & 0xC0) == 0x80) {
-            return 0;
-        }
-        int at = start;
-        for (int i = 0; i < ngramLength; i++) {
-            if (at >= end) {
-                return 0;
-            }
-            at += text[at] >= 0 ? 1 : Integer.numberOfLeadingZeros(~(text[at] << 24));
-        }
-        return at <= end ? at - start : 0;
+    private long hashOf(byte[] text, int from, int end) {
+        return XxHash.hash64(text, from, end - from) ^ seed;
     }
 
     @Override
@@ -100,20 +64,36 @@ record TextIndex(int expressionCount, int ngramLength, int sizeBytes, int hashCo
     }
 
     private Optional<Predicate<List<BloomBits>>> probe(ValueSearch search) {
-        return TextPiece.of(search)
-                .map(values -> values.stream().map(this::requiredTerms).toList())
-                .map(terms -> filters -> search.maySucceed(
-                        row -> Arrays.stream(terms.get(row)).allMatch(filters.get(search.position())::mayContain)));
+        return requiredTerms(search).map(terms -> filters -> search.maySucceed(
+                row -> Arrays.stream(terms.get(row)).allMatch(filters.get(search.position())::mayContain)));
+    }
+
+    /** For each value of the search; empty if this index cannot tell. */
+    private Optional<List<long[]>> requiredTerms(ValueSearch search) {
+        if (search.tokenizer() != null) {
+            StringInput tokens = StringInput.of(search.values());
+            return !tokenizer.equals(search.tokenizer()) ? Optional.empty()
+                    : Optional.of(IntStream.range(0, search.values().rowCount())
+                            .mapToObj(row -> new long[] {hashOf(tokens.bytes(), tokens.start(row), tokens.end(row))})
+                            .toList());
+        }
+        // Where separators fall depends on the text before a piece, and on the padding of a FixedString after it.
+        return tokenizer instanceof Tokenizer.Separated ? Optional.empty()
+                : TextPiece.of(search).map(values -> values.stream().map(this::requiredTerms).toList());
     }
 
     private long[] requiredTerms(List<TextPiece> pieces) {
+        boolean hasWords = tokenizer.equals(Tokenizer.WORDS);
         LongStream.Builder hashes = LongStream.builder();
         for (TextPiece piece : pieces) {
             byte[] text = piece.bytes().getBytes(StandardCharsets.ISO_8859_1);
             // A token at an open end may be a part of a longer one.
-            int from = ngramLength == TOKENS && piece.isOpenLeft() ? tokenBytes(text, 0, text.length) : 0;
+            int from = 0;
             int end = text.length;
-            while (ngramLength == TOKENS && piece.isOpenRight() && end > from && isInToken(text[end - 1])) {
+            while (hasWords && piece.isOpenLeft() && from < end && Tokenizer.Words.isInToken(text[from])) {
+                from++;
+            }
+            while (hasWords && piece.isOpenRight() && end > from && Tokenizer.Words.isInToken(text[end - 1])) {
                 end--;
             }
             terms(text, from, end, hashes);

@@ -1,5 +1,6 @@
 package io.millrace.database.table.index;
 
+import io.millrace.sql.function.string.Tokenizer;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.type.Columns;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a goal requires of an indexed expression: its value, or one of its elements, matches given values.
@@ -23,8 +25,10 @@ import java.util.stream.IntStream;
  * @param position of the expression in the index
  * @param values   plain, without NULL
  * @param needsAll whether each value must be matched, or one is enough
+ * @param tokenizer if the values are its tokens; they are then substrings too
  */
-record ValueSearch(int position, Match match, DataType type, Column values, boolean needsAll) {
+record ValueSearch(int position, Match match, DataType type, Column values, boolean needsAll,
+        @Nullable Tokenizer tokenizer) {
 
     enum Match {
         WHOLE, PREFIX, SUFFIX, SUBSTRING, TOKEN, LIKE;

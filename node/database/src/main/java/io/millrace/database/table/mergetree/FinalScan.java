@@ -169,10 +169,11 @@ final class FinalScan implements BlockStream {
 
     private KeyedBlock keyed(Block stored, ScannedColumns columns, VisiblePart part, int granule, int fromRow,
             boolean isForMerge) {
-        Block complete = deletes.apply(table.added().complete(stored, part.manifest(), columns.stored()), part, granule,
+        GranuleSlice complete = deletes.apply(table.added().complete(stored, part.manifest(), columns.stored()), part,
+                granule,
                 fromRow);
         return new KeyedBlock(columns.complete(complete, part.fact()),
-                isForMerge ? keys.sortKey(complete) : SortKey.NONE);
+                isForMerge ? keys.sortKey(complete.rows()) : SortKey.NONE);
     }
 
     private Optional<Block> shownOf(KeyedBlock combined) {

@@ -122,11 +122,11 @@ public final class MergeTreeMutator implements Mutator {
     }
 
     /** Mutates a block that was read from the granule, beginning at {@code fromRow}. */
-    Block mutate(Block block, VisiblePart part, int granule, int fromRow, List<CompiledMutation> programs) {
+    GranuleSlice mutate(Block block, VisiblePart part, int granule, int fromRow, List<CompiledMutation> programs) {
         MutatedRows rows = new MutatedRows(new Granule(part, granule), fromRow, fromRow + block.rowCount());
         return matches(programs, rows)
-                ? apply(programs, rows, block.schema().names())
-                : block;
+                ? new GranuleSlice(apply(programs, rows, block.schema().names()), granule, rows::placeOf)
+                : GranuleSlice.of(block, granule, fromRow);
     }
 
     private static boolean matches(List<CompiledMutation> programs, MutatedRows rows) {

@@ -1,6 +1,7 @@
 package io.millrace.database.table.mergetree;
 
 import io.millrace.database.table.index.IndexPruner;
+import io.millrace.database.table.index.SkipIndex;
 import io.millrace.database.table.mask.MaskCache;
 import io.millrace.database.table.mask.MaskedGranules;
 import io.millrace.database.table.mask.TableMasks;
@@ -18,6 +19,7 @@ import io.millrace.sql.table.ScannedPaths;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableProjection;
 import io.millrace.sql.table.TableSource;
+import io.millrace.sql.table.TextIndexDefinition;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.ProjectionRecipe;
 import io.millrace.storage.part.TableColumn;
@@ -55,6 +57,11 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
     @Override
     public Optional<Expression> samplingKey() {
         return meaning.samplingKey();
+    }
+
+    @Override
+    public List<TextIndexDefinition> textIndexes() {
+        return SkipIndex.textIndexesOf(meaning.layout());
     }
 
     @Override
@@ -103,9 +110,9 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         context.checkRunning();
         for (Block block = scan.next(); block != null; block = scan.next()) {
             context.addRead(block.rowCount(), block.sizeBytes());
-            Block left = deletes.apply(
+            GranuleSlice left = deletes.apply(
                     added.complete(block, scan.part().manifest(), wanted.stored()), scan.part(), scan.granule(), 0);
-            if (left.rowCount() > 0) {
+            if (left.rows().rowCount() > 0) {
                 return wanted.complete(left, scan.part().fact());
             }
             context.allowance().nextBatch();

@@ -69,10 +69,11 @@ final class PendingDeletes {
     }
 
     /** The result may have no rows. */
-    Block apply(Block block, VisiblePart part, int granule, int fromRow) {
+    GranuleSlice apply(Block block, VisiblePart part, int granule, int fromRow) {
         List<CompiledMutation> pending = programs.get(part.partId());
         try {
-            return pending == null ? block : mutator.mutate(block, part, granule, fromRow, pending);
+            return pending == null ? GranuleSlice.of(block, granule, fromRow)
+                    : mutator.mutate(block, part, granule, fromRow, pending);
         } catch (UserException e) {
             throw e.withDetail(": while applying unfinished mutations to part "
                     + part.name() + "; see system.mutations");

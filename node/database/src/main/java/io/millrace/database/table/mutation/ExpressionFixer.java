@@ -22,7 +22,9 @@ import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.table.TableResolver;
+import io.millrace.sql.table.TextIndexDefinition;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -30,7 +32,9 @@ import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.array.ArrayType;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -149,7 +153,27 @@ record ExpressionFixer(TableEntry table, QueryContext context, TableResolver tab
                         constants.add(run("SELECT DISTINCT * FROM", right)));
             }
         }
-        return new Expression.FunctionCall(call.name(), all(call.parameters(), hidden), all(call.arguments(), hidden));
+        List<Expression> arguments = all(call.arguments(), hidden);
+        return new Expression.FunctionCall(call.name(), all(call.parameters(), hidden),
+                TextIndexDefinition.isFollowedBy(call) ? followingIndex(call, arguments, hidden) : arguments);
+    }
+
+    /** A search for tokens changes the rows that a SELECT finds with it, even if the text index is dropped before the mutation ends. */
+    private List<Expression> followingIndex(Expression.FunctionCall call, List<Expression> fixed, Set<String> hidden) {
+        return new TableOpener(tables, context.principal()).find(table.name())
+                .stream()
+                .flatMap(source -> source.textIndexes().stream())
+                .filter(index -> index.expression().equals(fixed.getFirst().withoutAlias())
+                        && Collections.disjoint(index.columns(), hidden))
+                .findFirst()
+                .map(index -> index.argumentsOf(call.name(), fixed.getFirst(), fixed.getLast(),
+                        index.preprocessor() != null && isArray(call.arguments().getLast())))
+                .orElse(fixed);
+    }
+
+    private boolean isArray(Expression value) {
+        Query overTable = SmallRows.select(List.of(value), FromItem.Table.of(table.name()), null);
+        return SelectExecutor.describe(overTable, context, tables).field(0).type() instanceof ArrayType;
     }
 
     private Expression value(Expression expression) {

@@ -60,6 +60,11 @@ public final class MutatedRows {
                 .toList(), layout.schemaVersion());
     }
 
+    /** The place in the granule of a row that is left. */
+    public int placeOf(int row) {
+        return left[row];
+    }
+
     String partition() {
         return origin.partition();
     }

@@ -2,6 +2,7 @@ package io.millrace.database.table.projection;
 
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.definition.Definitions;
+import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.sql.aggregate.combinator.OwnStates;
 import io.millrace.sql.expression.Fingerprints;
 import io.millrace.sql.function.ValueSettings;
@@ -21,7 +22,7 @@ import java.util.function.Supplier;
 /** One projection of one version of a table. Immutable; any thread. */
 public final class CompiledProjection implements ProjectionRecipe {
 
-    /** Raise it when a function is corrected, or a state gets other bytes: that invalidates what parts have stored. */
+    /** Raise it by two when a function is corrected, or a state gets other bytes: that invalidates what parts have stored. The next number is in use. */
     private static final int VERSION = 1;
 
     private final String name;
@@ -34,9 +35,10 @@ public final class CompiledProjection implements ProjectionRecipe {
     private final Schema named;
     private final List<String> conditions;
 
-    private CompiledProjection(String name, ProjectionQuery query, ProjectionModes modes, TableLayout layout,
+    private CompiledProjection(DdlStatement.ProjectionDefinition written, ProjectionQuery query, ProjectionModes modes,
+            TableLayout layout,
             QueryContext context) {
-        this.name = name;
+        this.name = written.name();
         this.query = query;
         this.modes = modes;
         this.sources = query.scan()
@@ -56,7 +58,8 @@ public final class CompiledProjection implements ProjectionRecipe {
             return column.id() + " " + column.sinceVersion() + " " + column.type().text();
         });
         this.stored = schemaBy(byId);
-        this.signature = String.join("\n", VERSION + " " + name,
+        int version = ExpressionTraits.hasLaterCorrection(written) ? VERSION + 1 : VERSION;
+        this.signature = String.join("\n", version + " " + name,
                 (query.isAggregating() ? "GROUP BY " : "ORDER BY ") + query.keys().stream().map(byId::of).toList(),
                 "WHERE " + query.conditions().stream().map(byId::of).toList(), surroundings);
     }
@@ -74,7 +77,7 @@ public final class CompiledProjection implements ProjectionRecipe {
                 QueryContext context = contexts.get().forStoredParts();
                 ProjectionQuery query = ProjectionQuery.of(each,
                         Definitions.of(table, List.of()), context);
-                projections.add(new CompiledProjection(each.name(), query, new ProjectionModes(table, combinesRows),
+                projections.add(new CompiledProjection(each, query, new ProjectionModes(table, combinesRows),
                         layout, context));
             } catch (UserException e) {
                 throw e.withDetail(": in projection " + each.name() + " of table " + table.name());

@@ -12,6 +12,7 @@ import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
 import io.millrace.sql.table.TableSpread;
+import io.millrace.sql.table.TextIndexDefinition;
 import java.util.List;
 import java.util.Optional;
 
@@ -63,6 +64,11 @@ record SpreadTable(TableDefinition definition, ClusterSpread nodes, Optional<For
     @Override
     public List<Expression> sortingKey() {
         return local.map(ForwardedSource::sortingKey).orElseGet(definition::sortingKey);
+    }
+
+    @Override
+    public List<TextIndexDefinition> textIndexes() {
+        return local.map(ForwardedSource::textIndexes).orElse(List.of());
     }
 
     @Override

@@ -82,6 +82,22 @@ final class SkipIndexTest {
                 .containsExactly("plain", "keys", "element");
     }
 
+    /** Release 0.4 found other parameters in URLs, and other beginnings of lines. */
+    @Test
+    void onlySummariesOfFunctionsThatWereCorrectedLaterGetAThirdVersion() {
+        TableEntry table = Catalogs.table(Catalogs.after("""
+                CREATE TABLE t (s String, INDEX url extractURLParameter(s, 'a') TYPE set(0), INDEX line match(s, '(?m)^$') TYPE set(0),
+                    INDEX other match(s, '^$') TYPE set(0), INDEX words s TYPE text(tokenizer = 'splitByNonAlpha'))
+                ENGINE = MergeTree ORDER BY tuple()"""), "t");
+
+        TableLayout layout = SkipIndex.addAll(table,
+                MergeTreeDefinition.of(table, new Macros(Map.of("shard", "1", "replica", "n1"))).layout(),
+                TableFixture.CONTEXTS);
+
+        assertThat(layout.indexes()).extracting(index -> index.signature().charAt(0))
+                .containsExactly('3', '3', '2', '1');
+    }
+
     @Test
     void inAnotherTimeZoneOnlyIndexesOfPlainColumnsAreValid() {
         QueryContext tokyo = QueryContext.builder(Principal.NODE).serverZone(ZoneId.of("Asia/Tokyo")).build();

@@ -36,7 +36,8 @@ final class ReadingCases {
             Map.entry("numbers_mt", "(SELECT max(id) FROM seen.t)"),
             Map.entry("kafkaTopics", "'127.0.0.1:1'"), Map.entry("kafkaMessages", "'127.0.0.1:1', 't'"),
             Map.entry("kafkaSample", "'127.0.0.1:1', 't'"), Map.entry("proposePipeline", "'127.0.0.1:1', 't'"),
-            Map.entry("one", ""), Map.entry("values", "(SELECT max(id) FROM seen.t)"),
+            Map.entry("mergeTreeTextIndex", "seen, t, texts"), Map.entry("one", ""),
+            Map.entry("values", "(SELECT max(id) FROM seen.t)"),
             Map.entry("zeros", "(SELECT max(id) FROM seen.t)"), Map.entry("zeros_mt", "(SELECT max(id) FROM seen.t)"));
 
     private final RightsRig rig;

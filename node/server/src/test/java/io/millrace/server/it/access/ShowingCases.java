@@ -43,7 +43,7 @@ record ShowingCases(RightsRig rig) {
         List<String> tables = rig.as("default")
                 .http("""
                 SELECT name FROM system.tables WHERE database = 'system' AND NOT match(name,
-                  '^(numbers|zeros|zookeeper|query_log|errors|processes|audit_log|distributed_ddl_queue|completions|functions|.*metric_log)$')""")
+                  '^((numbers|zeros)(_mt)?|zookeeper|query_log|errors|processes|audit_log|distributed_ddl_queue|completions|functions|.*metric_log)$')""")
                 .lines()
                 .toList();
         assertThat(tables).contains("parts", "mutations", "part_log", "replicas", "asynchronous_metrics");

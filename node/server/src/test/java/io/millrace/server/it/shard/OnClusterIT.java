@@ -97,6 +97,45 @@ final class OnClusterIT {
     }
 
     @Test
+    void aCloneHasTheRowsOfEachShard() throws Exception {
+        create("original");
+        one().run("CREATE TABLE cloned CLONE AS original");
+        assertThat(ofBoth("k", "cloned")).isEqualTo("[1,2][3,4]");
+
+        two().run("INSERT INTO original VALUES (5, 0)",
+                "CREATE OR REPLACE TABLE cloned ON CLUSTER default CLONE AS original");
+        assertThat(ofBoth("k", "cloned")).isEqualTo("[1,2][3,4,5]");
+        assertThat(one().ask(
+                "SELECT DISTINCT cluster, port > 0 FROM system.distributed_ddl_queue WHERE query LIKE '%original%'"))
+                .isEqualTo("default\t1");
+
+        one().run("CREATE USER cloner IDENTIFIED WITH no_password",
+                "GRANT SELECT, CREATE TABLE, INSERT ON default.* TO cloner");
+        assertThat(one().ask("user=cloner", "CREATE TABLE half CLONE AS original")).contains("Code: 497");
+        assertThat(one().ask("EXISTS TABLE half")).isEqualTo("0");
+        one().run("GRANT CLUSTER ON *.* TO cloner", "GRANT ALTER DELETE ON default.half TO cloner");
+        assertThat(one().ask("user=cloner", "CREATE TABLE half CLONE AS original")).isEmpty();
+        assertThat(ofBoth("k", "half")).isEqualTo("[1,2][3,4,5]");
+    }
+
+    @Test
+    void shardsSearchByTheTokenizerOfTheIndex() throws Exception {
+        one().run(
+                "CREATE TABLE hosts (s String, INDEX i s TYPE text(tokenizer = array, preprocessor = lower(s))) ENGINE = MergeTree ORDER BY s",
+                "CREATE TABLE all_hosts AS hosts ENGINE = Distributed(default, default, hosts)",
+                "INSERT INTO hosts VALUES ('Web-7'), ('web-8')");
+        two().run("INSERT INTO hosts VALUES ('WEB-7'), ('db-7')");
+
+        for (String table : List.of("all_hosts", "cluster(default, default.hosts)")) {
+            assertThat(one().ask("SELECT count(), uniqExact(_block_number, _block_offset) FROM " + table
+                    + " WHERE hasAnyTokens(s, 'wEb-7')")).as(table).isEqualTo("2\t2");
+        }
+        assertThat(one().ask(
+                "SELECT sum(cardinality) FROM cluster(default, mergeTreeTextIndex(default, hosts, i)) WHERE token = 'web-7'"))
+                .isEqualTo("2");
+    }
+
+    @Test
     void aShardThatReturnsRunsWhatItMissedInOrderWithDdlAndBeforeNewRows() throws Exception {
         create("a");
         create("b");

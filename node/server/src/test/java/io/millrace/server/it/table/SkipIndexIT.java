@@ -9,7 +9,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -93,6 +97,7 @@ final class SkipIndexIT {
         "lower(body) LIKE '% g1É %'", "body LIKE '%1É e%'", "startsWith(body, 'Word g0')", "endsWith(body, '0É end')",
         "multiSearchAny(body, ['d g2', 'none'])", "mapContains(m, 'g1')", "m['g1'] != ''", "m['all'] = 'g1'",
         "m['all'] IN ('g1', 'x')", "has(tags, 'g1')", "hasAny(tags, ['g1', 'x'])", "hasAll(tags, ['g1', 'all'])",
+        "hasAllTokens(low, 'g1É word')", "hasAnyTokens(tags, 'g1', 'array')",
         "has(arrayMap(t -> upper(t), tags), 'G1')", "(id = '1' OR g = 'g0') AND k % 2 = 0"})
     void readsOneOfThreeGranules(String condition) throws Exception {
         assertThat(skippedRows("inserted", condition)).isEqualTo(2 * GRANULE);
@@ -138,6 +143,79 @@ final class SkipIndexIT {
             skipping += skippedRows(i % 4 == 0 ? "r FINAL" : "r", cases.condition()) > 0 ? 1 : 0;
         }
         assertThat(skipping).isGreaterThan(CONDITIONS / 3);
+    }
+
+    /** Each row is a part of its own, so an index can hide any of them. The second table has the definition, but no summaries. */
+    @ParameterizedTest
+    @ValueSource(strings = {"splitByNonAlpha", "splitByString([', ', ',', 'aa'])", "ngrams(2)", "array"})
+    void randomTokenSearchesHaveTheSameAnswersWithoutTheIndex(String tokenizer) throws Exception {
+        Random random = new Random(SEED);
+        String indexes = Stream.of("s", "f", "a")
+                .map(column -> "INDEX %s %s TYPE text(tokenizer = %s)".formatted(column, column, tokenizer))
+                .collect(Collectors.joining(", "))
+                + ", INDEX p p TYPE text(tokenizer = %s, preprocessor = lower(p)), INDEX q q TYPE text(tokenizer = %s, preprocessor = upper(q))"
+                        .formatted(tokenizer, tokenizer);
+        run("CREATE OR REPLACE TABLE late (k UInt8, s Nullable(String), f FixedString(12), a Array(Nullable(String)), p LowCardinality(String),"
+                + " q Array(String)) ENGINE = MergeTree PARTITION BY k ORDER BY k");
+        run("CREATE OR REPLACE TABLE searched AS late");
+        run("ALTER TABLE searched " + indexes.replace("INDEX", "ADD INDEX"));
+        run("INSERT INTO late VALUES " + IntStream.range(0, 12)
+                .mapToObj(k -> "(%d, %s, %s, [%s, NULL, %s], %s, [%s])".formatted(k,
+                        k == 0 ? "NULL" : text(random), text(random), text(random), text(random), text(random),
+                        text(random)))
+                .collect(Collectors.joining(", ")));
+        run("INSERT INTO searched SELECT * FROM late");
+        run("ALTER TABLE late " + indexes.replace("INDEX", "ADD INDEX"));
+        int skipping = 0;
+        for (int i = 0; i < CONDITIONS / 4; i++) {
+            String column = List.of("s", "f", "a", "p", "q", "lower(p)").get(random.nextInt(6));
+            String function = random.nextBoolean() ? "hasAnyTokens" : "hasAllTokens";
+            boolean isArray = column.matches("[aq]");
+            String condition = (random.nextInt(6) == 0 ? "NOT " : "") + switch (random.nextInt(6)) {
+                case 0, 1 -> "%s(%s, %s)".formatted(function, column, text(random));
+                case 2 -> "%s(%s, [%s, %s])".formatted(function, column, text(random), text(random));
+                case 3 -> "%s(%s, %s, '%s')".formatted(function, column, text(random),
+                        List.of("array", "ngrams(1)", "splitByNonAlpha").get(random.nextInt(3)));
+                case 4 -> (isArray ? "has(%s, %s)" : "%s = %s").formatted(column, text(random));
+                default -> isArray ? "notEmpty(" + column + ")"
+                        : "%s LIKE concat('%%', %s, '%%')".formatted(column, text(random));
+            };
+            String query = "SELECT arraySort(groupArray(k)) FROM %s WHERE ";
+            HttpResponse<String> unindexed = run(query.formatted("late") + condition);
+            HttpResponse<String> indexed = run(query.formatted("searched") + condition);
+            assertThat(indexed.body()).as("seed %d: %s", SEED, condition)
+                    .isEqualTo(unindexed.body())
+                    .isEqualTo(run(query.formatted("searched") + condition + " SETTINGS use_skip_indexes = 0").body());
+            skipping += readRows(indexed) < readRows(unindexed) ? 1 : 0;
+        }
+        assertThat(skipping).isGreaterThan(CONDITIONS / 20);
+    }
+
+    private static String text(Random random) {
+        List<String> pieces = List.of("a", "a", "A", "b", "é", " ", ",", "-", "\\0");
+        return random.ints(random.nextInt(5), 0, pieces.size())
+                .mapToObj(pieces::get)
+                .collect(Collectors.joining("", "'", "'"));
+    }
+
+    @Test
+    void theTokensOfAnIndexAreThoseOfWhatTheReaderMaySee() throws Exception {
+        node.run(
+                "CREATE TABLE guarded (k UInt8, s String, u String, INDEX s s TYPE text(tokenizer = array), INDEX u u TYPE text(tokenizer = array))"
+                        + " ENGINE = MergeTree ORDER BY k",
+                "INSERT INTO guarded VALUES (1, 'open', 'x'), (2, 'secret', 'y')",
+                "CREATE USER lister IDENTIFIED WITH no_password");
+        String tokens = "SELECT %s FROM mergeTreeTextIndex(default, guarded, %s)";
+        assertThat(node.ask("user=lister", tokens.formatted("token", "s"))).contains("Code: 497");
+
+        node.run("GRANT SELECT(s) ON guarded TO lister", "CREATE ROW POLICY first ON guarded USING k = 1 TO lister");
+        assertThat(node.ask("user=lister", tokens.formatted("token, cardinality", "s"))).isEqualTo("open\t1");
+        assertThat(node.ask("user=lister", tokens.formatted("token", "u"))).contains("Code: 497");
+        assertThat(node.ask("user=lister", tokens.formatted("part_name", "s"))).contains("Code: 497");
+
+        node.run("GRANT SELECT, CREATE TABLE, INSERT ON default.* TO lister");
+        assertThat(node.ask("user=lister", tokens.formatted("token, part_name != ''", "u"))).isEqualTo("x\t1");
+        assertThat(node.ask("user=lister", "CREATE TABLE unguarded CLONE AS guarded")).contains("Code: 497");
     }
 
     /** For a longer run: {@code -Drounds=8000 -Dseed=2}. */

@@ -69,6 +69,7 @@ public final class CallBinder implements ExpressionFactory {
                         : lookUp(call);
             case "grouping" -> binder.windows().grouping(call);
             case "arrayJoin" -> arrayJoin(call);
+            case "indexHint" -> indexHint(call);
             case "array" -> binder.array(call.arguments(), true);
             case "tuple" -> binder.tuple(call.arguments());
             case "untuple" -> throw scope.error(ErrorCode.UNSUPPORTED_METHOD,
@@ -116,7 +117,8 @@ public final class CallBinder implements ExpressionFactory {
         if (definition == null) {
             throw unknownFunction(call.name());
         }
-        List<Bound> arguments = bindArguments(definition.name(), call.arguments());
+        List<Bound> arguments = TokenSearches.arguments(call, bindArguments(definition.name(), call.arguments()),
+                scope);
         return NodeValues.of(definition.name(), arguments, call(definition, arguments), scope);
     }
 
@@ -128,6 +130,14 @@ public final class CallBinder implements ExpressionFactory {
         } finally {
             lazyDepth -= lazy ? 1 : 0;
         }
+    }
+
+    /** Always 1. The arguments are checked, but never computed for a row. */
+    private Bound indexHint(FunctionCall call) {
+        int unfoldingCount = scope.unfoldings().size();
+        var _ = bindArguments("and", call.arguments());
+        var _ = scope.takeUnfoldingsFrom(unfoldingCount);
+        return Bound.Constant.of(NumberType.UINT8, 1);
     }
 
     /** As in ClickHouse, a FixedString loses its padding when it becomes a String here. A multiIf of two values would keep it. */

@@ -55,11 +55,6 @@ final class CallRewriter {
                         && left.elements().size() == right.elements().size()) {
                     yield TupleComparison.byMembers(call.name(), left.elements(), right.elements(), FunctionCall::of);
                 }
-                if (call.name().startsWith("toInterval") && a.size() == 1) {
-                    throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                            "Not supported: an interval by itself: " + QueryLine.of(
-                                    call) + "; add it to a date or time");
-                }
                 yield null;
             }
         };

@@ -161,6 +161,11 @@ final class ClusterFunction {
     FromClause withHiddenOf(FromClause local, FromClause shards) {
         ScopeTable table = shards.tables().getFirst();
         List<NamedColumn> columns = new ArrayList<>(table.columns());
+        columns.replaceAll(column -> local.tables()
+                .getFirst()
+                .column(column.name())
+                .map(own -> tracedTo(own, column))
+                .orElse(column));
         for (NamedColumn column : local.tables().getFirst().columns()) {
             GrantTarget hiddenIn = column.hiddenIn();
             if (hiddenIn != null) {
@@ -194,5 +199,16 @@ final class ClusterFunction {
 
         return new TableDefinition(String.valueOf(name.database()), name.name(), new UUID(0, 0), "Distributed",
                 ordinary, others, sortingKey, List.of(), null);
+    }
+
+    /** The column of the shards, which searches treat as they treat this node's column. */
+    private NamedColumn tracedTo(NamedColumn own, NamedColumn column) {
+        return new NamedColumn(column.name(), column.type(), column.inStar(), () -> {
+            Bound value = column.value().get();
+            if (value instanceof Bound.Slot slot) {
+                binder.scope().analyzer().origins().noteCopy(slot, () -> List.of(own.value().get()));
+            }
+            return value;
+        }, column.isFallback(), column.hiddenIn());
     }
 }

@@ -9,7 +9,6 @@ import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.analysis.scope.ScopeTable;
 import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
-import io.millrace.sql.expression.Parts;
 import io.millrace.sql.plan.ArrayJoinNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.settings.QuerySettings;
@@ -302,20 +301,19 @@ public final class FromAnalyzer {
         }
     }
 
-    /** ClickHouse applies PREWHERE before FINAL. Here it runs afterwards, which is the same only for columns of the sorting key. */
+    /** ClickHouse applies PREWHERE before FINAL. Here it runs afterwards, which is the same only for elements of the sorting key. */
     public void checkPrewhere(Bound prewhere) {
         if (analyzer.setting(QuerySettings.APPLY_PREWHERE_AFTER_FINAL)) {
             return;
         }
-        Parts.each(prewhere, part -> {
-            merges.forEach(merge -> merge.inEachTable(part).forEach(this::checkPrewhere));
-            if (part instanceof Bound.Slot slot
-                    && finalScans.stream().anyMatch(scan -> scan.isOutsideSortingKey(slot))) {
+        merges.forEach(merge -> merge.inEachTable(prewhere).forEach(this::checkPrewhere));
+        for (ScanColumns scan : finalScans) {
+            scan.columnOutsideSortingKey(prewhere).ifPresent(slot -> {
                 throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                        "PREWHERE with FINAL is supported only for columns of the sorting key, not for "
+                        "PREWHERE with FINAL is supported only for columns and expressions of the sorting key, not for "
                                 + slot.name() + ". Use WHERE, which filters after FINAL");
-            }
-        });
+            });
+        }
     }
 
     static List<List<String>> qualifiers(@Nullable String alias, String database, String name) {

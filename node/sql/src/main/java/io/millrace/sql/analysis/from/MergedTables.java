@@ -224,7 +224,9 @@ final class MergedTables {
         } else {
             onlyOfPolicy.remove(column);
         }
-        return used.computeIfAbsent(column, _ -> analyzer.newSlot(type, column));
+        Bound.Slot slot = used.computeIfAbsent(column, _ -> analyzer.newSlot(type, column));
+        analyzer.origins().noteCopy(slot, () -> inEachTable(slot));
+        return slot;
     }
 
     private Bound computed(ColumnDefinition alias, TableDefinition table) {
@@ -246,11 +248,15 @@ final class MergedTables {
         return FromClause.of(table, this::build, id -> used.values().stream().anyMatch(slot -> slot.id() == id), null);
     }
 
-    /** What a column of this table is in each of its tables; nothing for another expression. */
-    List<Bound> inEachTable(Bound column) {
-        return column instanceof Bound.Slot slot && used.containsValue(slot)
-                ? members.keySet().stream().map(table -> value(table, slot)).toList()
-                : List.of();
+    /** What an expression is in each of the tables; nothing if it reads no column of this table. */
+    List<Bound> inEachTable(Bound expression) {
+        return !Parts.any(expression, used::containsValue) ? List.of()
+                : members.keySet()
+                        .stream()
+                        .map(table -> expression.replace(
+                                part -> part instanceof Bound.Slot slot && used.containsValue(slot) ? value(table, slot)
+                                        : null))
+                        .toList();
     }
 
     private PlanNode build(@Nullable Bound filter, long limit) {

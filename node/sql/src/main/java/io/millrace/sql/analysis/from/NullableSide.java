@@ -55,7 +55,10 @@ final class NullableSide {
     }
 
     private Bound value(String name, Bound plain) {
-        return slots.computeIfAbsent(plain, _ -> analyzer.newSlot(TypeTraits.asNullable(plain.type()), name));
+        Bound.Slot slot = slots.computeIfAbsent(plain,
+                _ -> analyzer.newSlot(TypeTraits.asNullable(plain.type()), name));
+        analyzer.origins().noteCopy(slot, () -> List.of(plain));
+        return slot;
     }
 
     /** The plain columns stay, for USING. */

@@ -9,6 +9,7 @@ import io.millrace.sql.analysis.scope.ScopeTable;
 import io.millrace.sql.analysis.scope.SpreadSelect;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.expression.Parts;
 import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ExchangeNode;
@@ -25,6 +26,7 @@ import io.millrace.sql.table.ScanPredicate;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
+import io.millrace.sql.table.TextIndexDefinition;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -40,15 +42,18 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the columns that a query reads of one table, and computes ALIAS columns from others. */
 final class ScanColumns {
     /** Virtual columns that earlier releases lack. They must not change what a name in an existing JOIN means. */
-    private static final Set<String> FALLBACKS = Set.of("_part", "_partition_id");
+    private static final Set<String> FALLBACKS = Set.of("_part", "_partition_id", "_part_offset", "_block_number",
+            "_block_offset");
 
     private final Analyzer analyzer;
     private final TableSource source;
@@ -131,12 +136,42 @@ final class ScanColumns {
 
     private NamedColumn stored(String name, DataType type, boolean inStar, String qualifier) {
         NamedColumn column = new NamedColumn(name, type.valueType(), inStar,
-                () -> used.computeIfAbsent(name, n -> analyzer.newSlot(type, qualifier + n)));
+                () -> used.computeIfAbsent(name, n -> newSlot(type, qualifier + n)));
         unguarded.add(column);
         for (TableGuard guard : onShards) {
             column = guard.guarded(column, source.definition().column(name).isEmpty());
         }
         return column;
+    }
+
+    private Bound.Slot newSlot(DataType type, String name) {
+        Bound.Slot slot = analyzer.newSlot(type, name);
+        analyzer.origins().noteColumn(slot, this::textIndexOn);
+        return slot;
+    }
+
+    private Optional<TextIndexDefinition> textIndexOn(Bound value) {
+        return source.textIndexes()
+                .stream()
+                .filter(index -> used.keySet().containsAll(index.columns())
+                        && withPlainCasts(bindUnread(index.expression())).equals(withPlainCasts(value)))
+                .findFirst();
+    }
+
+    /** ALIAS columns and views cast their values, each in its own way, and often to the type that these have already. */
+    private Bound withPlainCasts(Bound value) {
+        return value.replace(part -> part.isCall("CAST") || part.isCall("_CAST")
+                ? analyzer.cast(withPlainCasts(part.children().getFirst()), part.type())
+                : null);
+    }
+
+    /** An expression of the table's definition, to compare it with those of the query. No column is read because of it. */
+    private Bound bindUnread(Expression expression) {
+        return binderOver(unguarded.stream()
+                .map(column -> new NamedColumn(column.name(), column.type(), false,
+                        () -> Objects.requireNonNullElseGet(used.get(column.name()),
+                                () -> analyzer.newSlot(column.type(), column.name()))))
+                .toList()).bind(expression);
     }
 
     private Bound computed(ColumnDefinition column) {
@@ -161,12 +196,22 @@ final class ScanColumns {
         return used.values().stream().anyMatch(s -> s.id() == slot);
     }
 
-    /** Whether the slot is a column of this table, but no element of its sorting key. */
-    boolean isOutsideSortingKey(Bound.Slot slot) {
-        return used.entrySet()
+    /** A column of this table that the expression reads outside the elements of the sorting key. */
+    Optional<Bound.Slot> columnOutsideSortingKey(Bound expression) {
+        List<Expression> key = source.sortingKey();
+        Set<Bound> plain = used.entrySet()
                 .stream()
-                .anyMatch(column -> column.getValue().id() == slot.id()
-                        && !source.sortingKey().contains(Expression.Identifier.of(column.getKey())));
+                .filter(column -> key.contains(Expression.Identifier.of(column.getKey())))
+                .map(Map.Entry::getValue)
+                .collect(Collectors.toSet());
+        // A Distributed table may lack columns of the key, so the key is bound only if its plain columns do not suffice.
+        return columnOutside(plain, expression).flatMap(
+                _ -> columnOutside(key.stream().map(this::bindUnread).collect(Collectors.toSet()), expression));
+    }
+
+    private Optional<Bound.Slot> columnOutside(Set<Bound> allowed, Bound expression) {
+        Bound rest = expression.replace(part -> allowed.contains(part) ? Bound.Constant.defaultOf(part.type()) : null);
+        return Parts.slotsOf(List.of(rest)).stream().filter(slot -> owns(slot.id())).findFirst();
     }
 
     PlanNode build(@Nullable Bound filter, long limit) {

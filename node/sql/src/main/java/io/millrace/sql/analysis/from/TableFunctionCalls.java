@@ -46,6 +46,7 @@ record TableFunctionCalls(SelectScope scope, ExpressionBinder binder, FromAnalyz
             case FileCall.FUNCTION -> f.hasNamedArguments() ? function(f) : file(f);
             case S3Call.FUNCTION -> S3Call.isOne(f.call()) ? s3(f) : function(f);
             case "merge" -> from.newMerge().ofFunction(f);
+            case IndexTokens.FUNCTION -> new IndexTokens(scope.analyzer(), from).of(f, argument -> text(argument, f));
             default -> function(f);
         };
     }

@@ -61,6 +61,7 @@ public final class Analyzer {
     /** Threads share a compiled mutation, which may look into dictionaries. */
     private final Map<DictionaryTable, KeySearch> searches = Collections.synchronizedMap(new IdentityHashMap<>());
     private final Set<TableSource> storedTables = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final SlotOrigins origins = new SlotOrigins();
     private int ownValueCount;
     private int nextSlot;
     private int nextSubquery = 1;
@@ -203,6 +204,10 @@ public final class Analyzer {
 
     public FormatSettings formatSettings() {
         return context.settings().formats(FormatSettings.defaults(context.serverZone()));
+    }
+
+    public SlotOrigins origins() {
+        return origins;
     }
 
     int newSubqueryNumber() {

@@ -1,6 +1,7 @@
 package io.millrace.sql.function.builtin;
 
 import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.array.ArrayArithmetic;
 import io.millrace.sql.function.array.ArrayChoiceFunctions;
 import io.millrace.sql.function.array.ArrayFunctions;
 import io.millrace.sql.function.array.ArrayPartFunctions;
@@ -59,6 +60,7 @@ import io.millrace.sql.function.string.TokenFunctions;
 import io.millrace.sql.function.string.UrlFunctions;
 import io.millrace.sql.function.time.CalendarFunctions;
 import io.millrace.sql.function.time.DateTimeTextFunctions;
+import io.millrace.sql.function.time.IntervalFunctions;
 import io.millrace.sql.function.time.JodaFormatFunctions;
 import io.millrace.sql.function.time.MakeTimeFunctions;
 import io.millrace.sql.function.time.ParseTimeFunctions;
@@ -78,6 +80,7 @@ public final class BuiltInFunctions {
             new AccurateCastFunctions(),
             new AlphabetFunctions(),
             new ArithmeticFunctions(),
+            new ArrayArithmetic(),
             new ArrayChoiceFunctions(),
             new ArrayFunctions(),
             new ArrayPartFunctions(),
@@ -101,6 +104,7 @@ public final class BuiltInFunctions {
             new HashFunctions(),
             new IdFunctions(),
             new InspectionFunctions(),
+            new IntervalFunctions(),
             new IpNetworkFunctions(),
             new IpTextFunctions(),
             new JodaFormatFunctions(),

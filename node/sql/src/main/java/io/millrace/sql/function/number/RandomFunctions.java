@@ -13,12 +13,15 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Trait;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /** Random numbers of a distribution. One more argument may follow the parameters; it only keeps equal calls apart. */
@@ -41,21 +44,32 @@ public final class RandomFunctions implements FunctionFamily {
         r.add("randConstant", takes().optional(ANYTHING),
                 (a, c) -> Kernels.constantLong(NumberType.UINT32, ThreadLocalRandom.current().nextLong()),
                 Trait.PER_QUERY, Trait.HANDLES_NULLS);
-        r.add("randomString", takes(INTEGER).optional(ANYTHING),
-                (a, c) -> new Resolved(StringType.STRING, (columns, n) -> {
-                    LongInput lengths = Kernels.integers(columns, a, 0);
-                    return Kernels.strings(n, (row, out) -> {
-                        if (lengths.at(row) >>> 30 != 0) {
-                            throw new UserException(ErrorCode.TOO_LARGE_STRING_SIZE,
-                                    "The length in function randomString must be 0 to 2^30 - 1, not "
-                                            + lengths.at(row));
-                        }
-                        for (long left = lengths.at(row); left > 0; left -= Long.BYTES) {
-                            int width = (int) Math.min(left, Long.BYTES);
-                            out.putLittleEndian(ThreadLocalRandom.current().nextLong(), width);
-                        }
-                    });
-                }), Trait.VOLATILE, Trait.MAY_THROW);
+        text(r, "randomString", (length, out) -> {
+            for (long left = length; left > 0; left -= Long.BYTES) {
+                out.putLittleEndian(ThreadLocalRandom.current().nextLong(), (int) Math.min(left, Long.BYTES));
+            }
+        });
+        text(r, "randomStringUTF8", (length, out) -> {
+            int surrogateCount = Character.MAX_SURROGATE - Character.MIN_SURROGATE + 1;
+            for (int i = 0; i < length; i++) {
+                int code = ThreadLocalRandom.current().nextInt(Character.MAX_CODE_POINT + 1 - surrogateCount);
+                out.put(Character.toString(code < Character.MIN_SURROGATE ? code : code + surrogateCount)
+                        .getBytes(StandardCharsets.UTF_8));
+            }
+        });
+    }
+
+    private static void text(FunctionRegistry.Registration r, String name, BiConsumer<Integer, ByteSink> ofLength) {
+        r.add(name, takes(INTEGER).optional(ANYTHING), (a, c) -> new Resolved(StringType.STRING, (columns, n) -> {
+            LongInput lengths = Kernels.integers(columns, a, 0);
+            return Kernels.strings(n, (row, out) -> {
+                if (lengths.at(row) >>> 30 != 0) {
+                    throw new UserException(ErrorCode.TOO_LARGE_STRING_SIZE,
+                            "The length in function " + name + " must be 0 to 2^30 - 1, not " + lengths.at(row));
+                }
+                ofLength.accept((int) lengths.at(row), out);
+            });
+        }), Trait.VOLATILE, Trait.MAY_THROW);
     }
 
     private static void add(FunctionRegistry.Registration r, String name, int count, Predicate<double[]> isValid,

@@ -1,14 +1,17 @@
 package io.millrace.sql.function.string;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes RE2's character classes, scripts, escapes, named groups, braces and {@code $} as Java reads them. */
+/** Writes RE2's character classes, scripts, escapes, named groups, braces, {@code ^} and {@code $} as Java reads them. */
 final class Re2Syntax {
     private static final Pattern POSIX = Pattern.compile("\\[:(\\^?)([a-z]+):]");
     private static final Pattern REPETITION = Pattern.compile("\\{\\d+(,\\d*)?}");
@@ -21,7 +24,8 @@ final class Re2Syntax {
     /** In Java, {@code \s} also has the vertical tab, and {@code \v} has all ends of lines. */
     private static final Map<String, String> SPACES = Map.of("\\s", "[\\t\\n\\f\\r\\ ]", "\\S", "[^\\t\\n\\f\\r\\ ]",
             "\\v", "\\x0B");
-    private static final Pattern MULTI_LINE = Pattern.compile("\\(\\?[a-zA-Z]*m");
+    /** Flags that are switched on, those that are switched off, and whether they begin a group. */
+    private static final Pattern FLAGS = Pattern.compile("\\(\\?([a-zA-Z]*)(-[a-zA-Z]*)?([:)])");
     private static final Set<String> SCRIPTS = Stream.of(Character.UnicodeScript.values())
             .map(Enum::name)
             .collect(Collectors.toUnmodifiableSet());
@@ -34,7 +38,9 @@ final class Re2Syntax {
         Matcher unicode = UNICODE_CLASS.matcher(regexp);
         Matcher named = NAMED_GROUP.matcher(regexp);
         Matcher octal = OCTAL.matcher(regexp);
+        Matcher flags = FLAGS.matcher(regexp);
         boolean isMultiLine = false;
+        Deque<Boolean> outsideGroups = new ArrayDeque<>();
         int classStart = -1;
         for (int at = 0, end; at < regexp.length(); at = end) {
             char c = regexp.charAt(at);
@@ -43,6 +49,19 @@ final class Re2Syntax {
                 out.append(posixClass(posix.group(2), !posix.group(1).isEmpty()));
                 end = posix.end();
                 continue;
+            }
+            if (classStart < 0 && c == '(') {
+                outsideGroups.push(isMultiLine);
+                if (flags.region(at, regexp.length()).lookingAt()) {
+                    isMultiLine = (isMultiLine || flags.group(1).contains("m"))
+                            && !Objects.toString(flags.group(2), "").contains("m");
+                    if (flags.group(3).equals(")")) { // these flags hold to the end of the group around them
+                        outsideGroups.pop();
+                        outsideGroups.push(isMultiLine);
+                    }
+                }
+            } else if (classStart < 0 && c == ')' && !outsideGroups.isEmpty()) {
+                isMultiLine = outsideGroups.pop();
             }
             if (classStart < 0 && c == '(' && named.region(at, regexp.length()).lookingAt()) {
                 out.append(c);
@@ -67,8 +86,10 @@ final class Re2Syntax {
                 out.append("\\z"); // Java's $ also matches before a last line feed
                 continue;
             }
-            isMultiLine |= classStart < 0 && c == '('
-                    && MULTI_LINE.matcher(regexp).region(at, regexp.length()).lookingAt();
+            if (classStart < 0 && c == '^' && isMultiLine) {
+                out.append("(?<![^\\n])"); // Java's ^ matches at the end of no text
+                continue;
+            }
             if (classStart >= 0 ? c == '[' || c == '&'
                     : c == '{' && !REPETITION.matcher(regexp).region(at, regexp.length()).lookingAt()) {
                 out.append('\\');

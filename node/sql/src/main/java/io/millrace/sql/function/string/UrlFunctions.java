@@ -12,6 +12,7 @@ import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -21,7 +22,7 @@ public final class UrlFunctions implements FunctionFamily {
     private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*");
     private static final Pattern ADDRESS = Pattern.compile("[0-9.]+");
     private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
-    private static final Pattern BETWEEN_PARAMETERS = Pattern.compile("[&;#]");
+    private static final Pattern BETWEEN_PARAMETERS = Pattern.compile("[&#]");
 
     @Override
     public void register(FunctionRegistry.Registration r) {
@@ -72,17 +73,11 @@ public final class UrlFunctions implements FunctionFamily {
             StringInput url = StringInput.of(columns[0]);
             StringInput name = StringInput.of(columns[1]);
             return Kernels.strings(n, (row, out) -> {
-                String wanted = name.latin1(row) + "=";
-                for (String parameter : parameters(url.latin1(row))) {
-                    if (parameter.startsWith(wanted)) {
-                        SearchFunctions.put(out, parameter.substring(wanted.length()));
-                        return;
-                    }
-                }
+                SearchFunctions.put(out, parameter(url.latin1(row), name.latin1(row)));
             });
         }));
         list(r, "extractURLParameters", parameter -> parameter);
-        list(r, "extractURLParameterNames", parameter -> parameter.substring(0, Math.max(0, parameter.indexOf('='))));
+        list(r, "extractURLParameterNames", parameter -> beforeAny(parameter, "="));
     }
 
     static void part(FunctionRegistry.Registration r, String name, UnaryOperator<String> part) {
@@ -93,16 +88,33 @@ public final class UrlFunctions implements FunctionFamily {
     private static void list(FunctionRegistry.Registration r, String name, UnaryOperator<String> part) {
         r.add(name, takes(TEXT), (a, c) -> SplitFunctions.pieces(0, (url, row, out) -> {
             for (String parameter : parameters(url.latin1(row))) {
-                if (parameter.indexOf('=') >= 0) {
-                    out.append(part.apply(parameter).getBytes(StandardCharsets.ISO_8859_1));
-                }
+                out.append(part.apply(parameter).getBytes(StandardCharsets.ISO_8859_1));
             }
         }));
     }
 
+    /** The value after the first {@code name=} that follows one of {@code ?&#}, in the query or in the fragment. */
+    private static String parameter(String url, String name) {
+        String wanted = name + "=";
+        for (int at = firstOf(url, "?#"); at >= 0 && at < url.length(); at++) {
+            if ("?&#".indexOf(url.charAt(at)) >= 0 && url.startsWith(wanted, at + 1)) {
+                return beforeAny(url.substring(at + 1 + wanted.length()), "&#");
+            }
+        }
+        return "";
+    }
+
+    /** As in ClickHouse, a name begins after the last question mark before it, and the last parameter counts only with a value. */
     private static List<String> parameters(String url) {
         int at = firstOf(url, "?#");
-        return at < 0 ? List.of() : List.of(BETWEEN_PARAMETERS.split(url.substring(at + 1), -1));
+        String[] pieces = at < 0 ? new String[0] : BETWEEN_PARAMETERS.split(url.substring(at + 1), -1);
+        List<String> parameters = new ArrayList<>();
+        for (int i = 0; i < pieces.length; i++) {
+            if (i + 1 < pieces.length || pieces[i].contains("=")) {
+                parameters.add(pieces[i].substring(beforeAny(pieces[i], "=").lastIndexOf('?') + 1));
+            }
+        }
+        return parameters;
     }
 
     private static int firstOf(String text, String any) {
