@@ -51,7 +51,8 @@ services:
       start_period: 60s
 
   connect:
-    image: quay.io/debezium/connect:3.3
+    # Later versions are only in another registry, which Debezium's documentation names. DEBEZIUM_IMAGE chooses one.
+    image: ${DEBEZIUM_IMAGE:-debezium/connect:3.0.0.Final}
     hostname: connect
     restart: unless-stopped
     depends_on:

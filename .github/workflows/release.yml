@@ -47,13 +47,13 @@ jobs:
         with:
           distribution: temurin
           java-version: '25'
-      - name: Install the tools for the image
+      - name: Install Maven, and the tools for the image
         run: |
           apt-get update
-          DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends buildah debian-archive-keyring debootstrap
+          DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends buildah debian-archive-keyring debootstrap maven
       - name: Build the Debian package, the archive and the image
         run: |
-          ./mvnw --batch-mode -Pdeb,image -DskipTests package
+          mvn --batch-mode -Pdeb,image -DskipTests package
           version=${GITHUB_REF_NAME#v}
           mkdir -p target/release
           mv "deploy/packages/target/millrace_${version}_amd64.deb" target/release/

@@ -14,11 +14,11 @@ runs:
     - uses: mamba-org/setup-micromamba@v2
       with:
         init-shell: none
-    - name: Let the scripts call the wrapper's Maven as mvn
+    - name: Install Maven
       shell: bash
       run: |
-        maven=$(./mvnw --batch-mode --version | sed -n 's/^Maven home: //p')
-        echo "${maven:?}/bin" >>"$GITHUB_PATH"
+        apt-get update
+        DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends maven
     - name: Let root use the repository, which belongs to the runner's user
       shell: bash
       run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
