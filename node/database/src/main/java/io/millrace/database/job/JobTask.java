@@ -24,7 +24,7 @@ import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -76,7 +76,7 @@ final class JobTask implements Loop.Step {
     private final PartitionSwap swap;
     private final Deadline quickUntil;
     /** The tables whose merges know the job's cursor. */
-    private final Set<TableMerges> told = new HashSet<>();
+    private final Set<TableMerges> told = new LinkedHashSet<>();
     private final List<Watch> watches = new ArrayList<>();
     private int failedTries;
 
