@@ -34,6 +34,16 @@ jobs:
       - run: .ci/slow "$STEP"
         env:
           STEP: ${{ matrix.step }}
+      - name: Show the reports on the run's page
+        if: always()
+        run: find cluster-tests/target/reports -name '*.md' -exec sed -s '$G' {} + >>"$GITHUB_STEP_SUMMARY" || true
+      - if: always()
+        uses: actions/upload-artifact@v6
+        with:
+          name: reports-${{ matrix.step }}
+          path: cluster-tests/target/reports/
+          if-no-files-found: ignore
+          retention-days: 90
       - if: failure()
         uses: actions/upload-artifact@v6
         with:

@@ -5,12 +5,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** All cells on backups and on a lost ZooKeeper. Pure. */
-public final class BackupCells {
+final class BackupCells {
     private BackupCells() {}
-
-    public static List<String> names() {
-        return all().stream().map(SeriesCell::name).toList();
-    }
 
     static List<SeriesCell<BackupRig>> all() {
         return Stream.of(List.of(RecoveryPage.CELL), RestoreCells.all(), RebuildCells.all())

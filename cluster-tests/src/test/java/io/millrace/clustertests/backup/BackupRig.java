@@ -57,8 +57,8 @@ final class BackupRig implements SeriesRig, AutoCloseable {
         awaitShards();
         Topics.create(cluster.bootstrap(), ChangeProducer.TOPIC, ChangeHistory.PARTITIONS);
         first().sql().run("CREATE DATABASE " + Shop.NAME);
-        Shop.create(first().sql(Shop.NAME));
-        producer = new ChangeProducer(cluster.bootstrap(), history, seed, violations::add);
+        Shop.create(first().sql(Shop.NAME), cluster.setup());
+        producer = new ChangeProducer(cluster, history, seed, violations::add);
         clerk = new Clerk(nodes(), Duration.ofMillis(400));
     }
 

@@ -10,11 +10,9 @@ import io.millrace.clustertests.process.Node;
 import io.millrace.clustertests.series.HeldSteps;
 import io.millrace.clustertests.series.LostZooKeeper;
 import io.millrace.clustertests.series.SeriesCell;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** ZooKeeper is emptied or rolled back under load, and {@code millrace admin recover} rebuilds it. */
 final class RebuildCells {
@@ -121,15 +119,7 @@ final class RebuildCells {
 
     private static void rollBack(BackupRig rig) throws Exception {
         rig.awaitWork();
-        Path copy = rig.cluster().directory().resolve(rig.newName("older"));
-        Path data = LostZooKeeper.data(rig.cluster());
-        rig.cluster().zooKeeper().suspend();
-        try (Stream<Path> files = Files.walk(data)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, copy.resolve(data.relativize(file)));
-            }
-        }
-        rig.cluster().zooKeeper().resume();
+        Path copy = LostZooKeeper.copy(rig.cluster());
         rig.awaitWork();
         rig.awaitWork();
         LostZooKeeper.replace(rig.cluster(), copy);

@@ -4,6 +4,7 @@ import io.millrace.clustertests.oracle.ChangeHistory;
 import io.millrace.clustertests.oracle.ChangeHistory.Latest;
 import io.millrace.clustertests.oracle.ChangeHistory.Offsets;
 import io.millrace.clustertests.oracle.ChangeProducer;
+import io.millrace.clustertests.process.Setup;
 import io.millrace.clustertests.sql.SqlClient;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,9 +26,9 @@ public final class Shop {
     private Shop() {}
 
     /** @param sql in the empty database */
-    public static void create(SqlClient sql) throws IOException, InterruptedException {
+    public static void create(SqlClient sql, Setup setup) throws IOException, InterruptedException {
         sql.run("CREATE TABLE changes (key UInt32, deleted UInt8) ENGINE = Kafka('{broker}', '" + ChangeProducer.TOPIC
-                + "', 'changes', 'JSONEachRow') SETTINGS kafka_flush_interval_ms = 1500");
+                + "', 'changes', 'JSONEachRow')" + setup.kafkaSettings(1_500));
         table(sql, "events",
                 "deleted UInt8, partition UInt8, offset UInt64, touched UInt64) ENGINE = MergeTree PARTITION BY partition % 2");
         table(sql, "totals", "messages UInt64, offsets UInt64) ENGINE = SummingMergeTree");

@@ -47,7 +47,7 @@ final class AsyncInsertCells {
         rig.comeBack(victim);
         for (String table : List.of("gathered_mv", "gathered")) {
             for (Node node : rig.nodes()) {
-                Await.until(node + " has all parts of " + table, TIMEOUT,
+                Await.untilRight(node + " has all parts of " + table, TIMEOUT,
                         () -> node.sql().number("SELECT sum(queue_size) FROM system.replicas") == 0
                                 && node.sql().number("SELECT uniqExact(n) FROM " + table) == 5,
                         () -> node.explain(20));

@@ -1,12 +1,15 @@
 package io.millrace.clustertests.cell;
 
 import io.millrace.clustertests.process.Cluster;
-import java.io.IOException;
+import io.millrace.clustertests.process.Setup;
+import io.millrace.clustertests.report.Report;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -15,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * System properties: {@code cells.only} (names, separated by commas; K8 means all of K8), {@code cells.seed}, {@code cells.minutes} (no cell begins
- * later; 0 for no limit), {@code cells.record} (whether results go into RECORD.md).
+ * later; 0 for no limit). Each {@link Setup} gets its share of the cells and of the minutes.
  */
 @Tag("slow")
 class CellsIT {
@@ -27,7 +30,6 @@ class CellsIT {
     private static final double MINUTES = Double.parseDouble(System.getProperty("cells.minutes", "0"));
     /** All of them run, however slow the machine is. */
     private static final String SHORT_FORM_CELLS = "K8.commit.3.after,L4,O13";
-    private static final boolean IS_RECORDED = Boolean.getBoolean("cells.record");
     private static final double RATE = Integer.getInteger("cells.rate", 300);
     private static final int MAX_FAILURES = 5;
     private static final int FLUSH_MS = 500;
@@ -49,6 +51,10 @@ class CellsIT {
             """.formatted(OperationCells.KEPT_ENTRIES, OperationCells.MAX_HASHES, OperationCells.QUOTA_BYTES);
 
     private final List<String> failures = new ArrayList<>();
+    /** Of each cluster that has come to its end. */
+    private final List<Set<String>> neverReached = new ArrayList<>();
+    private int doneCount;
+    private int faultCount;
     private int clusterCount;
     private @Nullable Cluster cluster;
     private @Nullable Rig rig;
@@ -66,44 +72,54 @@ class CellsIT {
                 + (MINUTES > 0 ? ", as many as begin within " + MINUTES + " minutes" : "") + ", "
                 + Runtime.getRuntime().availableProcessors() + " processors");
         System.out.println("  in this order: " + String.join(" ", cells.stream().map(Cell::name).toList()));
+        Report report = new Report("cells-seed-" + SEED);
         long startNs = System.nanoTime();
-        int done = 0;
-        int faults = 0;
-        try {
-            for (Cell cell : cells) {
-                boolean isLate = MINUTES > 0 && (System.nanoTime() - startNs) / 60e9 > MINUTES;
-                if (isLate || failures.size() >= MAX_FAILURES) {
-                    break;
-                }
-                faults += run(cell);
-                done++;
-            }
-            if (rig != null) {
-                System.out.println("  " + Bounds.check(rig));
-                System.out.println("  failpoints that no node came by: " + rig.neverReached());
-                boolean isWhole = !IS_SHORT_FORM && ONLY.isEmpty() && done == cells.size() && failures.isEmpty();
-                Set<String> missed = rig.neverReached();
-                if (isWhole && !missed.isEmpty()) {
-                    failures.add("failpoints that no cell reaches: " + missed);
-                }
-            }
-        } finally {
-            end(failures.isEmpty());
+        Map<Setup, List<Cell>> shares = Setup.deal(cells, Setup.ofRun(SEED, IS_SHORT_FORM));
+        for (Map.Entry<Setup, List<Cell>> share : shares.entrySet()) {
+            runShare(share.getValue(), share.getKey(), MINUTES / shares.size(), report);
+        }
+        Set<String> missed = new TreeSet<>(neverReached.stream().flatMap(Set::stream).toList());
+        neverReached.forEach(missed::retainAll);
+        System.out.println("  failpoints that no node came by: " + missed);
+        if (!IS_SHORT_FORM && ONLY.isEmpty() && doneCount == cells.size() && failures.isEmpty() && !missed.isEmpty()) {
+            failures.add("failpoints that no cell reaches: " + missed);
         }
         System.out.println(String.format(Locale.ROOT,
                 "cells: seed %d, %d cells of %d, %d faults fired, %d messages compared last, %d violations, in %.0f s",
-                SEED, done, cells.size(), faults, checkedMessages, failures.size(),
+                SEED, doneCount, cells.size(), faultCount, checkedMessages, failures.size(),
                 (System.nanoTime() - startNs) / 1e9));
         if (!failures.isEmpty()) {
             throw new AssertionError(String.join("\n", failures));
         }
     }
 
-    /** @return how many faults it fired */
-    private int run(Cell cell) throws Exception {
-        Rig on = rig();
+    /** @param minutes after which no cell begins; 0 for no limit */
+    private void runShare(List<Cell> cells, Setup setup, double minutes, Report report) throws Exception {
         long startNs = System.nanoTime();
-        on.say("cell " + cell);
+        try {
+            for (Cell cell : cells) {
+                boolean isLate = minutes > 0 && (System.nanoTime() - startNs) / 60e9 > minutes;
+                if (isLate || failures.size() >= MAX_FAILURES) {
+                    break;
+                }
+                faultCount += run(cell, setup, report);
+                doneCount++;
+            }
+            if (rig != null) {
+                rig.cluster().requirePool();
+                System.out.println("  " + Bounds.check(rig));
+                neverReached.add(rig.neverReached());
+            }
+        } finally {
+            end(failures.isEmpty());
+        }
+    }
+
+    /** @return how many faults it fired */
+    private int run(Cell cell, Setup setup, Report report) throws Exception {
+        Rig on = rig(setup);
+        long startNs = System.nanoTime();
+        on.say("cell " + cell + " (" + setup + ")");
         int faults = 0;
         try {
             // the seed of a cell does not depend on the cells before it
@@ -120,29 +136,23 @@ class CellsIT {
                     "  ok: %d faults, %d rows compared, %d files, drained in %.1f s, %.1f s in all",
                     faults, checked.rows(), checked.files(), checked.drainMs() / 1e3,
                     (System.nanoTime() - startNs) / 1e9));
-            record(cell, faults, checked.rows(), 0);
+            on.cluster().lookForPool();
+            report.add(cell.name(), setup.toString(), faults, checked.rows(), "passed");
         } catch (Exception | AssertionError failed) {
-            String again = "cluster-tests/cells --only " + cell.name() + " --seed " + SEED;
+            String again = "cluster-tests/cells --only " + cell.name() + " --seed " + SEED + " --setup " + setup;
             String text = cell.name() + ": " + failed + "\n  kept in " + on.cluster().directory() + "\n  again: "
                     + again;
             on.say("  FAILED " + text);
             failures.add(text);
             Artefacts.keep(on);
-            record(cell, Math.max(faults, on.takeFiredCount()), 0, 1);
+            report.add(cell.name(), setup.toString(), Math.max(faults, on.takeFiredCount()), 0, "FAILED: " + failed);
             end(false);
         }
         return faults;
     }
 
-    private static void record(Cell cell, int faults, long rows, int violations)
-            throws IOException, InterruptedException {
-        if (IS_RECORDED) {
-            RecordFile.ofSourceTree().add(cell.plan(), 1, faults, rows, violations);
-        }
-    }
-
     /** The running cluster, or a new one after a failure: what is lost in the old one would fail every cell. */
-    private Rig rig() throws Exception {
+    private Rig rig(Setup setup) throws Exception {
         if (rig != null) {
             return rig;
         }
@@ -150,7 +160,7 @@ class CellsIT {
         Cluster.Faulty faulty = new Cluster.Faulty(true, 3, 2, NODE_YAML);
         Cluster created = new Cluster(
                 new Cluster.Spec("cells" + (clusterCount == 1 ? "" : "-" + clusterCount), 3, SESSION_MS,
-                        GROUP_SESSION_MS, faulty));
+                        GROUP_SESSION_MS, faulty).in(setup));
         cluster = created;
         Runtime.getRuntime().addShutdownHook(new Thread(created::abandon, "abandon-cells-" + clusterCount));
         created.startAll();

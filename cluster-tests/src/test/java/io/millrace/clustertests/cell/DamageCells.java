@@ -112,7 +112,7 @@ final class DamageCells {
 
     private static void awaitGood(Node victim, Map<Path, byte[]> good) throws InterruptedException {
         for (Map.Entry<Path, byte[]> each : good.entrySet()) {
-            Await.until(victim + " has fetched " + each.getKey().getFileName() + " again", TIMEOUT,
+            Await.untilRight(victim + " has fetched " + each.getKey().getFileName() + " again", TIMEOUT,
                     () -> Files.exists(each.getKey())
                             && Arrays.equals(Files.readAllBytes(each.getKey()), each.getValue()),
                     () -> victim.explain(15));

@@ -116,7 +116,7 @@ final class DataCells {
 
     private static void awaitRows(Rig rig, String name, OddMessages odd) throws Exception {
         for (Node node : rig.nodes()) {
-            Await.until(node + " has " + odd.rowCount() + " rows of " + name, TIMEOUT,
+            Await.untilRight(node + " has " + odd.rowCount() + " rows of " + name, TIMEOUT,
                     () -> node.sql().number("SELECT count() FROM " + name) >= odd.rowCount(), () -> node.explain(15));
         }
         for (Node node : rig.nodes()) {
@@ -130,7 +130,7 @@ final class DataCells {
         long end = Topics.endOffsets(rig.cluster().bootstrap(), name).get(partition);
         long rows = odd.rowCount(partition);
         AtomicReference<String> last = new AtomicReference<>("");
-        Await.until("the ledger of " + name + "/" + partition + " says " + end + " consumed, " + rows
+        Await.untilRight("the ledger of " + name + "/" + partition + " says " + end + " consumed, " + rows
                 + " inserted, the rest filtered", TIMEOUT, () -> {
                     JsonNode ledger = Accounts.ledger(rig, name, name, partition);
                     last.set(ledger.toString());

@@ -69,7 +69,7 @@ final class DiscoveryCells {
     private static void requireOneMirror(List<Node> nodes, String database) throws Exception {
         String table = database + ".orders";
         for (Node node : nodes) {
-            Await.until(node + " has all rows of " + table, TIMEOUT,
+            Await.untilRight(node + " has all rows of " + table, TIMEOUT,
                     () -> node.sql().number("EXISTS TABLE " + table) == 1
                             && node.sql().number("SELECT uniqExact(id) FROM " + table) == ROWS,
                     () -> node.explain(15));

@@ -164,7 +164,7 @@ final class KafkaCells {
     private static void awaitRows(Rig rig, String table, int partition, String expected) throws Exception {
         for (Node node : rig.nodes()) {
             StringBuilder last = new StringBuilder();
-            Await.until(node + " has " + expected + " in partition " + partition + " of " + table, TIMEOUT, () -> {
+            Await.untilRight(node + " has " + expected + " in partition " + partition + " of " + table, TIMEOUT, () -> {
                 last.setLength(0);
                 last.append(node.sql()
                         .rows("SELECT count(), uniqExact(offset), sum(offset) FROM " + table + " WHERE partition = "
@@ -218,7 +218,7 @@ final class KafkaCells {
         }
         send(rig, name, 0, 0, 60);
         for (Node node : rig.nodes()) {
-            Await.until(node + " has the messages of the new topic too", TIMEOUT,
+            Await.untilRight(node + " has the messages of the new topic too", TIMEOUT,
                     () -> node.sql().number("SELECT count() FROM " + name) == 160, () -> node.explain(15));
         }
         dropTables(rig, name);
@@ -252,7 +252,7 @@ final class KafkaCells {
         int expected = committed;
         long end = Topics.endOffsets(rig.cluster().bootstrap(), name).get(0);
         for (Node node : rig.nodes()) {
-            Await.until(node + " has " + expected + " committed messages", TIMEOUT,
+            Await.untilRight(node + " has " + expected + " committed messages", TIMEOUT,
                     () -> node.sql().number("SELECT count() FROM " + name + " WHERE body = 'committed'") == expected);
             if (node.sql().number("SELECT count() FROM " + name) != expected) {
                 throw new AssertionError(node + " has rows of aborted transactions");
@@ -302,7 +302,7 @@ final class KafkaCells {
         });
         for (Node each : rig.nodes()) {
             StringBuilder last = new StringBuilder();
-            Await.until(each + " has the messages that were kept, and those alone", TIMEOUT, () -> {
+            Await.untilRight(each + " has the messages that were kept, and those alone", TIMEOUT, () -> {
                 Set<Long> now = new TreeSet<>(Topics.offsets(rig.cluster().bootstrap(), name));
                 Set<Long> rows = new TreeSet<>();
                 for (List<String> row : each.sql().rows("SELECT offset FROM " + name)) {

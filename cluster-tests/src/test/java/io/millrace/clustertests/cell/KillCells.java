@@ -170,7 +170,7 @@ final class KillCells {
         }
         asked.sql().run("INSERT INTO " + table + " VALUES (1)");
         for (Node node : rig.nodes()) {
-            Await.until(node + " has the row", Duration.ofMinutes(2),
+            Await.untilRight(node + " has the row", Duration.ofMinutes(2),
                     () -> node.sql().number("SELECT count() FROM " + table) == 1);
         }
         asked.sql().run("DROP TABLE " + table + " SYNC");

@@ -226,7 +226,7 @@ final class LossCells {
 
     private static void awaitReadable(Node node, String table, int from, int end, long expected)
             throws InterruptedException {
-        Await.until(node + " has " + expected + " of the messages from " + from + " to " + end + " of " + table,
+        Await.untilRight(node + " has " + expected + " of the messages from " + from + " to " + end + " of " + table,
                 TIMEOUT,
                 () -> node.sql()
                         .number("SELECT uniqExact(offset) FROM " + table + " WHERE length(body) > 0 AND offset >= "

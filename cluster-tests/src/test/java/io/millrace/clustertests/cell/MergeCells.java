@@ -203,7 +203,7 @@ final class MergeCells {
     private static void awaitCount(Rig rig, String table, String condition, long expected) throws InterruptedException {
         for (Node node : rig.nodes()) {
             AtomicLong found = new AtomicLong();
-            Await.until(node + " has " + expected + " rows of " + table + " with " + condition, TIMEOUT, () -> {
+            Await.untilRight(node + " has " + expected + " rows of " + table + " with " + condition, TIMEOUT, () -> {
                 found.set(node.sql().number("SELECT count() FROM " + table + " WHERE " + condition));
                 return found.get() == expected;
             }, () -> "it has " + found);

@@ -1,5 +1,9 @@
 package io.millrace.clustertests.cell;
 
+import io.millrace.clustertests.process.Await;
+import io.millrace.clustertests.process.Cluster;
+import io.millrace.clustertests.sql.SqlClient;
+import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 import java.util.random.RandomGenerator;
@@ -48,6 +52,34 @@ public final class Mix {
         List<Cell> variants = cells.stream().filter(cell -> cell.plan().equals(plan)).toList();
         Cell cell = variants.get(random.nextInt(variants.size()));
         return new Draw(cell.name(), cell.what(), random.nextLong());
+    }
+
+    /** The tables of a cell that has ended early. They would be in the way of the next cell that has their names. */
+    public static final class Leftovers {
+        private static final String TABLES = "SELECT name FROM system.tables WHERE database = 'default' AND name NOT LIKE '.%'"
+                + " ORDER BY engine != 'MaterializedView'";
+
+        private final Rig rig;
+        private final List<List<String>> kept;
+
+        /** Before the first cell. */
+        public Leftovers(Rig rig) throws IOException, InterruptedException {
+            this.rig = rig;
+            this.kept = rig.nodes().getFirst().sql().rows(TABLES);
+        }
+
+        /** After the rig is healed. */
+        public void drop() throws InterruptedException {
+            SqlClient sql = rig.nodes().getFirst().sql();
+            Await.until("the tables of the cell are dropped", Cluster.START_TIMEOUT, () -> {
+                for (List<String> table : sql.rows(TABLES)) {
+                    if (!kept.contains(table)) {
+                        sql.run("DROP TABLE IF EXISTS " + table.getFirst() + " SYNC");
+                    }
+                }
+                return true;
+            });
+        }
     }
 
     /** Keeps what tells of a failure. */

@@ -133,7 +133,7 @@ final class OperationCells {
         first.sql().run("CREATE TABLE " + table + " (a UInt64) ENGINE = MergeTree ORDER BY a");
         first.sql().run("INSERT INTO " + table + " VALUES (1)");
         Node victim = rig.nodes().getLast();
-        Await.until(victim + " has the row", TIMEOUT,
+        Await.untilRight(victim + " has the row", TIMEOUT,
                 () -> victim.sql().number("SELECT count() FROM " + table) == 1);
         rig.kill(victim);
         int count = 5 * KEPT_ENTRIES / 2;
@@ -164,7 +164,7 @@ final class OperationCells {
             }
         }
         rig.comeBack(victim);
-        Await.until(victim + " has the rows", TIMEOUT,
+        Await.untilRight(victim + " has the rows", TIMEOUT,
                 () -> victim.sql()
                         .rows("SELECT count(), sum(a) FROM " + table)
                         .getFirst()
@@ -200,7 +200,8 @@ final class OperationCells {
         }
         for (Node spare : spares) {
             long wanted = rig.registry().count();
-            Await.until(spare + " has all rows", TIMEOUT, () -> Rig.rows(spare) >= wanted, () -> spare.explain(20));
+            Await.untilRight(spare + " has all rows", TIMEOUT, () -> Rig.rows(spare) >= wanted,
+                    () -> spare.explain(20));
         }
         rig.awaitOwners(rig.nodes());
         Calm.check(rig);
@@ -242,7 +243,7 @@ final class OperationCells {
         if (Accounts.committed(rig) != committed) {
             throw new AssertionError("messages were committed after DROP TABLE " + Rig.QUEUE);
         }
-        Rig.createQueue(node, 500);
+        rig.createQueue(node);
         rig.awaitOwners(rig.nodes());
         rig.awaitProgress(node);
     }
@@ -263,12 +264,12 @@ final class OperationCells {
         rig.fired();
         int before = 2 * MAX_HASHES;
         // the chore that prunes the window comes by on its own time
-        Await.until("the block that left the window is stored again", TIMEOUT, () -> {
+        Await.untilRight("the block that left the window is stored again", TIMEOUT, () -> {
             node.sql().run("INSERT INTO " + table + " VALUES (1)");
             return node.sql().number("SELECT count() FROM " + table) == before + 1;
         });
         for (Node each : rig.nodes()) {
-            Await.until(each + " has it too", TIMEOUT,
+            Await.untilRight(each + " has it too", TIMEOUT,
                     () -> each.sql().number("SELECT count() FROM " + table) == before + 1);
         }
         node.sql().run("DROP TABLE " + table + " SYNC");

@@ -61,7 +61,7 @@ final class PartitionCells {
     private static void awaitRows(Rig rig, String table, int count) throws InterruptedException {
         String check = "SELECT count() = " + count + " AND uniqExact(n) = " + count + " FROM " + table;
         for (Node node : rig.nodes()) {
-            Await.until(node + " has " + count + " different rows of " + table, TIMEOUT,
+            Await.untilRight(node + " has " + count + " different rows of " + table, TIMEOUT,
                     () -> node.sql().number(check) == 1, () -> node.explain(15));
         }
     }

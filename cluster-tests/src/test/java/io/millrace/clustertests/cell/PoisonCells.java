@@ -57,8 +57,9 @@ final class PoisonCells {
         String letters = "system.dead_letter_queue WHERE table = '" + table + "_queue'";
         awaitOnce(rig, "id", table, MESSAGES / 5 * 3);
         awaitOnce(rig, "raw_message", letters, MESSAGES / 5 * 2);
-        Await.until("the letters are in their topic", TIMEOUT, () -> sql.number("SELECT uniqExact(raw_message) FROM "
-                + table + "_out SETTINGS stream_like_engine_allow_direct_select = 1") == MESSAGES / 5 * 2);
+        Await.untilRight("the letters are in their topic", TIMEOUT,
+                () -> sql.number("SELECT uniqExact(raw_message) FROM "
+                        + table + "_out SETTINGS stream_like_engine_allow_direct_select = 1") == MESSAGES / 5 * 2);
 
         sql.run("ALTER TABLE " + table + " DROP CONSTRAINT picky");
         String replay = "SYSTEM REPLAY DEAD LETTERS " + table + "_queue";
@@ -96,7 +97,7 @@ final class PoisonCells {
 
     private static void awaitOnce(Rig rig, String column, String from, int count) throws InterruptedException {
         for (Node node : rig.nodes()) {
-            Await.until(node + " has " + count + " different rows in " + from, TIMEOUT,
+            Await.untilRight(node + " has " + count + " different rows in " + from, TIMEOUT,
                     () -> node.sql()
                             .rows("SELECT count(), uniqExact(" + column + ") FROM " + from)
                             .getFirst()

@@ -87,7 +87,7 @@ final class QuorumCells {
         rig.others(writer).forEach(node -> Rig.disarm(node, FETCH_BEGINS));
         rig.comeBack(writer);
         for (Node node : rig.nodes()) {
-            Await.until(node + " has both rows once", TIMEOUT,
+            Await.untilRight(node + " has both rows once", TIMEOUT,
                     () -> node.sql().value("SELECT arraySort(groupArray(n)) FROM " + TABLE).equals("[1,2]"),
                     () -> node.explain(20));
         }

@@ -54,7 +54,7 @@ final class RecoveryCells {
         rig.stopMerges();
         survivors.forEach(node -> Rig.arm(node, FETCH_BEGINS + "=pause:120000@every"));
         send(rig, table);
-        Await.until(victim + " has all messages", TIMEOUT,
+        Await.untilRight(victim + " has all messages", TIMEOUT,
                 () -> victim.sql().number("SELECT sum(n) FROM " + table) == MESSAGES);
         String query = "SELECT partition, key, sum(n), sum(offsets), at FROM " + table
                 + " GROUP BY partition, key, at ORDER BY partition, key, at";
@@ -76,14 +76,14 @@ final class RecoveryCells {
         rig.comeBack(victim);
         rig.resume();
         for (Node node : survivors) {
-            Await.until(node + " has the rows of the wiped disk", TIMEOUT,
+            Await.untilRight(node + " has the rows of the wiped disk", TIMEOUT,
                     () -> node.sql().rows(query).equals(expected), () -> node.explain(20));
         }
-        Await.until(victim + " has them again", TIMEOUT,
+        Await.untilRight(victim + " has them again", TIMEOUT,
                 () -> OperationCells.isReady(victim) && victim.sql().rows(query).equals(expected),
                 () -> victim.explain(20));
         if (hasLetters) {
-            Await.until(first + " has all dead letters", TIMEOUT, () -> first.sql()
+            Await.untilRight(first + " has all dead letters", TIMEOUT, () -> first.sql()
                     .number("SELECT count() FROM system.dead_letter_queue WHERE table = '" + table + "_queue'") == Math
                             .ceilDiv(MESSAGES, 7),
                     () -> first.explain(20));
@@ -143,7 +143,7 @@ final class RecoveryCells {
                         .endsWith("copy: " + replica));
         sql.run("SYSTEM DROP REPLICA '" + replica + "'");
         for (Node node : survivors) {
-            Await.until(node + " counts one loss", TIMEOUT,
+            Await.untilRight(node + " counts one loss", TIMEOUT,
                     () -> node.sql()
                             .rows("SELECT lost_part_count, queue_size FROM system.replicas" + ofTable)
                             .equals(List.of(List.of("1", "0"))),
@@ -151,7 +151,7 @@ final class RecoveryCells {
         }
         sql.run(insert);
         rig.comeBack(victim);
-        Await.until("the repeated INSERT is no duplicate", TIMEOUT,
+        Await.untilRight("the repeated INSERT is no duplicate", TIMEOUT,
                 () -> OperationCells.isReady(victim) && victim.sql().number("SELECT count() FROM " + table) == 2);
         sql.run("DROP TABLE " + table + " SYNC");
     }

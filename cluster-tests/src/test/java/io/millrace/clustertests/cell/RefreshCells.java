@@ -3,6 +3,7 @@ package io.millrace.clustertests.cell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.clustertests.process.Await;
+import io.millrace.clustertests.process.MissedDeadline;
 import io.millrace.clustertests.process.Node;
 import java.time.Duration;
 import java.util.HashMap;
@@ -88,7 +89,9 @@ final class RefreshCells {
         long endNs = System.nanoTime() + TIMEOUT.toNanos();
         Map<Node, Set<String>> seen = new HashMap<>();
         do {
-            assertThat(System.nanoTime()).as("%s goes on refreshing: %s", view, seen).isLessThan(endNs);
+            if (System.nanoTime() > endNs) {
+                throw new MissedDeadline(view + " does not go on refreshing: " + seen, null);
+            }
             for (Node node : nodes) {
                 seen.computeIfAbsent(node, _ -> new HashSet<>()).add(requireOneRefresh(node, view));
             }

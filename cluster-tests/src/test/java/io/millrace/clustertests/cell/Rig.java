@@ -59,10 +59,10 @@ public final class Rig implements AutoCloseable {
         this.cluster = cluster;
         nodes.addAll(cluster.nodes());
         producer = new RecordingProducer(cluster.bootstrap(), TOPIC, registry, new Random(seed), Long.MAX_VALUE,
-                ratePerSecond);
+                ratePerSecond, cluster.setup(), _ -> "");
     }
 
-    /** Tables and load. The cluster runs. */
+    /** Tables and load. The cluster runs. The flush interval is for the lean setup. */
     public void start(int flushTimeMs) throws Exception {
         flushMs = flushTimeMs;
         Topics.create(cluster.bootstrap(), TOPIC, PARTITIONS);
@@ -74,7 +74,7 @@ public final class Rig implements AutoCloseable {
         node.sql()
                 .run("CREATE TABLE " + OFFSETS
                         + " (sequence UInt64, partition UInt64, offset UInt64) ENGINE = MergeTree ORDER BY sequence");
-        createQueue(node, flushMs);
+        createQueue(node);
         node.sql()
                 .run("CREATE MATERIALIZED VIEW cells_mv TO " + TABLE
                         + " AS SELECT sequence, body, _partition AS partition, _offset AS offset FROM " + QUEUE);
@@ -87,12 +87,12 @@ public final class Rig implements AutoCloseable {
         Await.until("rows come", OWNER_TIMEOUT, () -> rows(node) > 0);
     }
 
-    static void createQueue(Node node, int flushMs) throws IOException, InterruptedException {
+    void createQueue(Node node) throws IOException, InterruptedException {
         node.sql()
-                .run("CREATE TABLE " + QUEUE + " (sequence UInt64, body String) ENGINE = Kafka SETTINGS"
-                        + " kafka_broker_list = '{broker}', kafka_topic_list = '" + TOPIC
-                        + "', kafka_group_name = 'cells', kafka_format = 'JSONEachRow', kafka_max_block_size = 2000,"
-                        + " kafka_flush_interval_ms = " + flushMs + ", kafka_num_consumers = 1");
+                .run("CREATE TABLE " + QUEUE + " (sequence UInt64, body String) ENGINE = Kafka('{broker}', '" + TOPIC
+                        + "', 'cells', 'JSONEachRow')"
+                        + cluster.setup()
+                                .kafkaSettings(flushMs, "kafka_max_block_size = 2000", "kafka_num_consumers = 1"));
     }
 
     public Cluster cluster() {
@@ -376,7 +376,7 @@ public final class Rig implements AutoCloseable {
         try {
             node.sql().run("ATTACH TABLE " + QUEUE);
         } catch (SqlException dropped) {
-            createQueue(node, flushMs);
+            createQueue(node);
         }
     }
 

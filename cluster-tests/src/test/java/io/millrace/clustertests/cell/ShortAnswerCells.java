@@ -76,7 +76,7 @@ final class ShortAnswerCells {
                 Path file = fileOfPart(node, table);
                 byte[] good = Files.readAllBytes(file);
                 damage(rig, node, table, file);
-                Await.until(node + " has fetched the part again", TIMEOUT,
+                Await.untilRight(node + " has fetched the part again", TIMEOUT,
                         () -> Files.exists(file) && Arrays.equals(Files.readAllBytes(file), good));
                 first.awaitWholeAnswers();
                 last.awaitWholeAnswers();

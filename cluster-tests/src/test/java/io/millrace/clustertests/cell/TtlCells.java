@@ -45,7 +45,7 @@ final class TtlCells {
                 node.sql().run("SYSTEM START TTL MERGES " + TABLE);
             }
             for (Node node : rig.nodes()) {
-                Await.until(node + " has exactly the rows that are not expired", TIMEOUT,
+                Await.untilRight(node + " has exactly the rows that are not expired", TIMEOUT,
                         () -> node.sql()
                                 .number("SELECT count() = 250 AND uniqExactIf(sequence, sequence % 4 = 0) = 250 FROM "
                                         + TABLE) == 1,

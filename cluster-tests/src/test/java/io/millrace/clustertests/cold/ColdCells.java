@@ -6,12 +6,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** All cells on cold parts and Iceberg tables. Pure. */
-public final class ColdCells {
+final class ColdCells {
     private ColdCells() {}
-
-    public static List<String> names() {
-        return all().stream().map(SeriesCell::name).toList();
-    }
 
     static List<SeriesCell<ColdRig>> all() {
         return Stream.of(StoreCells.all(), LakeCells.all(), TierCells.all()).flatMap(List::stream).toList();

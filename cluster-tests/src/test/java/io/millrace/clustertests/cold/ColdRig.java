@@ -62,10 +62,10 @@ final class ColdRig implements SeriesRig, AutoCloseable {
         }
         cluster.startAll();
         Topics.create(cluster.bootstrap(), Warehouse.TOPIC, Warehouse.TOPIC_PARTITIONS);
-        Warehouse.create(nodes().getFirst().sql().within(TIMEOUT));
+        Warehouse.create(nodes().getFirst().sql().within(TIMEOUT), cluster.setup());
         producer = new RecordingProducer(cluster.bootstrap(), Warehouse.TOPIC, registry, new Random(seed),
                 Long.MAX_VALUE,
-                MESSAGES_PER_SECOND);
+                MESSAGES_PER_SECOND, cluster.setup(), _ -> "");
         churn = new Churn(nodes());
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.clustertests.cold;
 
 import io.millrace.clustertests.oracle.TableComparison;
+import io.millrace.clustertests.process.Setup;
 import io.millrace.clustertests.sql.SqlClient;
 import io.millrace.storage.s3.SeaweedFs;
 import java.io.IOException;
@@ -43,11 +44,11 @@ final class Warehouse {
                 "access_key_id: " + SeaweedFs.KEY + ", secret_access_key: " + SeaweedFs.SECRET, DISK_FOLDER);
     }
 
-    static void create(SqlClient sql) throws IOException, InterruptedException {
+    static void create(SqlClient sql, Setup setup) throws IOException, InterruptedException {
         String columns = "lane Int32, position Int64, sequence Int64, body String";
         String message = "_partition AS lane, _offset AS position, sequence, body";
         sql.run("CREATE TABLE queue (sequence Int64, body String) ENGINE = Kafka('{broker}', '" + TOPIC
-                + "', 'cold', 'JSONEachRow') SETTINGS kafka_flush_interval_ms = 2000");
+                + "', 'cold', 'JSONEachRow')" + setup.kafkaSettings(2_000));
         sql.run("CREATE TABLE events (" + columns + ", shelf String, touched UInt32,"
                 + " time DateTime DEFAULT toDateTime(if(shelf = 'hot', '2100-01-01', '2020-01-01')))"
                 + " ENGINE = MergeTree PARTITION BY shelf ORDER BY sequence TTL time + INTERVAL 1 DAY TO VOLUME 'cold'"

@@ -12,6 +12,8 @@ import io.millrace.clustertests.process.Await;
 import io.millrace.clustertests.process.Cluster;
 import io.millrace.clustertests.process.ClusterFixture;
 import io.millrace.clustertests.process.Node;
+import io.millrace.clustertests.process.Setup;
+import io.millrace.clustertests.report.Report;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +45,7 @@ class ExactlyOnceIT {
 
     @RegisterExtension
     static final ClusterFixture FIXTURE = ClusterFixture
-            .started(new Cluster.Spec("exactly-once", NODES, 5_000, 6_000));
+            .started(new Cluster.Spec("exactly-once", NODES, 5_000, 6_000).in(Setup.namedOrLean()));
 
     @Test
     @Timeout(3_600)
@@ -59,12 +61,13 @@ class ExactlyOnceIT {
         List<FaultPlan> plans = FaultPlan.draw(SEED, MESSAGES, PARTITIONS, KILLS, BLACKOUTS, PAUSES);
         try (RecordingProducer producer = new RecordingProducer(cluster.bootstrap(), "exact", registry,
                 new Random(SEED),
-                MESSAGES, RATE)) {
+                MESSAGES, RATE, cluster.setup(), _ -> "")) {
             producer.start();
             Faults faults = new Faults(cluster, producer, registry, "exact_queue", "exact");
             try {
                 for (FaultPlan plan : plans) {
                     faults.fire(plan);
+                    cluster.lookForPool();
                 }
                 producer.allow(MESSAGES);
                 Await.until("all messages acknowledged", Duration.ofSeconds(180 + (long) (MESSAGES / RATE)), () -> {
@@ -82,6 +85,9 @@ class ExactlyOnceIT {
                 registry.write(cluster.directory().resolve("logs/produced.tsv"));
             }
             compare(cluster, registry);
+            cluster.requirePool();
+            new Report("exactly-once-seed-" + SEED).add(MESSAGES + " messages", cluster.setup().toString(),
+                    faults.firedCount(), MESSAGES * NODES, "passed");
             System.out.println(String.format(Locale.ROOT,
                     "exactly once: seed %d, %d faults fired, %d messages compared on %d nodes, nothing lost, nothing twice, in %.0f s",
                     SEED, faults.firedCount(), MESSAGES, NODES, (System.nanoTime() - startNs) / 1e9));
@@ -98,10 +104,8 @@ class ExactlyOnceIT {
         node.sql()
                 .run("CREATE TABLE offsets (sequence UInt64, partition UInt64, offset UInt64) ENGINE = MergeTree ORDER BY sequence");
         node.sql()
-                .run("CREATE TABLE exact_queue (sequence UInt64, body String) ENGINE = Kafka SETTINGS kafka_broker_list = '"
-                        + cluster.bootstrap()
-                        + "', kafka_topic_list = 'exact', kafka_group_name = 'exact', kafka_format = 'JSONEachRow',"
-                        + " kafka_max_block_size = 2000, kafka_flush_interval_ms = 400, kafka_num_consumers = 1");
+                .run("CREATE TABLE exact_queue (sequence UInt64, body String) ENGINE = Kafka('{broker}', 'exact', 'exact', 'JSONEachRow')"
+                        + cluster.setup().kafkaSettings(400, "kafka_max_block_size = 2000", "kafka_num_consumers = 1"));
         node.sql()
                 .run("CREATE MATERIALIZED VIEW exact_mv TO exact AS"
                         + " SELECT sequence, body, _partition AS partition, _offset AS offset FROM exact_queue");

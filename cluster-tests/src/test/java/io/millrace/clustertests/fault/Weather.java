@@ -37,10 +37,19 @@ public final class Weather implements AutoCloseable {
         List<FaultProxy> proxies = network.all();
         FaultProxy any = proxies.get(random.nextInt(proxies.size()));
         switch (random.nextInt(7)) {
-            case 0 -> any.cutOnce();
-            case 1 -> any.delay(random.nextInt(120));
+            case 0 -> {
+                countIf(any.linkCount() > 0);
+                any.cutOnce();
+            }
+            case 1 -> {
+                any.delay(1 + random.nextInt(120));
+                countIf(any.linkCount() > 0);
+            }
             case 2 -> any.delay(0);
-            case 3 -> network.parts().throttle(2_000 + random.nextInt(20_000));
+            case 3 -> {
+                network.parts().throttle(2_000 + random.nextInt(20_000));
+                countIf(network.parts().linkCount() > 0);
+            }
             case 4 -> network.parts().throttle(Long.MAX_VALUE);
             case 5 -> network.parts().plan(new Shot(Direction.REPLY, random.nextInt(2_000), random.nextBoolean()));
             default -> {
@@ -51,9 +60,13 @@ public final class Weather implements AutoCloseable {
                 }
             }
         }
-        fired.incrementAndGet();
     }
 
+    private void countIf(boolean hasHit) {
+        fired.addAndGet(hasHit ? 1 : 0);
+    }
+
+    /** The cuts, delays and throttles that have met an open connection. Their ends do not count, nor do plans, which may never fire. */
     public long firedCount() {
         return fired.get();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.clustertests.backup.Shop;
 import io.millrace.clustertests.oracle.ProducerRecordBook;
 import io.millrace.clustertests.oracle.TableComparison;
+import io.millrace.clustertests.process.Setup;
 import io.millrace.clustertests.sql.SqlClient;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -27,11 +28,11 @@ final class Clicks {
 
     private Clicks() {}
 
-    static void create(SqlClient sql) throws IOException, InterruptedException {
+    static void create(SqlClient sql, Setup setup) throws IOException, InterruptedException {
         String columns = "lane Int32, position Int64, sequence Int64, body String";
         String message = "*, _partition AS lane, _offset AS position";
         sql.run("CREATE TABLE clicks_queue (sequence Int64, body String) ENGINE = Kafka('{broker}', '" + TOPIC
-                + "', 'clicks', 'JSONEachRow') SETTINGS kafka_flush_interval_ms = 5000, kafka_new_fields = 'add'");
+                + "', 'clicks', 'JSONEachRow')" + setup.kafkaSettings(5_000, "kafka_new_fields = 'add'"));
         sql.run("CREATE TABLE clicks (" + columns + ", time DateTime, touched UInt32,"
                 + " PROJECTION by_lane (SELECT lane, count(), sum(position) GROUP BY lane))"
                 + " ENGINE = MergeTree PARTITION BY toStartOfTenMinutes(time) ORDER BY sequence"

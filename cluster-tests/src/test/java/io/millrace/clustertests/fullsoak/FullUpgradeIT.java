@@ -7,6 +7,7 @@ import io.millrace.clustertests.process.Cluster;
 import io.millrace.clustertests.process.ClusterFixture;
 import io.millrace.clustertests.process.Distribution;
 import io.millrace.clustertests.process.Node;
+import io.millrace.clustertests.process.Setup;
 import io.millrace.storage.s3.SeaweedFs;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +25,7 @@ final class FullUpgradeIT {
     private static final String OLD_BACKUP = "Disk('archive', 'older')";
 
     @RegisterExtension
-    static final ClusterFixture FIXTURE = ClusterFixture.laidOut(Site.spec("full-upgrade"));
+    static final ClusterFixture FIXTURE = ClusterFixture.laidOut(Site.spec("full-upgrade").in(Setup.SHIPPED));
 
     private final Cluster cluster = FIXTURE.cluster();
     private final Distribution older = Distribution.at(Path.of(System.getProperty("upgrade.older", "")));
@@ -48,7 +49,7 @@ final class FullUpgradeIT {
             Dashboards.Floor saved = load.ends();
             site.sql().run("BACKUP ALL TO " + OLD_BACKUP + " SETTINGS password = '" + Site.BACKUP_PASSWORD + "'");
             try (Dashboards dashboards = new Dashboards(site::nodes, load.history(), saved, violations::add)) {
-                upgrade(load, inspection);
+                upgrade(load, inspection, dashboards);
                 load.startJobs();
                 ShopJobs.awaitDone(site.sql());
                 say("this release has run jobs, and made the scheduled backup " + site.awaitScheduledBackup());
@@ -68,25 +69,27 @@ final class FullUpgradeIT {
     }
 
     /** The releases meet within each shard, and then as whole shards. */
-    private void upgrade(Load load, Inspection inspection) throws Exception {
+    private void upgrade(Load load, Inspection inspection, Dashboards dashboards) throws Exception {
         resume(load);
-        restart(0, newer);
-        restart(2, newer);
+        restart(0, newer, dashboards);
+        restart(2, newer, dashboards);
         pauseAndCompare(load, inspection);
         resume(load);
-        restart(0, older);
-        restart(3, newer);
+        restart(0, older, dashboards);
+        restart(3, newer, dashboards);
         pauseAndCompare(load, inspection);
         resume(load);
-        restart(0, newer);
-        restart(1, newer);
+        restart(0, newer, dashboards);
+        restart(1, newer, dashboards);
     }
 
-    private void restart(int number, Distribution with) throws Exception {
+    private void restart(int number, Distribution with, Dashboards dashboards) throws Exception {
+        dashboards.expect(Excuses.Kind.NODE_AWAY, List.of(cluster.nodes().get(number)));
         cluster.nodes().get(number).process().stop(Site.TIMEOUT);
         Node node = cluster.with(with, cluster.nodes().get(number));
         node.process().start();
         node.awaitReady(Site.TIMEOUT);
+        dashboards.awaitRecovery();
         say(node + (with.equals(newer) ? " is upgraded" : " is back at the older release"));
     }
 

@@ -72,6 +72,20 @@ final class Inspection {
         comparedRowCount += 2 * load.registry().count();
     }
 
+    /** After a restore, the topic and the lake get the clicks again that came after the backup. They must not get older ones, or lack any. */
+    void compareRestoredOutputs(Dashboards.Floor beforeBackup) throws IOException, InterruptedException {
+        site.sql().run("SYSTEM FLUSH OUTBOX shop.clicks_out ON CLUSTER default");
+        site.sql().run("SYSTEM FLUSH OUTBOX shop.lake ON CLUSTER default");
+        for (TableComparison rows : List.of(
+                Topics.compare(site.cluster().bootstrap(), Clicks.OUT_TOPIC, load.registry()),
+                lake.compare(site.s3(), Clicks.LAKE_FOLDER, Clicks.COLUMNS, load.registry()))) {
+            assertThat(rows.isEqualButRepeatedFrom(beforeBackup.clicks()))
+                    .as(() -> rows + "; the backup has at least " + beforeBackup)
+                    .isTrue();
+            comparedRowCount += rows.rowCount();
+        }
+    }
+
     private static Optional<String> judge(TableComparison rows) {
         assertThat(rows.isOnlyBehind()).as(rows::toString).isTrue();
         return rows.isEqual() ? Optional.empty() : Optional.of(rows.toString());

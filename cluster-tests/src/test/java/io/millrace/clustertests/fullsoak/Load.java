@@ -44,12 +44,11 @@ final class Load implements AutoCloseable {
         Topics.create(bootstrap, Clicks.TOPIC, Clicks.PARTITIONS);
         Topics.create(bootstrap, Clicks.OUT_TOPIC, 1);
         Team.create(site.sql());
-        Shop.create(owner());
-        owner().run("ALTER TABLE changes RESET SETTING kafka_flush_interval_ms");
-        Clicks.create(owner());
-        changes = new ChangeProducer(bootstrap, history, seed, violations);
+        Shop.create(owner(), site.cluster().setup());
+        Clicks.create(owner(), site.cluster().setup());
+        changes = new ChangeProducer(site.cluster(), history, seed, violations);
         clicks = new RecordingProducer(bootstrap, Clicks.TOPIC, registry, new Random(seed), Long.MAX_VALUE,
-                CLICKS_PER_SECOND, Clicks::field);
+                CLICKS_PER_SECOND, site.cluster().setup(), Clicks::field);
         clicks.allow(Long.MAX_VALUE);
         clicks.start();
         clerk = new Clerk(site.nodes(), CLERK_REST);

@@ -31,16 +31,29 @@ enum Mishap {
     private static final int LONGEST_MS = 16_000;
     private static final int REQUESTS_PER_HIT = 4;
 
+    /** What a query may meet of it. */
+    Excuses.Kind kind() {
+        return switch (this) {
+            case NODE_KILLED, SHARD_KILLED, ALL_NODES_KILLED, NODE_RESTARTED, NODE_FROZEN -> Excuses.Kind.NODE_AWAY;
+            case CUT_FROM_ZOOKEEPER, ZOOKEEPER_SERVER_KILLED -> Excuses.Kind.ZOOKEEPER;
+            case CUT_FROM_KAFKA, BROKER_KILLED -> Excuses.Kind.KAFKA;
+            case CUT_FROM_PEERS -> Excuses.Kind.PEERS;
+            case S3_AWAY, S3_THROTTLES, S3_LOSES_REPLIES -> Excuses.Kind.S3;
+        };
+    }
+
+    /** The nodes that it hits when it aims at this one. */
+    List<Node> hits(Site site, Node victim) {
+        return this == ALL_NODES_KILLED ? site.nodes() : this == SHARD_KILLED ? site.shardOf(victim) : List.of(victim);
+    }
+
     /** Returns when the fault's time is over. */
     void strike(Site site, Node victim, RandomGenerator random) throws IOException, InterruptedException {
         Cluster cluster = site.cluster();
         NodeNetwork network = cluster.network(victim.name());
         Duration time = Duration.ofMillis(random.nextInt(1_000, LONGEST_MS));
         switch (this) {
-            case NODE_KILLED -> victim.process().kill();
-            case SHARD_KILLED ->
-                kill(site.shards().stream().filter(shard -> shard.contains(victim)).findFirst().orElseThrow());
-            case ALL_NODES_KILLED -> kill(site.nodes());
+            case NODE_KILLED, SHARD_KILLED, ALL_NODES_KILLED -> kill(hits(site, victim));
             case NODE_RESTARTED -> {
                 victim.process().stop(Site.TIMEOUT);
                 victim.process().start();

@@ -138,6 +138,10 @@ final class Site implements AutoCloseable {
         return List.of(nodes().subList(0, REPLICAS), nodes().subList(REPLICAS, 2 * REPLICAS));
     }
 
+    List<Node> shardOf(Node node) {
+        return shards().stream().filter(shard -> shard.contains(node)).findFirst().orElseThrow();
+    }
+
     S3Proxy proxy(Node node) {
         return proxies.get(node.name());
     }

@@ -5,6 +5,8 @@ import io.millrace.clustertests.process.ChildProcess;
 import io.millrace.clustertests.process.Cluster;
 import io.millrace.clustertests.process.ClusterFixture;
 import io.millrace.clustertests.process.Node;
+import io.millrace.clustertests.process.Setup;
+import io.millrace.clustertests.report.Report;
 import io.millrace.clustertests.sql.SqlClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +18,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The command {@code cluster-tests/mirrors --random}: random changes on two shards, while nodes and the Connect worker are killed. */
 @Tag("slow")
@@ -25,22 +26,35 @@ final class RandomMirrorIT {
     private static final int ROUNDS = Integer.getInteger("mirrors.rounds", 12);
     private static final String DATABASE = "shop";
 
-    @RegisterExtension
-    static final ClusterFixture FIXTURE = ClusterFixture
-            .laidOut(new Cluster.Spec("random-mirrors", 2, 4_000, 6_000, new Cluster.Faulty(false, 1, 1, "")));
+    private static final Cluster.Spec SPEC = new Cluster.Spec("random-mirrors", 2, 4_000, 6_000,
+            new Cluster.Faulty(false, 1, 1, ""));
 
     private final RandomGenerator random = new SplittableRandom(SEED);
 
     @Test
     @Timeout(7_200)
     void theMirrorEqualsItsSourceAtTheEnd() throws Exception {
-        Cluster cluster = FIXTURE.cluster();
+        Report report = new Report("random-mirrors-seed-" + SEED);
+        List<Setup> setups = Setup.ofRun(SEED, false);
+        int rounds = Math.ceilDiv(ROUNDS, setups.size());
+        for (Setup setup : setups) {
+            try {
+                ClusterFixture.run(SPEC.in(setup), cluster -> run(cluster, rounds));
+            } catch (Exception | AssertionError failed) {
+                report.add(rounds + " rounds", setup.toString(), 0, 0, "FAILED: " + failed);
+                throw failed;
+            }
+            report.add(rounds + " rounds", setup.toString(), rounds, 0, "passed");
+        }
+    }
+
+    private void run(Cluster cluster, int rounds) throws Exception {
         List<Node> nodes = startTwoShards(cluster);
         SqlClient sql = nodes.getFirst().sql();
         RandomSource source = new RandomSource(cluster, DATABASE, random);
         Mirror.create(cluster, source.topics());
         source.awaitEqual(sql, "after the snapshot");
-        for (int round = 1; round <= ROUNDS; round++) {
+        for (int round = 1; round <= rounds; round++) {
             System.out.println("seed " + SEED + ", round " + round);
             source.changeSchemas();
             source.changeRows(random.nextInt(4));
@@ -59,7 +73,9 @@ final class RandomMirrorIT {
             }
             source.changeRows(3);
             source.awaitEqual(sql, "after round " + round + " of seed " + SEED);
+            cluster.lookForPool();
         }
+        cluster.requirePool();
         for (Node node : nodes) {
             source.awaitEqual(node.sql(), "on " + node.name());
         }

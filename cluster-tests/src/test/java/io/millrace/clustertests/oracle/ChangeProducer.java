@@ -1,6 +1,8 @@
 package io.millrace.clustertests.oracle;
 
 import io.millrace.clustertests.oracle.ChangeHistory.Change;
+import io.millrace.clustertests.process.Cluster;
+import io.millrace.clustertests.process.Setup;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
@@ -18,6 +20,7 @@ public final class ChangeProducer implements AutoCloseable {
     private static final int BURST = 10;
     private static final Duration BURST_PAUSE = Duration.ofMillis(100);
 
+    private final Setup setup;
     private final ChangeHistory history;
     private final Random random;
     private final Consumer<String> violations;
@@ -26,11 +29,12 @@ public final class ChangeProducer implements AutoCloseable {
     private final Thread thread;
     private volatile boolean isClosed;
 
-    public ChangeProducer(String bootstrap, ChangeHistory history, long seed, Consumer<String> violations) {
+    public ChangeProducer(Cluster cluster, ChangeHistory history, long seed, Consumer<String> violations) {
+        this.setup = cluster.setup();
         this.history = history;
         this.random = new Random(seed);
         this.violations = violations;
-        producer = new KafkaProducer<>(RecordingProducer.settings(bootstrap), new StringSerializer(),
+        producer = new KafkaProducer<>(RecordingProducer.settings(cluster.bootstrap()), new StringSerializer(),
                 new StringSerializer());
         thread = Thread.ofPlatform().name("producer").start(this::run);
     }
@@ -47,10 +51,14 @@ public final class ChangeProducer implements AutoCloseable {
 
     private void run() {
         try {
+            long sentCount = 0;
+            int key = 0;
             while (!isClosed) {
                 turn.acquire();
                 for (int i = 0; i < BURST; i++) {
-                    send(new Change(random.nextInt(KEYS), random.nextInt(DELETES_ONE_IN) == 0));
+                    String padding = setup.padding(sentCount++);
+                    key = padding.isEmpty() ? random.nextInt(KEYS) : key;
+                    send(new Change(key, random.nextInt(DELETES_ONE_IN) == 0), padding);
                 }
                 turn.release();
                 Thread.sleep(BURST_PAUSE);
@@ -60,9 +68,9 @@ public final class ChangeProducer implements AutoCloseable {
         }
     }
 
-    private void send(Change change) {
+    private void send(Change change, String padding) {
         long offset = history.add(change);
-        String message = "{\"key\":" + change.key() + ",\"deleted\":" + (change.isDelete() ? 1 : 0) + "}";
+        String message = "{\"key\":" + change.key() + ",\"deleted\":" + (change.isDelete() ? 1 : 0) + padding + "}";
         var _ = producer.send(new ProducerRecord<>(TOPIC, change.partition(), null, message), (sent, failed) -> {
             if (failed != null || sent.offset() != offset) {
                 violations.accept("the test's own message for offset " + offset + " became " + sent + ": " + failed);

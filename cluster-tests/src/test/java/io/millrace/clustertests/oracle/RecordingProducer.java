@@ -1,5 +1,6 @@
 package io.millrace.clustertests.oracle;
 
+import io.millrace.clustertests.process.Setup;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,12 +30,15 @@ public final class RecordingProducer implements AutoCloseable {
     private final ProducerRecordBook registry;
     private final RandomGenerator random;
     private final double ratePerSecond;
+    private final Setup setup;
     private final LongFunction<String> moreFields;
     private final KafkaProducer<byte[], byte[]> producer;
     private final AtomicLong allowed = new AtomicLong();
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
     private final long total;
     private final Thread thread;
+    /** Owned by the sending thread. */
+    private int lastPartition;
     private volatile boolean stopping;
     private volatile boolean paused;
     private final AtomicLong sentCount = new AtomicLong();
@@ -43,12 +47,13 @@ public final class RecordingProducer implements AutoCloseable {
     public RecordingProducer(String bootstrap, String topic, ProducerRecordBook registry, RandomGenerator random,
             long total,
             double ratePerSecond) {
-        this(bootstrap, topic, registry, random, total, ratePerSecond, _ -> "");
+        this(bootstrap, topic, registry, random, total, ratePerSecond, Setup.LEAN, _ -> "");
     }
 
     /** @param moreFields by sequence number, JSON members with a comma before each */
     public RecordingProducer(String bootstrap, String topic, ProducerRecordBook registry, RandomGenerator random,
-            long total, double ratePerSecond, LongFunction<String> moreFields) {
+            long total, double ratePerSecond, Setup setup, LongFunction<String> moreFields) {
+        this.setup = setup;
         this.moreFields = moreFields;
         this.topic = topic;
         this.registry = registry;
@@ -142,11 +147,14 @@ public final class RecordingProducer implements AutoCloseable {
     }
 
     private void send(long sequence) {
-        int partition = random.nextInt(registry.partitions());
+        String padding = setup.padding(sequence);
+        int partition = padding.isEmpty() ? random.nextInt(registry.partitions()) : lastPartition;
+        lastPartition = partition;
         String body = body(random);
         CRC32C crc = new CRC32C();
         crc.update(body.getBytes(StandardCharsets.UTF_8));
-        byte[] message = ("{\"sequence\":" + sequence + moreFields.apply(sequence) + ",\"body\":\"" + escaped(body)
+        byte[] message = ("{\"sequence\":" + sequence + moreFields.apply(sequence) + padding + ",\"body\":\""
+                + escaped(body)
                 + "\"}")
                 .getBytes(StandardCharsets.UTF_8);
         // what becomes of it, the callback is told

@@ -9,6 +9,7 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /** Compares a table, as one node has it, with a producer's record. Used once. */
@@ -17,6 +18,7 @@ public final class TableComparison {
 
     private final ProducerRecordBook registry;
     private final List<BitSet> seen = new ArrayList<>();
+    private final List<BitSet> repeated = new ArrayList<>();
     private final Set<Long> unknownSeen = new HashSet<>();
     private final List<String> findings = new ArrayList<>();
     private long rowCount;
@@ -30,6 +32,7 @@ public final class TableComparison {
         this.registry = registry;
         for (int i = 0; i < registry.partitions(); i++) {
             seen.add(new BitSet());
+            repeated.add(new BitSet());
         }
     }
 
@@ -69,6 +72,7 @@ public final class TableComparison {
                 note("stranger", partition, offset, "sequence=" + sequence);
             } else if (seen.get(partition).get((int) offset)) {
                 duplicateCount++;
+                repeated.get(partition).set((int) offset);
                 note("duplicate", partition, offset, "sequence=" + sequence);
             } else {
                 seen.get(partition).set((int) offset);
@@ -123,6 +127,17 @@ public final class TableComparison {
 
     public boolean isEqual() {
         return lostCount + duplicateCount + corruptCount + strangerCount == 0;
+    }
+
+    /** Equal, except that each message from these offsets on may be there twice. */
+    public boolean isEqualButRepeatedFrom(List<Long> offsets) {
+        long allowedCount = IntStream.range(0, offsets.size())
+                .mapToLong(partition -> repeated.get(partition)
+                        .stream()
+                        .filter(offset -> offset >= offsets.get(partition))
+                        .count())
+                .sum();
+        return lostCount + corruptCount + strangerCount == 0 && duplicateCount == allowedCount;
     }
 
     @Override

@@ -48,6 +48,15 @@ class TableComparisonTest {
     }
 
     @Test
+    void aRestoreMayRepeatOnlyNewerMessagesAndOnlyOnce() throws IOException {
+        List<Long> from = List.of(1L, 1L);
+        assertThat(compare(ROW_00, ROW_01, ROW_01, ROW_10).isEqualButRepeatedFrom(from)).isTrue();
+        assertThat(compare(ROW_00, ROW_00, ROW_01, ROW_10).isEqualButRepeatedFrom(from)).isFalse();
+        assertThat(compare(ROW_00, ROW_01, ROW_01, ROW_01, ROW_10).isEqualButRepeatedFrom(from)).isFalse();
+        assertThat(compare(ROW_00, ROW_01, ROW_01).isEqualButRepeatedFrom(from)).isFalse();
+    }
+
+    @Test
     void aLostLastMessageIsLost() throws IOException {
         assertThat(compare(ROW_00, ROW_01).toString()).contains("1 lost-write, 0 duplicate");
         assertThat(compare().toString()).contains("3 lost-write");

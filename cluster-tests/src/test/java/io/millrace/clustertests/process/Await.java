@@ -24,10 +24,24 @@ public final class Await {
     /** Rows may be late. Those that are lost or doubled stay so, and the deadline passes. */
     public static void nothingWrong(String what, Duration timeout, Judge judge) throws InterruptedException {
         AtomicReference<Optional<String>> wrong = new AtomicReference<>(Optional.empty());
-        until(what, timeout, () -> {
+        untilRight(what, timeout, () -> {
             wrong.set(judge.wrong());
             return wrong.get().isEmpty();
         }, () -> wrong.get().orElse("it does not answer"));
+    }
+
+    /** As {@link #until}, for a condition that lost or doubled rows never meet. So its failure is no {@link MissedDeadline}. */
+    public static void untilRight(String what, Duration timeout, Condition condition, Supplier<String> state)
+            throws InterruptedException {
+        try {
+            until(what, timeout, condition, state);
+        } catch (MissedDeadline stillWrong) {
+            throw new AssertionError(stillWrong.getMessage(), stillWrong);
+        }
+    }
+
+    public static void untilRight(String what, Duration timeout, Condition condition) throws InterruptedException {
+        untilRight(what, timeout, condition, () -> "");
     }
 
     /**
@@ -35,7 +49,7 @@ public final class Await {
      *
      * @param state
      *            what to say of the last state if the deadline passes
-     * @throws AssertionError
+     * @throws MissedDeadline
      *             at the deadline, with the last exception as its cause if there was one
      */
     public static void until(String what, Duration timeout, Condition condition, Supplier<String> state)
@@ -55,7 +69,7 @@ public final class Await {
             }
             Thread.sleep(POLL_MS);
         } while (System.nanoTime() < deadlineNs);
-        throw new AssertionError("not within " + timeout.toSeconds() + " s: " + what + "; " + state.get(), last);
+        throw new MissedDeadline("not within " + timeout.toSeconds() + " s: " + what + "; " + state.get(), last);
     }
 
     public static void until(String what, Duration timeout, Condition condition) throws InterruptedException {

@@ -85,8 +85,8 @@ public final class ChildProcess {
     public int awaitExit(Duration timeout) throws InterruptedException {
         Process running = started();
         if (!running.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-            throw new AssertionError(
-                    name + " still runs after " + timeout.toSeconds() + " s; it printed:\n" + tail(25));
+            throw new MissedDeadline(name + " still runs after " + timeout.toSeconds() + " s; it printed:\n" + tail(25),
+                    null);
         }
         return running.exitValue();
     }

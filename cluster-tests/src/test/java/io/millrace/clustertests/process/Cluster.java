@@ -13,7 +13,9 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.zookeeper.ZooKeeper;
 
@@ -26,6 +28,8 @@ public final class Cluster {
     private static final Path SETSID = Path.of("/usr/bin/setsid");
     private static final String BROKER_READY = "broker: ready on ";
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration POOL_TIMEOUT = Duration.ofMinutes(1);
+    private static final Pattern POOL_THREAD = Pattern.compile("(?m)^\"ingest-\\d+\"");
     private static final int KILLED = 137;
     private static final int CLIENT_SESSION_MS = 60_000;
     private static final int SERVICE_HEAP_MB = 512;
@@ -45,6 +49,7 @@ public final class Cluster {
     private final List<Node> spares = new ArrayList<>();
     private final Proxies proxies;
     private final List<ChildProcess> tools = new ArrayList<>();
+    private boolean hasSeenPool;
 
     /**
      * What a cluster is made of.
@@ -59,14 +64,27 @@ public final class Cluster {
      *            after which Kafka gives the topic partitions of a silent consumer to others
      * @param faulty
      *            what is made ready for faults
+     * @param setup
+     *            of the nodes and of ZooKeeper. Without one, the ingest pool is as the machine has it
      */
-    public record Spec(String name, int nodeCount, int sessionTimeoutMs, int groupSessionTimeoutMs, Faulty faulty) {
+    public record Spec(String name, int nodeCount, int sessionTimeoutMs, int groupSessionTimeoutMs, Faulty faulty,
+            Optional<Setup> setup) {
+        public Spec(String name, int nodeCount, int sessionTimeoutMs, int groupSessionTimeoutMs, Faulty faulty) {
+            this(name, nodeCount, sessionTimeoutMs, groupSessionTimeoutMs, faulty, Optional.empty());
+        }
+
         public Spec(String name, int nodeCount, int sessionTimeoutMs, int groupSessionTimeoutMs) {
             this(name, nodeCount, sessionTimeoutMs, groupSessionTimeoutMs, Faulty.NOT);
         }
 
         public static Spec of(String name, int nodeCount) {
             return new Spec(name, nodeCount, 10_000, 10_000);
+        }
+
+        /** The same in a setup, with a directory of its own. */
+        public Spec in(Setup chosen) {
+            return new Spec(name + "-" + chosen, nodeCount, sessionTimeoutMs, groupSessionTimeoutMs, faulty,
+                    Optional.of(chosen));
         }
     }
 
@@ -76,7 +94,7 @@ public final class Cluster {
      * @param hasProxies
      *            whether all connections of nodes go through proxies, and failpoints can be armed
      * @param zooKeeperCount
-     *            servers of ZooKeeper: 1, or an ensemble
+     *            servers of ZooKeeper: 1, or an ensemble. The setup may ask for more
      * @param spareCount
      *            nodes that are laid out and not started
      * @param nodeYaml
@@ -124,12 +142,12 @@ public final class Cluster {
                 "log.cleaner.backoff.ms=500"));
         arguments.addAll(proxies.brokerListeners(Integer.parseInt(arguments.get(3))));
         broker = new ChildProcess("kafka",
-                distribution.command(SERVICE_HEAP_MB, quiet, "io.millrace.deploy.broker.BrokerMain", arguments),
+                distribution.command(SERVICE_HEAP_MB, false, quiet, "io.millrace.deploy.broker.BrokerMain", arguments),
                 output("kafka"));
     }
 
     private void layOutZooKeeper(List<String> options) {
-        int count = spec.faulty().zooKeeperCount();
+        int count = setup().zooKeeperCount(spec.faulty().zooKeeperCount());
         List<String> servers = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             zooKeeperPorts.add(ports.next());
@@ -143,8 +161,9 @@ public final class Cluster {
             } else {
                 arguments.addAll(List.of("--servers", String.join(",", servers), "--id", Integer.toString(i)));
             }
-            zooKeepers.add(new ChildProcess(name, distribution.command(count == 1 ? SERVICE_HEAP_MB : MEMBER_HEAP_MB,
-                    options, "io.millrace.deploy.zookeeper.ZooKeeperMain", arguments), output(name)));
+            zooKeepers.add(
+                    new ChildProcess(name, distribution.command(count == 1 ? SERVICE_HEAP_MB : MEMBER_HEAP_MB, false,
+                            options, "io.millrace.deploy.zookeeper.ZooKeeperMain", arguments), output(name)));
         }
     }
 
@@ -199,7 +218,7 @@ public final class Cluster {
         List<String> options = new ArrayList<>(moreOptions);
         options.add("-XX:+HeapDumpOnOutOfMemoryError");
         options.add("-XX:HeapDumpPath=" + directory.resolve("logs"));
-        return new ChildProcess(name, of.command(nodeHeapMb(), options, of.nodeMain(),
+        return new ChildProcess(name, of.command(nodeHeapMb(), setup() == Setup.SHIPPED, options, of.nodeMain(),
                 List.of("server", "--config", config.toString())), output(name));
     }
 
@@ -232,7 +251,8 @@ public final class Cluster {
                         proxies.advertisedHost(name),
                         nodePorts.transfer(), spec.sessionTimeoutMs(), proxies.zooKeeperServers(name), name,
                         proxies.bootstrap(name),
-                        System.getProperty("millrace.tests.log", "information"), log, moreYaml),
+                        System.getProperty("millrace.tests.log", "information"), log,
+                        spec.setup().map(Setup::nodeYaml).orElse("") + moreYaml),
                 StandardCharsets.UTF_8);
         return new Node(name, nodePorts, home, log, process(distribution, jvmOptions, name, config), Login.OPEN);
     }
@@ -390,6 +410,27 @@ public final class Cluster {
 
     public List<Node> nodes() {
         return List.copyOf(nodes);
+    }
+
+    public Setup setup() {
+        return spec.setup().orElse(Setup.LEAN);
+    }
+
+    /** Notes whether a node has a thread of the ingest pool. These start with their first work, and end after 30 s without any. */
+    public void lookForPool() throws IOException, InterruptedException {
+        for (Node node : Stream.concat(nodes.stream(), spares.stream()).toList()) {
+            if (setup() == Setup.SHIPPED && !hasSeenPool && node.process().isAlive() && !node.process().isSuspended()) {
+                hasSeenPool = POOL_THREAD.matcher(Usage.stacks(node.process())).find();
+            }
+        }
+    }
+
+    /** Fails in the shipped setup if the pool has never been seen at work, and does not begin soon. */
+    public void requirePool() throws InterruptedException {
+        Await.untilRight("a node has used the ingest pool", POOL_TIMEOUT, () -> {
+            lookForPool();
+            return hasSeenPool || setup() != Setup.SHIPPED;
+        });
     }
 
     public Spec spec() {

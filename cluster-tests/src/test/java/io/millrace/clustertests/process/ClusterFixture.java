@@ -30,6 +30,25 @@ public final class ClusterFixture implements BeforeAllCallback, AfterEachCallbac
         return new ClusterFixture(spec, false);
     }
 
+    /** What is done with a cluster that is laid out. */
+    public interface Use {
+        void run(Cluster cluster) throws Exception;
+    }
+
+    /** The same for a test that has several clusters, one after the other. */
+    public static void run(Cluster.Spec spec, Use use) throws Exception {
+        ClusterFixture fixture = laidOut(spec);
+        fixture.open();
+        try {
+            use.run(fixture.cluster());
+        } catch (Exception | AssertionError thrown) {
+            fixture.fail(spec.name(), thrown);
+            throw thrown;
+        } finally {
+            fixture.close();
+        }
+    }
+
     public Cluster cluster() {
         if (cluster == null) {
             throw new IllegalStateException("the cluster of " + spec.name() + " is not there yet");
@@ -39,6 +58,10 @@ public final class ClusterFixture implements BeforeAllCallback, AfterEachCallbac
 
     @Override
     public void beforeAll(ExtensionContext context) throws IOException, InterruptedException {
+        open();
+    }
+
+    private void open() throws IOException, InterruptedException {
         Cluster created = new Cluster(spec);
         cluster = created;
         hook = new Thread(created::abandon, "abandon-" + spec.name());
@@ -58,15 +81,21 @@ public final class ClusterFixture implements BeforeAllCallback, AfterEachCallbac
 
     @Override
     public void afterEach(ExtensionContext context) {
-        if (context.getExecutionException().isPresent()) {
-            failed = true;
-            System.out.println(context.getDisplayName() + " failed: " + context.getExecutionException().get());
-            System.out.println(cluster().explain());
-        }
+        context.getExecutionException().ifPresent(thrown -> fail(context.getDisplayName(), thrown));
+    }
+
+    private void fail(String what, Throwable thrown) {
+        failed = true;
+        System.out.println(what + " failed: " + thrown);
+        System.out.println(cluster().explain());
     }
 
     @Override
     public void afterAll(ExtensionContext context) throws IOException, InterruptedException {
+        close();
+    }
+
+    private void close() throws IOException, InterruptedException {
         Cluster ending = cluster();
         try {
             ending.stop();

@@ -13,7 +13,7 @@ public final class Distribution {
     /** Ends the child when its standard input is closed; a main class of the distribution, known by its name alone. */
     private static final String SUPERVISED = "io.millrace.deploy.local.Supervised";
     private static final String PROPERTY = "millrace.distribution";
-    /** In a short test, the optimizing compilers of all the processes cost more than they save. The long forms turn them on. */
+    /** In a short test, the optimizing compilers of all the processes cost more than they save. This turns them on in all. */
     private static final boolean IS_OPTIMIZED = Boolean.getBoolean("millrace.tests.optimized");
     /** These save full collections, and page faults where Linux has huge pages. The start script does the same. */
     private static final List<String> QUICK_START = List.of("-XX:MetaspaceSize=128m", "-XX:ReservedCodeCacheSize=240m",
@@ -58,13 +58,14 @@ public final class Distribution {
         return home.resolve("bin/millrace");
     }
 
-    /** The command line of a main class as a child of this process. */
-    List<String> command(int heapMb, List<String> options, String mainClass, List<String> arguments) {
+    /** The command line of a main class as a child of this process. {@code isOptimized} asks for both of the JVM's compilers. */
+    List<String> command(int heapMb, boolean isOptimized, List<String> options, String mainClass,
+            List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(java().toString(), "-Xmx" + heapMb + "m", "-XX:+UseSerialGC",
                 "-XX:+ExitOnOutOfMemoryError", "-Djava.awt.headless=true", "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow"));
         command.addAll(QUICK_START);
-        if (!IS_OPTIMIZED) {
+        if (!isOptimized && !IS_OPTIMIZED) {
             command.add("-XX:TieredStopAtLevel=1");
         }
         command.addAll(options);

@@ -12,26 +12,50 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
 
-/** Takes its data from the only ZooKeeper server of a cluster, and recovers it as an operator does. */
+/** Takes their data from all ZooKeeper servers of a cluster, and recovers it as an operator does. */
 public final class LostZooKeeper {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     private LostZooKeeper() {}
 
-    public static Path data(Cluster cluster) {
-        return cluster.directory().resolve(cluster.zooKeeper().name());
-    }
-
     public static void empty(Cluster cluster) throws IOException, InterruptedException {
-        replace(cluster, Files.createTempDirectory(cluster.directory(), "empty"));
+        Path empty = Files.createTempDirectory(cluster.directory(), "empty");
+        for (ChildProcess server : cluster.zooKeepers()) {
+            Files.createDirectory(empty.resolve(server.name()));
+        }
+        replace(cluster, empty);
     }
 
-    /** Kills the server, and starts it on the other directory, which is moved. */
+    /** Copies the data of all servers while they stand still. Returns a directory for {@link #replace}. */
+    public static Path copy(Cluster cluster) throws IOException, InterruptedException {
+        Path copy = Files.createTempDirectory(cluster.directory(), "older");
+        for (ChildProcess server : cluster.zooKeepers()) {
+            server.suspend();
+        }
+        for (ChildProcess server : cluster.zooKeepers()) {
+            try (Stream<Path> files = Files.walk(cluster.directory().resolve(server.name()))) {
+                for (Path file : files.toList()) {
+                    Files.copy(file, copy.resolve(cluster.directory().relativize(file)));
+                }
+            }
+        }
+        for (ChildProcess server : cluster.zooKeepers()) {
+            server.resume();
+        }
+        return copy;
+    }
+
+    /** Kills the servers, and starts each on the directory of its name in {@code other}, which is moved. */
     public static void replace(Cluster cluster, Path other) throws IOException, InterruptedException {
-        cluster.zooKeeper().kill();
-        Cluster.deleteTree(data(cluster));
-        Files.move(other, data(cluster));
-        cluster.zooKeeper().start();
+        for (ChildProcess server : cluster.zooKeepers()) {
+            server.kill();
+        }
+        for (ChildProcess server : cluster.zooKeepers()) {
+            Path data = cluster.directory().resolve(server.name());
+            Cluster.deleteTree(data);
+            Files.move(other.resolve(server.name()), data);
+            server.start();
+        }
         cluster.awaitZooKeeper();
     }
 

@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /** A fault at each step of each kind of job, on two shards of two replicas. */
-public final class JobCells {
+final class JobCells {
     private static final String BEFORE_CUT = "job.5.before";
     private static final List<String> OF_ALL = List.of("job.1.after", "job.3.before", "job.3.after", BEFORE_CUT,
             "job.5.after");
@@ -35,10 +35,6 @@ public final class JobCells {
     }
 
     private JobCells() {}
-
-    public static List<String> names() {
-        return all().stream().map(SeriesCell::name).toList();
-    }
 
     static List<SeriesCell<ShardRig>> all() {
         List<SeriesCell<ShardRig>> cells = new ArrayList<>();

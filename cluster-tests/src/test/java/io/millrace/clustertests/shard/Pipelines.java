@@ -1,6 +1,7 @@
 package io.millrace.clustertests.shard;
 
 import io.millrace.clustertests.oracle.ChangeProducer;
+import io.millrace.clustertests.process.Setup;
 import io.millrace.clustertests.sql.SqlClient;
 import java.io.IOException;
 import java.util.List;
@@ -31,11 +32,10 @@ final class Pipelines {
     private Pipelines() {}
 
     /** As a user of one shard writes them: the views write to the shard's own tables. */
-    static void create(SqlClient sql) throws IOException, InterruptedException {
-        sql.run("CREATE TABLE " + QUEUE
-                + " (key UInt32, deleted UInt8) ENGINE = Kafka SETTINGS kafka_broker_list = '{broker}',"
-                + " kafka_topic_list = '" + ChangeProducer.TOPIC + "', kafka_group_name = 'changes',"
-                + " kafka_format = 'JSONEachRow', kafka_flush_interval_ms = 1500");
+    static void create(SqlClient sql, Setup setup) throws IOException, InterruptedException {
+        sql.run("CREATE TABLE " + QUEUE + " (key UInt32, deleted UInt8) ENGINE = Kafka('{broker}', '"
+                + ChangeProducer.TOPIC
+                + "', 'changes', 'JSONEachRow')" + setup.kafkaSettings(1_500));
         for (Target target : TARGETS) {
             sql.run("CREATE TABLE " + target.name()
                     + " (key UInt32, deleted UInt8, partition UInt8, offset UInt64) ENGINE = " + target.engine());

@@ -23,7 +23,8 @@ final class RebalanceCells {
             "move.4.after", BEFORE_COMMIT, "move.5.after", "move.6.after", "receive.1.before", "receive.2.before",
             "receive.2.after", "receive.4.after", "receive.6.before");
 
-    static final SeriesCell<ShardRig> GROW = new SeriesCell<>("S1", "one shard grows to three", RebalanceCells::grow);
+    static final SeriesCell<ShardRig> GROW = new SeriesCell<>("S1",
+            "one shard loses a replica for a moment, and grows to three", RebalanceCells::grow);
     static final SeriesCell<ShardRig> SHRINK = new SeriesCell<>("S9", "three shards shrink to two",
             RebalanceCells::shrink);
 
@@ -44,6 +45,7 @@ final class RebalanceCells {
 
     private static void grow(ShardRig rig) throws Exception {
         rig.awaitNewRows();
+        rig.killReplica();
         rig.addShards();
         rig.fired();
         rig.awaitProgress();

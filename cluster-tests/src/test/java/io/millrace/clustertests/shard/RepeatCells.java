@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** A fault at each step of a block whose repeats are dropped, on two shards of two replicas. */
-public final class RepeatCells {
+final class RepeatCells {
     private static final String TAKEN = "consume.1.after";
     private static final List<String> STEPS = List.of(TAKEN, "consume.2.after", "consume.5.before", "insert.1.before",
             "insert.1.after", "commit.3.before", "commit.3.after", "insert.3.before", "insert.3.after",
@@ -20,12 +20,6 @@ public final class RepeatCells {
             "consume.8.after");
 
     private RepeatCells() {}
-
-    public static List<String> names() {
-        return all(() -> {
-            throw new IllegalStateException("only the names are wanted");
-        }).stream().map(SeriesCell::name).toList();
-    }
 
     static List<SeriesCell<ShardRig>> all(Supplier<RepeatStream> stream) {
         List<SeriesCell<ShardRig>> cells = new ArrayList<>();

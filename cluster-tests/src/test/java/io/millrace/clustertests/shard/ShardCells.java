@@ -5,12 +5,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** All cells on shards, and the choice among them. Pure. */
-public final class ShardCells {
+final class ShardCells {
     private ShardCells() {}
-
-    public static List<String> names() {
-        return of("").stream().map(SeriesCell::name).toList();
-    }
 
     /**
      * Each run begins by growing and ends by shrinking.

@@ -1,17 +1,12 @@
 package io.millrace.clustertests.shard;
 
-import io.millrace.clustertests.process.Cluster;
-import io.millrace.clustertests.process.ClusterFixture;
 import io.millrace.clustertests.process.Distribution;
 import io.millrace.clustertests.series.Series;
-import io.millrace.clustertests.series.SeriesCell;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The command {@code cluster-tests/shards}, and its short form. */
 @Tag("slow")
@@ -22,24 +17,18 @@ final class ShardCellsIT {
     private static final Optional<Distribution> OLDER = Optional.ofNullable(System.getProperty("shards.older"))
             .map(home -> Distribution.at(Path.of(home)));
 
-    @RegisterExtension
-    static final ClusterFixture FIXTURE = ClusterFixture.laidOut(ShardRig.spec("shards"));
-
     @Test
     @Timeout(3 * 3_600)
     void noReaderSeesARowTwiceOrMissesOne() throws Exception {
-        List<SeriesCell<ShardRig>> cells = ShardCells.of(SERIES.only());
-        if (SERIES.lists(cells)) {
-            return;
-        }
-        Cluster cluster = FIXTURE.cluster();
-        OLDER.ifPresent(older -> cluster.nodes().forEach(node -> cluster.with(older, node)));
-        cluster.startAll();
-        try (ShardRig rig = new ShardRig(cluster, SERIES.seed())) {
-            if (OLDER.isPresent()) {
-                rig.upgrade();
+        SERIES.run(ShardCells::of, ShardRig.spec("shards"), (cluster, cells) -> {
+            OLDER.ifPresent(older -> cluster.nodes().forEach(node -> cluster.with(older, node)));
+            cluster.startAll();
+            try (ShardRig rig = new ShardRig(cluster, SERIES.seed(), false)) {
+                if (OLDER.isPresent()) {
+                    rig.upgrade();
+                }
+                cells.fire(rig);
             }
-            SERIES.run(cells, rig);
-        }
+        });
     }
 }

@@ -5,24 +5,24 @@ import io.millrace.clustertests.oracle.ChangeHistory.Latest;
 import io.millrace.clustertests.oracle.ChangeHistory.Offsets;
 import io.millrace.clustertests.process.Node;
 import io.millrace.clustertests.shard.Pipelines.Target;
-import io.millrace.clustertests.sql.SqlClient;
+import io.millrace.clustertests.sql.Answer;
 import io.millrace.clustertests.sql.SqlException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
  * Reads all tables again and again, on its own thread, from one node after the other. An answer may be an error while a fault lasts.
- * But it must never have a row twice, or lack one that is older than a row of an earlier answer.
+ * But it must never have a row twice, or lack one that {@link ShownRows} demands. Every other round has the default settings, under which
+ * an answer with a notice may lack any row.
  */
 final class ShardReader implements AutoCloseable {
-    private static final String WHOLE = " SETTINGS fallback_to_stale_replicas_for_distributed_queries = 0";
     private static final Duration PAUSE = Duration.ofMillis(400);
     /** LOGICAL_ERROR and STD_EXCEPTION: no fault excuses these. */
     private static final Set<Integer> BUGS = Set.of(49, 1001);
@@ -31,21 +31,31 @@ final class ShardReader implements AutoCloseable {
     private final Consumer<String> violations;
     private final AtomicLong rowCount = new AtomicLong();
     private final Thread thread;
-    /** One commit has all tables, so what one table has shown holds for all. */
-    private volatile List<Long> floor = Collections.nCopies(ChangeHistory.PARTITIONS, 0L);
-    private volatile List<Node> nodes = List.of();
+    private final boolean hasJobs;
+    private final ShownRows shown = new ShownRows();
+    private final Map<String, Long> answerCounts = new ConcurrentHashMap<>();
+    private volatile boolean hasShards;
+    private volatile List<Node> nodes;
     private volatile String lastError = "none";
 
-    ShardReader(ChangeHistory history, Consumer<String> violations) {
+    /** @param hasJobs whether REPROCESS runs, after which an answer with a notice may have rows twice */
+    ShardReader(List<Node> nodes, boolean hasJobs, ChangeHistory history, Consumer<String> violations) {
+        this.nodes = nodes;
+        this.hasJobs = hasJobs;
         this.history = history;
         this.violations = violations;
-        thread = Thread.ofPlatform().name("reader").unstarted(this::run);
+        thread = Thread.ofPlatform().name("reader").start(this::run);
     }
 
-    /** Only on several shards. On one, a Distributed table reads the node's own replica as it is, which may lag. */
-    void start(List<Node> asked) {
+    /** @param areOfShards whether all of them know of several shards */
+    void follow(List<Node> asked, boolean areOfShards) {
+        hasShards = areOfShards;
         nodes = asked;
-        thread.start();
+    }
+
+    /** How often this node has answered for all tables. */
+    long answerCount(Node node) {
+        return answerCounts.getOrDefault(node.name(), 0L);
     }
 
     /** Rows that were compared. */
@@ -55,7 +65,7 @@ final class ShardReader implements AutoCloseable {
 
     /** By topic partition, the offset after the newest message that was seen. */
     List<Long> floor() {
-        return floor;
+        return shown.committed();
     }
 
     String lastError() {
@@ -65,9 +75,10 @@ final class ShardReader implements AutoCloseable {
     private void run() {
         try {
             for (int turn = 0; true; turn++) {
-                Node node = nodes.get(turn % nodes.size());
+                List<Node> asked = nodes;
+                Node node = asked.get(turn % asked.size());
                 if (node.process().isAlive() && !node.process().isSuspended()) {
-                    tryToRead(node);
+                    tryToRead(node, turn / asked.size() % 2 == 0 ? "" : Answer.WHOLE);
                 }
                 Thread.sleep(PAUSE);
             }
@@ -76,9 +87,12 @@ final class ShardReader implements AutoCloseable {
         }
     }
 
-    private void tryToRead(Node node) throws InterruptedException {
+    private void tryToRead(Node node, String settings) throws InterruptedException {
         try {
-            floor = read(node, floor);
+            for (Target target : Pipelines.TARGETS) {
+                read(node, target, shown.floor(node.name(), target.name(), hasShards), settings);
+            }
+            answerCounts.merge(node.name(), 1L, Long::sum);
         } catch (IOException failed) {
             lastError = node + ": " + failed;
             if (failed instanceof SqlException refused && BUGS.contains(refused.code())) {
@@ -87,34 +101,42 @@ final class ShardReader implements AutoCloseable {
         }
     }
 
-    /** Compares all tables with the history, on the caller's thread. Returns the floor that the answers prove. */
-    List<Long> read(Node node, List<Long> known) throws IOException, InterruptedException {
-        List<Long> proven = new ArrayList<>(known);
+    /** Compares all tables with the history, on the caller's thread. All messages below the floor must be there. */
+    void readWhole(Node node, List<Long> floor) throws IOException, InterruptedException {
         for (Target target : Pipelines.TARGETS) {
-            Optional<String> wrong = target.isKeyed() ? readLatest(node.sql(), target, proven)
-                    : readRows(node.sql(), target, proven);
-            wrong.ifPresent(what -> violations.accept(target.whole() + " on " + node + ": " + what));
+            read(node, target, floor, Answer.WHOLE);
         }
-        return List.copyOf(proven);
     }
 
-    private Optional<String> readRows(SqlClient sql, Target target, List<Long> proven)
+    private void read(Node node, Target target, List<Long> floor, String settings)
             throws IOException, InterruptedException {
-        List<Offsets> older = new ArrayList<>();
-        List<Offsets> all = new ArrayList<>();
-        for (List<String> row : sql.rows("WITH offset < " + proven + "[partition + 1] AS old SELECT partition,"
-                + " countIf(old), uniqExactIf(offset, old), maxIf(offset + 1, old), sumIf(key, old),"
-                + " count(), uniqExact(offset), max(offset + 1), sum(key) FROM " + target.whole()
-                + " GROUP BY partition" + WHOLE)) {
-            older.add(offsets(row, 1));
-            all.add(offsets(row, 5));
+        Answer answer = node.sql()
+                .answer((target.isKeyed() ? "SELECT key, offset FROM " + target.whole() + " FINAL WHERE NOT deleted"
+                        : "WITH offset < " + floor + "[partition + 1] AS old SELECT partition,"
+                                + " countIf(old), uniqExactIf(offset, old), maxIf(offset + 1, old), sumIf(key, old),"
+                                + " count(), uniqExact(offset), max(offset + 1), sum(key) FROM " + target.whole()
+                                + " GROUP BY partition")
+                        + settings);
+        boolean mayLackRows = answer.hasNotice() && settings.isEmpty();
+        if (mayLackRows && hasJobs) {
+            return;
         }
-        Optional<String> wrong = history.judgeRows(older, all, proven);
-        for (Offsets each : all) {
-            proven.set(each.partition(), Math.max(proven.get(each.partition()), each.endExclusive()));
-            rowCount.addAndGet(each.rowCount());
-        }
-        return wrong;
+        List<Long> owed = mayLackRows ? ShownRows.NO_FLOOR : floor;
+        Optional<String> wrong = target.isKeyed() ? judgeLatest(answer, owed)
+                : judgeRows(node, target, answer, mayLackRows ? List.of() : offsets(answer, 1), owed);
+        wrong.ifPresent(what -> violations
+                .accept(target.whole() + " on " + node + settings + ": " + what + "; notices: " + answer.notices()));
+    }
+
+    private Optional<String> judgeRows(Node node, Target target, Answer answer, List<Offsets> older, List<Long> floor) {
+        List<Offsets> all = offsets(answer, 5);
+        shown.add(node.name(), target.name(), all);
+        all.forEach(each -> rowCount.addAndGet(each.rowCount()));
+        return history.judgeRows(older, all, floor);
+    }
+
+    private static List<Offsets> offsets(Answer answer, int from) {
+        return answer.rows().stream().map(row -> offsets(row, from)).toList();
     }
 
     private static Offsets offsets(List<String> row, int from) {
@@ -122,14 +144,13 @@ final class ShardReader implements AutoCloseable {
         return new Offsets(Integer.parseInt(row.getFirst()), values[0], values[1], values[2], values[3]);
     }
 
-    private Optional<String> readLatest(SqlClient sql, Target target, List<Long> proven)
-            throws IOException, InterruptedException {
-        List<Latest> rows = sql.rows("SELECT key, offset FROM " + target.whole() + " FINAL WHERE NOT deleted" + WHOLE)
+    private Optional<String> judgeLatest(Answer answer, List<Long> floor) {
+        List<Latest> rows = answer.rows()
                 .stream()
                 .map(row -> new Latest(Integer.parseInt(row.getFirst()), Long.parseLong(row.getLast())))
                 .toList();
         rowCount.addAndGet(rows.size());
-        return history.judgeLatest(rows, proven);
+        return history.judgeLatest(rows, floor);
     }
 
     @Override

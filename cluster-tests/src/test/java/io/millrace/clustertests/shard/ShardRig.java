@@ -46,15 +46,18 @@ final class ShardRig implements SeriesRig, AutoCloseable {
     private final ShardReader reader;
     private int firedCount;
 
-    /** @param cluster of {@link #spec}; it runs */
-    ShardRig(Cluster cluster, long seed) throws Exception {
+    /**
+     * @param cluster of {@link #spec}; it runs
+     * @param hasJobs whether the cells run jobs
+     */
+    ShardRig(Cluster cluster, long seed, boolean hasJobs) throws Exception {
         this.cluster = cluster;
         shards.put("01", cluster.nodes());
         Topics.create(cluster.bootstrap(), ChangeProducer.TOPIC, ChangeHistory.PARTITIONS);
-        Pipelines.create(first().sql());
+        Pipelines.create(first().sql(), cluster.setup());
         Pipelines.distribute(first().sql());
-        producer = new ChangeProducer(cluster.bootstrap(), history, seed, violations::add);
-        reader = new ShardReader(history, violations::add);
+        producer = new ChangeProducer(cluster, history, seed, violations::add);
+        reader = new ShardReader(cluster.nodes(), hasJobs, history, violations::add);
     }
 
     static Cluster.Spec spec(String name) {
@@ -99,7 +102,7 @@ final class ShardRig implements SeriesRig, AutoCloseable {
             shards.put(name, Stream.concat(shard(name).stream(), Stream.of(spare)).toList());
         }
         awaitShards(shards.size());
-        reader.start(nodes());
+        reader.follow(nodes(), true);
     }
 
     /** Waits until every topic partition has brought rows that it had not before. */
@@ -107,6 +110,22 @@ final class ShardRig implements SeriesRig, AutoCloseable {
         String newer = "SELECT uniqExact(partition) FROM events WHERE offset >= " + history.ends() + "[partition + 1]";
         Await.until("all topic partitions are read", TIMEOUT,
                 () -> first().sql().number(newer) == ChangeHistory.PARTITIONS);
+    }
+
+    /** Kills a replica of the only shard, and returns when the reader has had its answers from before and after. */
+    void killReplica() throws IOException, InterruptedException {
+        Node victim = cluster.nodes().getLast();
+        awaitAnswer(victim);
+        victim.process().kill();
+        fired();
+        heal();
+        awaitAnswer(victim);
+    }
+
+    private void awaitAnswer(Node node) throws InterruptedException {
+        long before = reader.answerCount(node);
+        Await.until("the reader has an answer of " + node, TIMEOUT, () -> reader.answerCount(node) > before,
+                reader::lastError);
     }
 
     /** Restarts the nodes of the first shard with this build, one after the other. */
@@ -117,6 +136,7 @@ final class ShardRig implements SeriesRig, AutoCloseable {
             Node node = cluster.with(Distribution.find(), old);
             node.process().start();
             node.awaitReady(Cluster.START_TIMEOUT);
+            reader.follow(cluster.nodes(), false);
         }
         shards.put("01", cluster.nodes());
     }
@@ -204,7 +224,10 @@ final class ShardRig implements SeriesRig, AutoCloseable {
         producer.pause();
         awaitProgress();
         for (Node node : nodes()) {
-            Await.until(node + " answers", TIMEOUT, () -> !reader.read(node, history.ends()).isEmpty());
+            Await.until(node + " answers", TIMEOUT, () -> {
+                reader.readWhole(node, history.ends());
+                return true;
+            });
         }
         requireNoViolation();
         for (Target target : Pipelines.TARGETS) {

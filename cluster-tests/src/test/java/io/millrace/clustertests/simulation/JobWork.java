@@ -30,6 +30,7 @@ final class JobWork {
     static final String GROUP = "jobs";
     private static final long MS = 1_000_000;
     private static final int KEYS = 6;
+    private static final String WHOLE = " SETTINGS fallback_to_stale_replicas_for_distributed_queries = 0";
 
     private final World world;
     private final Fibers fibers;
@@ -43,6 +44,9 @@ final class JobWork {
     private final long[] insertedSteps = new long[KEYS];
     /** By table and node: the rows that a query of that node's own table has shown. */
     private final Map<String, Set<List<Long>>> shown = new HashMap<>();
+    /** By key, the steps whose INSERT was acknowledged. */
+    private long[] acknowledgedSteps = new long[KEYS];
+    private long readCount;
     private final List<Fibers.Fiber> users = new ArrayList<>();
     private @Nullable SimulatedProcess outside;
     /** By shard, the node whose batch waits until another has committed one. */
@@ -147,6 +151,7 @@ final class JobWork {
                     .collect(Collectors.joining(", ",
                             "INSERT INTO " + JobTarget.INSERTED.whole() + " (key, step, total) VALUES ", ""));
             clients.sendUntilDone(insert);
+            acknowledgedSteps = insertedSteps.clone();
             fibers.delay(dice.spread(20, 1_500) * MS);
             if (dice.oneIn(5)) {
                 world.fired(FaultKind.CLIENT_RETRIES);
@@ -165,15 +170,22 @@ final class JobWork {
         }
     }
 
-    /** No answer has a row twice, or lacks one that both replicas of a shard have shown. */
+    /**
+     * No answer has a row twice, or lacks one that both replicas of a shard have shown. Every other query of all shards refuses replicas
+     * that are behind. Its answer must have every committed row, whether or not the node has applied the cut of the table's POPULATE.
+     */
     private void read(JobTarget target, SimulatedNode node, boolean isOfAllShards) {
         String table = isOfAllShards ? target.whole() : target.name();
         Set<List<Long>> own = shownBy(target, node);
         // REPROCESS may put the other rows into another shard.
         Set<List<Long>> owed = isOfAllShards ? settled(target) : new HashSet<>(target.isOrdered() ? own : Set.of());
+        boolean isWhole = isOfAllShards && readCount++ % 2 == 0;
+        if (isWhole) {
+            owed.addAll(committed(target));
+        }
         // Until a node has applied the cut, its rows may be of a cancelled job, which takes them back.
         boolean isFilled = target.source().isEmpty() || (node.isUp() && node.running().sql().hasFilled(target.view()));
-        clients.send(node, "SELECT key, step FROM " + table).ifPresent(rows -> {
+        clients.send(node, "SELECT key, step FROM " + table + (isWhole ? WHOLE : "")).ifPresent(rows -> {
             Set<List<Long>> distinct = new HashSet<>(rows);
             owed.removeAll(distinct);
             if (distinct.size() < rows.size()) {
@@ -181,7 +193,7 @@ final class JobWork {
                         new Violation(Violation.Kind.DUPLICATE, node + " shows rows of " + table + " twice: " + rows));
             } else if (!owed.isEmpty()) {
                 world.report(
-                        new Violation(Violation.Kind.LOST_WRITE, node + " no longer shows " + owed + " in " + table));
+                        new Violation(Violation.Kind.LOST_WRITE, node + " lacks " + owed + " in " + table));
             } else if (!isOfAllShards && isFilled) {
                 own.addAll(distinct);
             }
@@ -190,6 +202,18 @@ final class JobWork {
 
     private Set<List<Long>> shownBy(JobTarget target, SimulatedNode node) {
         return shown.computeIfAbsent(target.name() + " " + node, _ -> new HashSet<>());
+    }
+
+    /** The rows of acknowledged inserts, and those that any node has shown. */
+    private Set<List<Long>> committed(JobTarget target) {
+        Set<List<Long>> rows = new HashSet<>();
+        world.nodes().forEach(node -> rows.addAll(shownBy(target, node)));
+        for (int key = 0; target.isInserted() && key < KEYS; key++) {
+            for (long step = 0; step < acknowledgedSteps[key]; step++) {
+                rows.add(List.of((long) key, step));
+            }
+        }
+        return rows;
     }
 
     private Set<List<Long>> settled(JobTarget target) {

@@ -2,7 +2,7 @@ package io.millrace.clustertests.simulation;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.millrace.clustertests.cell.RecordFile;
+import io.millrace.clustertests.report.Report;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,6 @@ public final class Simulate {
     private long minutes;
     private int threads = 2;
     private boolean isTraced;
-    private boolean isRecorded;
     private Optional<FaultKind> theme = Optional.empty();
     private volatile boolean isInterrupted;
     private Plan.Size size = Plan.Size.ORDINARY;
@@ -34,7 +33,6 @@ public final class Simulate {
     private int run(String[] args) throws IOException, InterruptedException {
         for (int i = 0; i < args.length; i++) {
             switch (args[i]) {
-                case "--record" -> isRecorded = true;
                 case "--small" -> size = Plan.Size.SMALL;
                 case "--jobs" -> size = Plan.Size.JOBS;
                 case "--shards" -> theme = Optional.of(FaultKind.SHARDS);
@@ -91,8 +89,8 @@ public final class Simulate {
         Batch batch = new Batch(from, minutes > 0 ? Long.MAX_VALUE - from : seeds, size,
                 () -> isInterrupted || minutes > 0 && System.nanoTime() - endNs > 0, false, System.out::println);
         theme.ifPresent(batch::only);
-        CountDownLatch recorded = new CountDownLatch(1);
-        Thread interrupted = Thread.ofPlatform().unstarted(() -> endEarly(recorded));
+        CountDownLatch reported = new CountDownLatch(1);
+        Thread interrupted = Thread.ofPlatform().unstarted(() -> endEarly(reported));
         Runtime.getRuntime().addShutdownHook(interrupted);
         System.out.println("seeds from " + from + (size == Plan.Size.SMALL ? ", small worlds" : ""));
         Thread progress = Thread.ofPlatform().daemon().name("progress").start(() -> progress(batch, startedNs));
@@ -100,24 +98,22 @@ public final class Simulate {
         progress.interrupt();
         batch.missed().forEach(System.out::println);
         System.out.println(batch.summary());
-        if (isRecorded) {
-            RecordFile.ofSourceTree()
-                    .add(RecordFile.SIMULATION
-                            + theme.map(kind -> kind == FaultKind.COLD ? " with cold parts" : " with shards").orElse("")
-                            + (size == Plan.Size.SMALL ? ", small" : size == Plan.Size.JOBS ? " with jobs" : ""),
-                            batch.runs(),
-                            batch.counts().total(), batch.rows(), batch.failures().size());
-        }
-        recorded.countDown();
+        String worlds = size.name().toLowerCase(Locale.ROOT)
+                + theme.map(kind -> kind == FaultKind.COLD ? "-cold" : "-shards").orElse("");
+        new Report("simulate-" + worlds + "-from-" + from).add(batch.runs() + " worlds", "simulated",
+                batch.counts().total(), batch.rows(), batch.failures().isEmpty() && batch.missed().isEmpty() ? "passed"
+                        : "FAILED: " + batch.failures().size() + " violations, " + batch.missed().size()
+                                + " faults that never fired");
+        reported.countDown();
         return batch.failures().isEmpty() && batch.missed().isEmpty() ? 0 : 1;
     }
 
-    /** Ctrl-C: what was run by then is summed up and recorded all the same. */
-    private void endEarly(CountDownLatch recorded) {
+    /** Ctrl-C: what was run by then is summed up and reported all the same. */
+    private void endEarly(CountDownLatch reported) {
         isInterrupted = true;
         try {
-            if (!recorded.await(1, TimeUnit.MINUTES)) {
-                System.out.println("a world does not come to its end; nothing is recorded");
+            if (!reported.await(1, TimeUnit.MINUTES)) {
+                System.out.println("a world does not come to its end; nothing is reported");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

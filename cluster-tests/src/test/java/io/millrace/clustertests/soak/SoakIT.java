@@ -3,13 +3,18 @@ package io.millrace.clustertests.soak;
 import io.millrace.clustertests.cell.Bounds;
 import io.millrace.clustertests.cell.Calm;
 import io.millrace.clustertests.cell.Mix;
-import io.millrace.clustertests.cell.RecordFile;
 import io.millrace.clustertests.cell.Rig;
 import io.millrace.clustertests.fault.Weather;
 import io.millrace.clustertests.process.Cluster;
+import io.millrace.clustertests.process.MissedDeadline;
+import io.millrace.clustertests.process.Setup;
+import io.millrace.clustertests.report.Report;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -20,7 +25,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * System properties: {@code soak.minutes} (without it nothing is run), {@code soak.seed}, {@code soak.nodes}, {@code soak.rate}, {@code soak.calm} (minutes from
- * one calm to the next), {@code soak.only} (the cells to draw from), {@code soak.record}.
+ * one calm to the next), {@code soak.only} (the cells to draw from). Each {@link Setup} gets its share of the minutes.
  */
 @Tag("slow")
 @EnabledIfSystemProperty(named = "soak.minutes", matches = "[1-9]\\d*")
@@ -37,6 +42,7 @@ class SoakIT {
     private static final int PICTURE_MS = 10_000;
 
     private long faults;
+    private long troubles;
     private long compared;
     private int calms;
     private final Map<String, Integer> fired = new TreeMap<>();
@@ -48,8 +54,20 @@ class SoakIT {
         System.out
                 .println("soak: minutes=" + MINUTES + " seed=" + SEED + " nodes=" + NODES + " rate=" + Math.round(RATE)
                         + "/s, " + Runtime.getRuntime().availableProcessors() + " processors");
+        Report report = new Report("soak-seed-" + SEED);
+        List<Setup> setups = Setup.ofRun(SEED, false);
+        Random random = new Random(SEED);
+        for (Setup setup : setups) {
+            faults = troubles = compared = calms = 0;
+            fired.clear();
+            misses.clear();
+            soak(setup, Duration.ofMinutes(MINUTES).dividedBy(setups.size()), random, report);
+        }
+    }
+
+    private void soak(Setup setup, Duration time, Random random, Report report) throws Exception {
         Cluster cluster = new Cluster(new Cluster.Spec("soak", NODES, SESSION_MS, GROUP_SESSION_MS,
-                new Cluster.Faulty(true, 3, 2, Mix.NODE_YAML)));
+                new Cluster.Faulty(true, 3, 2, Mix.NODE_YAML)).in(setup));
         Thread hook = new Thread(cluster::abandon, "abandon-soak");
         Runtime.getRuntime().addShutdownHook(hook);
         long startNs = System.nanoTime();
@@ -58,21 +76,23 @@ class SoakIT {
         try (Rig rig = new Rig(cluster, SEED, RATE)) {
             rig.start(FLUSH_MS);
             try (Picture picture = new Picture(rig, PICTURE_MS)) {
-                phases(rig, picture, startNs);
+                phases(rig, picture, random, System.nanoTime() + time.toNanos());
+                cluster.requirePool();
                 String bounds = Bounds.check(rig);
                 isSuccess = true;
                 summary(rig, picture, startNs, bounds);
             } catch (Exception | AssertionError failed) {
                 Mix.keep(rig);
-                System.out.println("soak: FAILED after " + (System.nanoTime() - startNs) / 60_000_000_000L
+                System.out.println("soak: FAILED in the " + setup + " setup after "
+                        + (System.nanoTime() - startNs) / 60_000_000_000L
                         + " minutes: "
                         + failed + "\n  kept in " + cluster.directory() + "\n  again: cluster-tests/soak --minutes "
                         + MINUTES + " --seed " + SEED + " --nodes " + NODES + " --rate " + Math.round(RATE)
                         + (ONLY.isEmpty() ? "" : " --only " + ONLY));
-                record(1);
+                add(report, setup, time, "FAILED: " + failed);
                 throw failed;
             }
-            record(0);
+            add(report, setup, time, "passed; missed deadlines: " + misses);
         } finally {
             cluster.stop();
             cluster.abandon();
@@ -83,31 +103,32 @@ class SoakIT {
         }
     }
 
-    private void record(int violations) throws IOException, InterruptedException {
-        if (Boolean.getBoolean("soak.record")) {
-            String row = RecordFile.SOAK + " of " + MINUTES + " minutes" + (ONLY.isEmpty() ? "" : ", only " + ONLY);
-            RecordFile.ofSourceTree().add(row, 1, faults, compared, violations);
-        }
+    private void add(Report report, Setup setup, Duration time, String result) throws IOException {
+        report.add(time.toSeconds() + " s with " + troubles + " small troubles of the network", setup.toString(),
+                faults, compared, result);
     }
 
-    private void phases(Rig rig, Picture picture, long startNs) throws Exception {
-        Random random = new Random(SEED);
-        long endNs = startNs + MINUTES * 60_000_000_000L;
+    private void phases(Rig rig, Picture picture, Random random, long endNs) throws Exception {
+        Mix.Leftovers leftovers = new Mix.Leftovers(rig);
         for (int phase = 1; System.nanoTime() < endNs; phase++) {
             long calmNs = Math.min(endNs, System.nanoTime() + CALM_MINUTES * 60_000_000_000L);
             long weatherCount;
             try (Weather weather = new Weather(rig.cluster().networks(), random.nextLong())) {
                 while (System.nanoTime() < calmNs) {
                     Mix.Draw draw = Mix.draw(random, ONLY);
-                    picture.show("phase " + phase + " " + draw.name(), faults + weather.firedCount(), compared);
+                    picture.show("phase " + phase + " " + draw.name(), faults, compared);
                     rig.say(draw.name() + ": " + draw.what());
-                    fire(rig, draw);
+                    boolean isDone = fire(rig, draw);
                     // the weather stays; what the fault broke does not
                     rig.heal();
+                    if (!isDone) {
+                        leftovers.drop();
+                    }
+                    rig.cluster().lookForPool();
                 }
                 weatherCount = weather.firedCount();
             }
-            faults += weatherCount;
+            troubles += weatherCount;
             rig.heal();
             picture.show("phase " + phase + " calm", faults, compared);
             Calm.Checked checked = Calm.check(rig);
@@ -119,28 +140,26 @@ class SoakIT {
         }
     }
 
-    /** What a cell demands besides may fail in the weather, such as a fault that finds nothing to hit; the comparison may not. */
-    private void fire(Rig rig, Mix.Draw draw) throws Exception {
-        try {
-            faults += draw.fire(rig);
-            fired.merge(draw.plan(), 1, Integer::sum);
-        } catch (AssertionError | IOException | RuntimeException missed) {
-            String why = String.valueOf(missed.getMessage()).lines().findFirst().orElse("");
-            rig.say("  missed " + draw.name() + ": " + why);
-            misses.merge(draw.plan(), 1, Integer::sum);
-        }
+    /** Returns false if the cell has missed a deadline, which the weather may cause. Every other failure of the cell ends the soak. */
+    private boolean fire(Rig rig, Mix.Draw draw) throws Exception {
+        Optional<MissedDeadline> missed = MissedDeadline.in(() -> faults += draw.fire(rig));
+        missed.ifPresent(late -> rig.say(
+                "  missed " + draw.name() + ": " + String.valueOf(late.getMessage()).lines().findFirst().orElse("")));
+        (missed.isPresent() ? misses : fired).merge(draw.plan(), 1, Integer::sum);
+        return missed.isEmpty();
     }
 
     private void summary(Rig rig, Picture picture, long startNs, String bounds) {
         System.out.println(String.format(Locale.ROOT,
                 """
 
-                        soak: %.0f minutes, seed %d, %d nodes, %d messages, %d faults fired (%s), %d times calm,
+                        soak: %.0f minutes, seed %d, %d nodes, %d messages, %d faults fired (%s), %d small troubles, %d times calm,
                         %d rows compared one by one with the producer's record: nothing lost, nothing twice, replicas identical
-                          missed: %s
+                          missed deadlines: %s
                           at the end: %s
                           at most: %s""",
-                (System.nanoTime() - startNs) / 60e9, SEED, NODES, rig.registry().count(), faults, fired, calms,
+                (System.nanoTime() - startNs) / 60e9, SEED, NODES, rig.registry().count(), faults, fired, troubles,
+                calms,
                 compared,
                 misses, bounds.replace("\n", "\n            "), picture.peaks()));
     }

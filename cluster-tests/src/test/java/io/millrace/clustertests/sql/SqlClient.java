@@ -59,13 +59,17 @@ public final class SqlClient {
      *             if the node cannot be reached or does not answer in time
      */
     public String run(String statement) throws IOException, InterruptedException {
+        return send(statement).body();
+    }
+
+    private HttpResponse<String> send(String statement) throws IOException, InterruptedException {
         HttpResponse<String> response = login.http()
                 .send(request(statement),
                         HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
         if (response.statusCode() != 200) {
             throw error(response, response.body());
         }
-        return response.body();
+        return response;
     }
 
     /** Runs an INSERT whose data follow the statement; they are sent as they are read. */
@@ -107,7 +111,18 @@ public final class SqlClient {
 
     /** Rows of a query, each a list of its values as TabSeparated writes them. */
     public List<List<String>> rows(String query) throws IOException, InterruptedException {
-        return run(query + "\nFORMAT TabSeparated").lines().map(line -> List.of(line.split("\t", -1))).toList();
+        return cells(run(query + "\nFORMAT TabSeparated"));
+    }
+
+    /** As {@link #rows}, with all notices. */
+    public Answer answer(String query) throws IOException, InterruptedException {
+        HttpResponse<String> response = new SqlClient(node, login, parameters + "&wait_end_of_query=1", timeout)
+                .send(query + "\nFORMAT TabSeparated");
+        return new Answer(cells(response.body()), response.headers().allValues("X-Millrace-Notice"));
+    }
+
+    private static List<List<String>> cells(String text) {
+        return text.lines().map(line -> List.of(line.split("\t", -1))).toList();
     }
 
     /** The only value of a query. */

@@ -28,11 +28,11 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Runs by {@code cluster-tests/upgrade}, which builds the older release: {@code millrace.distribution} is that one, with which the cluster
- * begins, {@code upgrade.to} this one. With {@code upgrade.retired} the older one is below format level 8.
+ * Runs by {@code cluster-tests/upgrade}, which builds the older release: {@code upgrade.older} is its distribution, with which the
+ * nodes begin. With {@code upgrade.retired} the older one is below format level 8.
  */
 @Tag("slow")
-@EnabledIfSystemProperty(named = "upgrade.to", matches = ".+")
+@EnabledIfSystemProperty(named = "upgrade.older", matches = ".+")
 class UpgradeIT {
     private static final long MESSAGES = Long.getLong("upgrade.messages", 60_000);
     private static final double RATE = Integer.getInteger("upgrade.rate", 1_000);
@@ -48,7 +48,7 @@ class UpgradeIT {
             "CREATE VIEW partial AS SELECT a FROM changed SETTINGS skip_unavailable_parts = 1",
             "CREATE TABLE source (a UInt64) ENGINE = MergeTree ORDER BY a", "INSERT INTO source VALUES (1), (2), (3)",
             "CREATE MATERIALIZED VIEW doubled ENGINE = MergeTree ORDER BY a POPULATE AS SELECT 2 * a AS a FROM source",
-            "REPROCESS VIEW doubled", "BACKUP TABLE source TO File('upgrade')",
+            "REPROCESS VIEW doubled PARTITION ALL", "BACKUP TABLE source TO File('upgrade')",
             "RESTORE TABLE source AS restored FROM File('upgrade')",
             "ALTER TABLE restored ON CLUSTER default DELETE WHERE a = 3 SETTINGS mutations_sync = 2");
     /** What came with format level 7. The Kafka tables have no view, so they connect to nothing. */
@@ -75,11 +75,11 @@ class UpgradeIT {
     private static final int OLD_INSERTS = 10;
 
     @RegisterExtension
-    static final ClusterFixture FIXTURE = ClusterFixture.started(new Cluster.Spec("upgrade", 2, 5_000, 6_000));
+    static final ClusterFixture FIXTURE = ClusterFixture.laidOut(new Cluster.Spec("upgrade", 2, 5_000, 6_000));
 
     private final Cluster cluster = FIXTURE.cluster();
-    private final Distribution older = Distribution.find();
-    private final Distribution newer = Distribution.at(Path.of(System.getProperty("upgrade.to", "")));
+    private final Distribution older = Distribution.at(Path.of(System.getProperty("upgrade.older", "")));
+    private final Distribution newer = Distribution.find();
 
     private static void run(Node node, String statement) throws Exception {
         node.sql().run(statement);
@@ -295,6 +295,8 @@ class UpgradeIT {
     @Test
     @Timeout(1_800)
     void aClusterIsUpgradedWhileMessagesAreSent() throws Exception {
+        cluster.nodes().forEach(node -> cluster.with(older, node));
+        cluster.startAll();
         Topics.create(cluster.bootstrap(), "upgrade", PARTITIONS);
         Node first = cluster.nodes().getFirst();
         run(first,
