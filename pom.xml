@@ -131,9 +131,11 @@
     <test.forks>2</test.forks>
     <!-- Whether the processes of cluster tests share an archive of their classes. Only long runs gain from it. -->
     <millrace.tests.archive>false</millrace.tests.archive>
+    <!-- Whether the tests with the tag "repeated" run all their seeds and rounds. The profile "slow" sets it. -->
+    <millrace.tests.long>false</millrace.tests.long>
     <test.logLevel>WARN</test.logLevel>
     <!-- Stacks as deep as a node has them. Native access for RocksDB and netty; Unsafe for netty and the Kafka broker. -->
-    <test.jvmArgs>-Xmx1g -Xss8m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dtest.logLevel=${test.logLevel} -Dlogback.configurationFile=${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml</test.jvmArgs>
+    <test.jvmArgs>-Xmx1g -Xss8m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dmillrace.tests.long=${millrace.tests.long} -Dtest.logLevel=${test.logLevel} -Dlogback.configurationFile=${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml</test.jvmArgs>
     <!-- Set by the coverage profile. -->
     <argLine/>
   </properties>
@@ -1147,6 +1149,7 @@
       <id>slow</id>
       <properties>
         <excludedGroups/>
+        <millrace.tests.long>true</millrace.tests.long>
       </properties>
     </profile>
 

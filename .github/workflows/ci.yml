@@ -29,6 +29,11 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/prepare
+      - name: Keep the build of the last release
+        uses: actions/cache@v4
+        with:
+          path: ~/.cache/millrace/older
+          key: older-${{ hashFiles('cluster-tests/build-older', '.ci/faults') }}
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v6

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import io.millrace.database.job.JobFailpoints;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,11 +19,13 @@ import org.slf4j.LoggerFactory;
  * turns it red; new ones are the command's. A slow machine takes longer, and runs no fewer of them. {@code -Dsimulation.seed=S} sets
  * the first seed (1), {@code -Dsimulation.seeds=N} how many of each size.
  */
+@Tag("repeated")
 final class SimulationIT {
-    // Each is about a quarter of a minute of one core.
-    private static final long ORDINARY_SEEDS = 20;
-    private static final long SMALL_SEEDS = 100;
-    private static final long JOB_SEEDS = 8;
+    private static final boolean IS_LONG = Boolean.getBoolean("millrace.tests.long");
+    // In the long form, each is about a quarter of a minute of one core.
+    private static final long ORDINARY_SEEDS = IS_LONG ? 20 : 6;
+    private static final long SMALL_SEEDS = IS_LONG ? 100 : 30;
+    private static final long JOB_SEEDS = IS_LONG ? 8 : 3;
     private static final Logger ROOT = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     private static Level level;
 
@@ -39,7 +42,7 @@ final class SimulationIT {
 
     @Test
     void theSameSeedGivesTheSameRun() {
-        for (long seed : new long[] {3, 16, 17, 42}) {
+        for (long seed : IS_LONG ? new long[] {3, 16, 17, 42} : new long[] {3}) {
             World.Outcome first = new World(seed, Plan.Size.ORDINARY, false).run();
             World.Outcome between = new World(seed + 1, Plan.Size.ORDINARY, false).run();
             World.Outcome second = new World(seed, Plan.Size.ORDINARY, false).run();

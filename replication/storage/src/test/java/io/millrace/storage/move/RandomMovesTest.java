@@ -15,16 +15,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Moves back and forth, with inserts, deletes, merges and faults at their steps. {@code -Dseeds=200} makes a longer run. */
+@Tag("repeated")
 final class RandomMovesTest {
     private static final int KEYS = 40;
     private static final int MOVES = 10;
 
     static IntStream seeds() {
-        return IntStream.range(0, Integer.getInteger("seeds", 4));
+        return IntStream.range(0, Integer.getInteger("seeds", Boolean.getBoolean("millrace.tests.long") ? 4 : 2));
     }
 
     @ParameterizedTest

@@ -14,13 +14,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Queries skip columns and granules of parts. A Memory table with the same rows in the same order tells the right answers. */
+@Tag("repeated")
 class LazyReadsIT {
     private static final long SEED = Long.getLong("seed", 1);
-    private static final int ROUNDS = Integer.getInteger("rounds", 60);
+    private static final int ROUNDS = Integer.getInteger("rounds", Boolean.getBoolean("millrace.tests.long") ? 60 : 20);
     private static final List<String> KEYS = List.of("k", "t", "few", "f", "n", "low", "s", "big", "added", "(few, n)",
             "t % 7", "1 + 1");
     private static final List<String> TERMS = List.of("k > 9000", "k % 5000 = 1", "few != 0", "n > 10", "n IS NULL",

@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +23,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** FINAL with masks, against FINAL that merges and a model. {@code -Dfinal.seeds=N} runs more seeds. */
+@Tag("repeated")
 final class MaskedFinalIT {
+    private static final int STEPS = Boolean.getBoolean("millrace.tests.long") ? 24 : 8;
+
     private static final String MASKED = "min_rows_for_final_masks=0";
     private static final String MERGING = "min_rows_for_final_masks=1000000000000";
 
@@ -74,9 +78,9 @@ final class MaskedFinalIT {
                 + " ENGINE = ReplacingMergeTree" + shape.engine() + " PARTITION BY " + shape.partition() + " ORDER BY "
                 + shape.key()
                 + " SETTINGS allow_nullable_key = 1, allow_experimental_reverse_key = 1");
-        for (int step = 0; step < 24; step++) {
+        for (int step = 0; step < STEPS; step++) {
             String change = step < 2 ? insert(table, shape, step, random) : change(table, shape, step, random);
-            if (step == 15 && seed % 5 == 1) {
+            if (step == STEPS * 5 / 8 && seed % 5 == 1) {
                 cluster.restart("s1r2");
             }
             one().run(change.replace("$", table).split(";", -1));
@@ -84,7 +88,7 @@ final class MaskedFinalIT {
             reader.run("SYSTEM SYNC REPLICA " + table);
             compare(reader, table, shape, random, "seed " + seed + ", " + shape + ", step " + step + ": " + change);
         }
-        one().run(insert(table, shape, 24, random));
+        one().run(insert(table, shape, STEPS, random));
         compare(one(), table, shape, random, "seed " + seed + ", at the end");
         assertThat(maskBytes()).isPositive();
         one().run("DROP TABLE " + table + " SYNC");

@@ -16,17 +16,20 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Skip indexes and projections read less, and never change an answer. {@code -Dseed}, {@code -Dconditions} and {@code -Dchanges} vary the random parts. */
+@Tag("repeated")
 final class SkipIndexIT {
 
     private static final Pattern READ_ROWS = Pattern.compile("\"read_rows\":\"(\\d+)\"");
     private static final long SEED = Long.getLong("seed", 1);
-    private static final int CONDITIONS = Integer.getInteger("conditions", 300);
+    private static final int CONDITIONS = Integer.getInteger("conditions",
+            Boolean.getBoolean("millrace.tests.long") ? 300 : 100);
     private static final int CHANGES = Integer.getInteger("changes", 16);
     private static final int GRANULE = PartLayout.GRANULE_ROWS;
 
