@@ -32,15 +32,22 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
                 0, "");
     }
 
-    /** @param check fails once the record has changed or is gone */
-    public record Witness(ZnodeOp check, boolean isWholeRepeat) {}
+    /**
+     * @param check   fails once the record has changed or is gone
+     * @param dropped the table partitions where the block's rows were dropped since
+     */
+    public record Witness(ZnodeOp check, List<String> dropped) {
+        public boolean isWholeRepeat() {
+            return BlockRecord.isWholeRepeat(dropped);
+        }
+    }
 
     /** Empty unless the table has had the block with this hash. */
     public static Optional<Witness> witness(Znodes znodes, TablePath table, BlockHash hash) {
         String path = path(table, hash);
         return znodes.read(path)
                 .map(znode -> new Witness(new ZnodeOp.Check(path, znode.version()),
-                        isWholeRepeat(decode(znode.text(), path).dropped())));
+                        decode(znode.text(), path).dropped()));
     }
 
     /** Whether a repeat of a block with these dropped table partitions stores nothing. */

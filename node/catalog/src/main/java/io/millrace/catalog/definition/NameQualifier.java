@@ -112,7 +112,7 @@ public final class NameQualifier {
             case FromItem.Function f ->
                 new FromItem.Function(f.database() == null && f.hasNamedArguments() ? database : f.database(),
                         call(TableArguments.qualify(f.call(), database, otherNames)), f.alias(), f.isFinal());
-            case FromItem.QuerySource q -> new FromItem.QuerySource(query(q.query()), q.alias());
+            case FromItem.QuerySource q -> new FromItem.QuerySource(query(q.query()), q.alias(), q.isView());
             case FromItem.Join j ->
                 new FromItem.Join(source(j.left()), source(j.right()), j.kind(), j.strictness(),
                         j.global(), maybe(j.on()), all(j.using()));

@@ -19,6 +19,7 @@ import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.insert.InsertPlan;
 import io.millrace.database.table.insert.InsertPlanner;
+import io.millrace.database.table.insert.OwnRows;
 import io.millrace.database.table.insert.ShardWrites;
 import io.millrace.database.table.insert.ShipmentIntake;
 import io.millrace.database.table.insert.TableWriter;
@@ -229,7 +230,8 @@ public final class InsertPlans {
             Catalog catalog = tables.catalog();
             return new ViewReplay(catalog, this::writable, tables, services.server(), services.storage().nodeName(),
                     table, shards.router(), services.storage().macros().shard(),
-                    kafka -> deduplicatorOf(kafka, catalog), keys).run(ranges, committedAt, taker, hasAllViews);
+                    kafka -> deduplicatorOf(kafka, catalog), keys, OwnRows.committed(services.storage()))
+                    .run(ranges, committedAt, taker, hasAllViews);
         };
     }
 

@@ -136,6 +136,7 @@ record StepCheck(TableServices services, LiveTables tables) {
         // ATTACH and UNDROP must take what an earlier release stored.
         if (!before.earlier(view).flatMap(TableEntry::query).equals(view.query())) {
             view.query().ifPresent(StepCheck::requireKnownSettings);
+            StarvedViews.refuse(view, after);
         }
         if (view.kind() == TableKind.MATERIALIZED_VIEW) {
             new ViewCheck(before, after, services, tables).ofView(view);

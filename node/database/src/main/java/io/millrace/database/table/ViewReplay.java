@@ -16,6 +16,7 @@ import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.engine.TableWrite;
 import io.millrace.database.table.insert.InsertPlanner;
+import io.millrace.database.table.insert.OwnRows;
 import io.millrace.database.table.insert.ReplayPlan;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.ingest.block.BlockTrace;
@@ -24,6 +25,7 @@ import io.millrace.ingest.consume.RangeReader;
 import io.millrace.ingest.settings.TopicPattern;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
+import io.millrace.storage.partrepair.BlockReplay;
 import io.millrace.storage.partrepair.NotRebuildableException;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.values.error.UserException;
@@ -50,7 +52,7 @@ import java.util.stream.Stream;
  */
 record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, TableResolver resolver,
         ServerDefaults server, String nodeName, UUID target, ShardRouter router, String shard,
-        Function<KafkaEngine, Optional<Deduplicator>> deduplicators, KeyReplay keys) {
+        Function<KafkaEngine, Optional<Deduplicator>> deduplicators, KeyReplay keys, OwnRows ownRows) {
     private static final Duration BROKER_TIMEOUT = Duration.ofSeconds(10);
     /** The views ran shortly before the commit, by a clock that may differ a little from ZooKeeper's. */
     private static final List<Integer> SECONDS_FROM_COMMIT = IntStream.rangeClosed(-30, 3)
@@ -173,6 +175,7 @@ record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, Ta
                 server.definers());
         Optional<TableEntry> letters = catalog.entry(DeadLetterTables.LETTERS)
                 .filter(table -> leadsToTarget(table, new HashSet<>(), new ArrayList<>()));
-        return new ReplayPlan(planner.plan(source), letters.map(planner::plan), target, contexts.get());
+        return new ReplayPlan(planner.plan(source).withOwnRows(ownRows),
+                letters.map(each -> planner.plan(each).withOwnRows(ownRows)), target, contexts.get());
     }
 }

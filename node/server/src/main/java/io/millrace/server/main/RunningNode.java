@@ -20,6 +20,7 @@ import io.millrace.database.system.OutboxStatus;
 import io.millrace.database.system.RefreshStatus;
 import io.millrace.database.system.ShardWarning;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.StarvedViews;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.dictionary.DictionaryRows;
 import io.millrace.database.table.distributed.DistributedRules;
@@ -163,7 +164,9 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
         return Stream
                 .concat(adoptionWarnings.stream()
                         .map(text -> ShardWarning.of("After the recovery of ZooKeeper: {}", text)),
-                        Stream.concat(ofTopology().stream(), tables.consumption().newFieldWarnings().stream()))
+                        Stream.of(ofTopology(), tables.consumption().newFieldWarnings(),
+                                StarvedViews.warnings(catalog()))
+                                .flatMap(List::stream))
                 .toList();
     }
 

@@ -21,15 +21,11 @@ import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SyntaxTrees;
-import io.millrace.sql.table.ClusterTables;
-import io.millrace.sql.table.FileCall;
-import io.millrace.sql.table.FileTables;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ReadLimits;
 import io.millrace.sql.table.SizeLimit;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
-import io.millrace.sql.table.TableSource;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
@@ -53,12 +49,13 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * A materialized view's query over blocks of its source table. Wherever the query names the source table, also in a subquery or
- * a join, it reads the block alone; other tables are read as they are then. A query that only picks and renames columns passes
+ * a join, it reads the block alone. Other tables, and the source behind a plain view, are read as they are then. A query that only picks and renames columns passes
  * them on without looking at a row. Immutable, thread-safe.
  */
 public final class CompiledView {
@@ -117,6 +114,19 @@ public final class CompiledView {
                         node -> node instanceof Expression.FunctionCall call && call.name().equals("randConstant"));
     }
 
+    private CompiledView(CompiledView compiled, TableResolver resolver) {
+        this.query = compiled.query;
+        this.source = compiled.source;
+        this.resolver = resolver;
+        this.contexts = compiled.contexts;
+        this.schema = compiled.schema;
+        this.required = compiled.required;
+        this.looksAside = compiled.looksAside;
+        this.picked = compiled.picked;
+        this.isRowByRow = compiled.isRowByRow;
+        this.takesPieces = compiled.takesPieces;
+    }
+
     /**
      * @param source the source table: stored and virtual columns are all readable, and blocks must have those that are
      *        {@linkplain #requiredSourceColumns required}
@@ -126,6 +136,11 @@ public final class CompiledView {
     public static CompiledView compile(Query query, TableDefinition source, TableResolver resolver,
             Supplier<QueryContext> contexts) {
         return new CompiledView(query, source, resolver, contexts);
+    }
+
+    /** The same query over other rows of the tables beside its block. The change must leave their columns as they are. */
+    public CompiledView reading(UnaryOperator<TableResolver> change) {
+        return looksAside ? new CompiledView(this, change.apply(resolver)) : this;
     }
 
     /** Names and types of what {@link #apply} gives. */
@@ -330,37 +345,7 @@ public final class CompiledView {
 
     /** @param others gets the name of each other table that is opened */
     private Analyzer analyzer(QueryContext context, BlockInFlight block, Consumer<String> others) {
-        return QueryPlanner.analyzer(context, new TableResolver() {
-            @Override
-            public Optional<TableSource> table(String database, String name) {
-                if (database.equals(source.database()) && name.equals(source.name())) {
-                    return Optional.of(block);
-                }
-                others.accept(name);
-                return resolver.table(database, name);
-            }
-
-            @Override
-            public FileTables files() {
-                others.accept(FileCall.FUNCTION);
-                return resolver.files();
-            }
-
-            @Override
-            public ClusterTables cluster(String function) {
-                return resolver.cluster(function);
-            }
-
-            @Override
-            public boolean databaseExists(String database) {
-                return resolver.databaseExists(database);
-            }
-
-            @Override
-            public List<String> similarTables(String database, String name) {
-                return resolver.similarTables(database, name);
-            }
-        });
+        return QueryPlanner.analyzer(context, new ViewTables(block, resolver, others));
     }
 
     private static Block emptyBlock(TableDefinition source) {

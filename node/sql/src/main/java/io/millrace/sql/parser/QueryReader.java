@@ -294,7 +294,8 @@ final class QueryReader {
                 }
                 yield new QuerySource(union(view.selectUnion()), alias); // ELSE is not used: a missing grant is an error
             }
-            case SubqueryTableContext subquery -> new QuerySource(union(subquery.selectUnion()), alias);
+            case SubqueryTableContext subquery ->
+                new QuerySource(union(subquery.selectUnion()), alias, subquery.VIEW() != null);
             case ValuesTableContext values -> StandardForms.values(
                     values.valuesRow().stream().map(row -> expressions().list(row.expressionList())).toList(), alias);
             case ExplainTableContext explain -> new FromItem.Function(viewExplain(explain), alias);

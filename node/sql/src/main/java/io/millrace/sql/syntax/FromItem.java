@@ -30,7 +30,12 @@ public sealed interface FromItem {
         }
     }
 
-    record QuerySource(Query query, @Nullable String alias) implements FromItem {}
+    /** @param isView it is written as {@code view(…)}, and so reads tables as a plain view does */
+    record QuerySource(Query query, @Nullable String alias, boolean isView) implements FromItem {
+        public QuerySource(Query query, @Nullable String alias) {
+            this(query, alias, false);
+        }
+    }
 
     /**
      * @param on null without ON

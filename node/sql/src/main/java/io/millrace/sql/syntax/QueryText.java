@@ -302,6 +302,7 @@ final class QueryText {
                 }
             }
             case QuerySource query -> {
+                out.text(query.isView() ? "view" : "");
                 parenthesized(query.query());
                 alias(query.alias());
             }

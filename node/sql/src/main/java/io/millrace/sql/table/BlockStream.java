@@ -48,6 +48,15 @@ public interface BlockStream extends AutoCloseable {
         };
     }
 
+    /** The blocks of a stream, and then one more. Takes ownership of the stream. */
+    static BlockStream followedBy(BlockStream first, Block last) {
+        Iterator<Block> rest = List.of(last).iterator();
+        return of(first.schema(), () -> {
+            Block block = rest.hasNext() ? first.next() : null;
+            return block == null && rest.hasNext() ? rest.next() : block;
+        }, first::close);
+    }
+
     /** A scan of a table whose rows are these blocks. There is at least one, and all have one schema. */
     static BlockStream scanning(List<Block> blocks, ScanRequest request, QueryContext context) {
         Schema all = blocks.getFirst().schema();

@@ -12,6 +12,14 @@ public interface TableResolver {
     /** Only for {@link TableOpener}, and for resolvers that stand before another. */
     Optional<TableSource> table(String database, String name);
 
+    /**
+     * The resolver for names that the query does not spell out itself, such as those in a plain view or behind a Merge table. It differs
+     * only in a materialized view, where the source's own name means the inserted block, and every other way leads to the whole table.
+     */
+    default TableResolver indirect() {
+        return this;
+    }
+
     boolean databaseExists(String database);
 
     /** @throws UserException UNKNOWN_DATABASE (81) */

@@ -127,6 +127,11 @@ public interface TableSource {
         return Optional.empty();
     }
 
+    /** Whether a scan takes the rows away, as from a topic. Such a table has no rows that a materialized view could look back at. */
+    default boolean isConsumedByReading() {
+        return false;
+    }
+
     /** Whether it stands for a block that is being inserted, and not for what a shard keeps. */
     default boolean isInFlight() {
         return false;

@@ -10,6 +10,7 @@ import io.millrace.values.column.Column;
 import io.millrace.values.type.DataType;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -17,6 +18,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The visible parts at one moment, kept readable until closed. Safe for use by many threads; closed once. */
 public final class PartSnapshot implements AutoCloseable {
@@ -76,6 +78,15 @@ public final class PartSnapshot implements AutoCloseable {
     /** Another snapshot, of some of these parts; close it too. */
     public PartSnapshot only(Predicate<VisiblePart> which) {
         return new PartSnapshot(new PartSet(set.parts().stream().filter(which).toList()), absent, mutations);
+    }
+
+    /** Another snapshot, which also has the parts of a table with the same layout and other table partitions; close it too. */
+    public PartSnapshot plus(PartSnapshot other) {
+        List<VisiblePart> all = Stream.concat(parts().stream(), other.parts().stream())
+                .sorted(Comparator.comparing(part -> part.fact().tablePartition()))
+                .toList();
+        return new PartSnapshot(new PartSet(all), Stream.concat(absent.stream(), other.absent.stream()).toList(),
+                mutations);
     }
 
     /** Without reading anything. */

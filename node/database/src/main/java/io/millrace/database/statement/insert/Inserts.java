@@ -176,7 +176,11 @@ public final class Inserts implements StatementTask<Statement.Insert> {
         TableWriter.Options options = options(source, settings);
         if (source instanceof Statement.InsertSource.InlineData && table.kind() != TableKind.FILE
                 && AsyncWriter.isWanted(table, settings, options)) {
-            return new AsyncWriter(queues, table, settings, options, changed -> writer(table, changed, settings));
+            return new AsyncWriter(queues, table, settings, options, changed -> {
+                TableWriter writer = writer(table, changed, settings);
+                writer.setNotices(context::notice);
+                return writer;
+            });
         }
         queues.flushAnswered(table);
         TableWriter writer = writer(table, options, settings);

@@ -32,8 +32,10 @@ import io.millrace.ingest.settings.DeduplicationSettings;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.ColumnDefinition;
-import io.millrace.sql.table.ScannedTable;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
 import io.millrace.storage.part.TableLayout;
@@ -52,6 +54,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -273,16 +276,26 @@ public final class KafkaEngine implements OutboxEngine {
 
     @Override
     public TableSource rows() {
-        TableDefinition definition = describe();
-        return new ScannedTable(definition, (request, context) -> {
+        return new Topic(describe(), this::access);
+    }
+
+    /** The topic as a direct SELECT reads it. */
+    private record Topic(TableDefinition definition, Supplier<KafkaAccess> access) implements TableSource {
+        @Override
+        public BlockStream scan(ScanRequest request, QueryContext context) {
             if (!context.settings().get(QuerySettings.STREAM_LIKE_ENGINE_ALLOW_DIRECT_SELECT)) {
                 throw new UserException(ErrorCode.QUERY_NOT_ALLOWED,
                         "Direct select is not allowed. To enable use setting"
                                 + " `stream_like_engine_allow_direct_select`. Or create a materialized view that reads from "
                                 + definition.fullName() + " into a table, and select from that one");
             }
-            return access().select(request, context);
-        });
+            return access.get().select(request, context);
+        }
+
+        @Override
+        public boolean isConsumedByReading() {
+            return true;
+        }
     }
 
     @Override

@@ -37,7 +37,16 @@ public record HistoryWriter(String job, InsertPlan plan, Map<UUID, Redirect> red
      *
      * @param partitions rows of other table partitions are left out; empty for all
      */
-    public record Redirect(TableEngine shadow, Set<String> partitions) {}
+    public record Redirect(TableEngine shadow, Set<String> partitions) {
+        boolean replaces(String partition) {
+            return partitions.isEmpty() || partitions.contains(partition);
+        }
+
+        /** Those of the rows that the shadow takes; empty if there are none. */
+        Optional<InsertPlan.Routed> replaced(InsertPlan.Routed rows) {
+            return partitions.isEmpty() ? Optional.of(rows) : rows.in(partitions);
+        }
+    }
 
     public List<String> sourceColumns() {
         return List.copyOf(plan.columnsOfViews());
@@ -91,8 +100,11 @@ public record HistoryWriter(String job, InsertPlan plan, Map<UUID, Redirect> red
         List<InsertPlan.Routed> routed = new ArrayList<>();
         ThreadPool pool = shards.storage().context().store().pool();
         Supplier<List<Block>> pass = () -> {
-            shards.route(plan, ShardChoice.BY_KEY_OR_OWN)
-                    .passPieces(pieces, each -> redirected(each).ifPresent(routed::add));
+            try (ReprocessedOwnRows reprocessed = new ReprocessedOwnRows(redirects)) {
+                shards.route(plan, ShardChoice.BY_KEY_OR_OWN)
+                        .withOwnRows(redirects.isEmpty() ? OwnRows.NEW : reprocessed)
+                        .passPieces(pieces, each -> redirected(each).ifPresent(routed::add));
+            }
             return pieces;
         };
         var _ = pool.threadCount() == 0 ? pass.get() : CompiledView.sharing(pool::map, pass);
@@ -115,7 +127,6 @@ public record HistoryWriter(String job, InsertPlan plan, Map<UUID, Redirect> red
             return Optional.of(rows);
         }
         return Optional.ofNullable(redirects.get(rows.table().entry().uuid()))
-                .flatMap(to -> (to.partitions().isEmpty() ? Optional.of(rows) : rows.in(to.partitions()))
-                        .map(kept -> kept.into(to.shadow())));
+                .flatMap(to -> to.replaced(rows).map(kept -> kept.into(to.shadow())));
     }
 }

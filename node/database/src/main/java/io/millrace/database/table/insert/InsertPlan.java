@@ -39,11 +39,17 @@ import org.jspecify.annotations.Nullable;
  * @param columns null for a Kafka table that is consumed: its block is complete
  * @param constraints null for rows that are read again from Kafka
  * @param ddlIndex of the catalog
+ * @param ownRows  that of the plan which is given a block holds for the whole chain
  */
 public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nullable Constraints constraints,
-        List<View> views, long ddlIndex) {
+        List<View> views, long ddlIndex, OwnRows ownRows) {
     public InsertPlan {
         views = List.copyOf(views);
+    }
+
+    InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nullable Constraints constraints, List<View> views,
+            long ddlIndex) {
+        this(table, columns, constraints, views, ddlIndex, OwnRows.NEW);
     }
 
     boolean hasFilledView() {
@@ -66,7 +72,7 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
         }
 
         /** @param route of all the rows so far */
-        private Map<Route, Block> split(Block rows, Route route) {
+        Map<Route, Block> split(Block rows, Route route) {
             Map<Route, Block> pieces = distributed.map(table -> splitter.split(table, rows)).orElse(Map.of());
             return pieces.isEmpty() ? Map.of(route, rows) : pieces;
         }
@@ -135,7 +141,11 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
     }
 
     InsertPlan withViews(List<View> others) {
-        return new InsertPlan(table, columns, constraints, others, ddlIndex);
+        return new InsertPlan(table, columns, constraints, others, ddlIndex, ownRows);
+    }
+
+    public InsertPlan withOwnRows(OwnRows other) {
+        return new InsertPlan(table, columns, constraints, views, ddlIndex, other);
     }
 
     /** The plan for one block. Without a splitter all rows stay with their writer. */
@@ -198,20 +208,12 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
 
     /** Rows inserted into the table. */
     void insert(Block given, @Nullable OmittedMask omitted, Consumer<Routed> out) {
-        insert(given, omitted, List.of(), new Route.Direct(), out, null);
+        new ChainRun(ownRows, out, null).insert(this, given, omitted);
     }
 
     /** The same, but a view that fails on a value is added to {@code failures}, and the others go on. */
     void insert(Block given, @Nullable OmittedMask omitted, Consumer<Routed> out, List<ViewFailure> failures) {
-        insert(given, omitted, List.of(), new Route.Direct(), out, failures);
-    }
-
-    private void insert(Block given, @Nullable OmittedMask omitted, List<View> path, Route route, Consumer<Routed> out,
-            @Nullable List<ViewFailure> failures) {
-        Block complete = complete(given, omitted);
-        out.accept(new Routed(table, complete, path.stream().map(View::id).collect(Collectors.joining("/")),
-                path.isEmpty() ? 0 : path.getLast().version(), route, ddlIndex));
-        pass(complete, path, route, out, failures);
+        new ChainRun(ownRows, out, failures).insert(this, given, omitted);
     }
 
     /** The rows with all stored columns, if they pass the constraints. */
@@ -225,55 +227,15 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
 
     /** Rows that its views see, without keeping them. */
     void pass(Block block, Consumer<Routed> out) {
-        pass(block, List.of(), new Route.Direct(), out, null);
+        new ChainRun(ownRows, out, null).pass(this, block);
     }
 
     /** The same for a block in pieces. Only for the plan of a job, whose first views neither split rows by shard nor feed a former table. */
     void passPieces(List<Block> pieces, Consumer<Routed> out) {
-        for (View view : views) {
-            try {
-                Block result = view.program().applyToPieces(pieces);
-                if (result.rowCount() > 0) {
-                    view.target().insert(result, null, List.of(view), new Route.Direct(), out, null);
-                }
-            } catch (RuntimeException | StackOverflowError | OutOfMemoryError thrown) {
-                throw view.named(ViewFailure.errorOf(thrown));
-            }
-        }
+        new ChainRun(ownRows, out, null).passPieces(this, pieces);
     }
 
     void pass(Block block, Consumer<Routed> out, List<ViewFailure> failures) {
-        pass(block, List.of(), new Route.Direct(), out, failures);
-    }
-
-    private void pass(Block block, List<View> before, Route route, Consumer<Routed> out,
-            @Nullable List<ViewFailure> failures) {
-        for (View view : views) {
-            List<View> path = Stream.concat(before.stream(), Stream.of(view)).toList();
-            if (view.former().isPresent()) {
-                view.former()
-                        .get()
-                        .feed(block, copies -> view.target()
-                                .insert(view.program().apply(block), null, path, route, copies, null), out);
-                continue;
-            }
-            try {
-                view.split(block, route).forEach((onward, piece) -> {
-                    Block result = view.program().apply(piece);
-                    if (result.rowCount() > 0) {
-                        view.target().insert(result, null, path, onward, out, failures);
-                    }
-                });
-            } catch (RuntimeException | StackOverflowError | OutOfMemoryError thrown) {
-                UserException e = ViewFailure.errorOf(thrown);
-                if (failures == null || !ViewFailure.isOfValue(e)) {
-                    throw view.named(e);
-                }
-                ViewFailure failure = new ViewFailure(path, block, e);
-                if (failures.stream().noneMatch(other -> other.viewPath().equals(failure.viewPath()))) {
-                    failures.add(failure); // once, although it runs for each shard
-                }
-            }
-        }
+        new ChainRun(ownRows, out, failures).pass(this, block);
     }
 }

@@ -68,7 +68,8 @@ record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<B
         return path.isEmpty() ? view : path + "/" + view;
     }
 
-    private List<BlockRecord.Witness> witnessesOf(InsertPlan.Routed rows) {
+    /** One for each log of the table that has had these rows. */
+    List<BlockRecord.Witness> witnessesOf(InsertPlan.Routed rows) {
         if (!(rows.table().write(rows.block().slice(0, 1), List.of(), 0) instanceof TableWrite.Parts write)) {
             return List.of();
         }

@@ -69,7 +69,7 @@ public final class ReplayPlan {
                 .stream()
                 .map(view -> view.withTarget(pruned(view.target())))
                 .filter(view -> isTarget(view.target().table()) || !view.target().views().isEmpty())
-                .toList(), from.ddlIndex());
+                .toList(), from.ddlIndex(), from.ownRows());
     }
 
     private boolean isTarget(TableEngine table) {

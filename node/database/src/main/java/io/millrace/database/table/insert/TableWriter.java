@@ -55,6 +55,7 @@ public final class TableWriter implements InsertWriter {
     private static final Logger LOG = LoggerFactory.getLogger(TableWriter.class);
     private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
     private static final Duration LAST_PAUSE = Duration.ofSeconds(2);
+    private static final String BEFORE_CONTENT = "~";
 
     private final Replanning plans;
     /** Other threads read it, and the thread of a batch may replace it. */
@@ -70,6 +71,8 @@ public final class TableWriter implements InsertWriter {
     private long repeatedRows;
     private boolean wasRepeated;
     private String tokenEnding = "";
+    /** Ends the token of a commit that has a deduplication token and no place, so that a repeat can tell whether it has the same rows. */
+    private String contentEnding = "";
     private boolean hasMetOtherRows;
     private boolean isKeeperMapStrict;
     private boolean ignoresViewErrors;
@@ -134,6 +137,8 @@ public final class TableWriter implements InsertWriter {
             return;
         }
         String source = options.token().isEmpty() ? ContentHash.of(block).toString() : "token:" + options.token();
+        contentEnding = options.token().isEmpty() || !options.deduplicate() || !tokenEnding.isEmpty() ? ""
+                : BEFORE_CONTENT + Long.toHexString(ContentHash.of(block).high());
         long number = options.token().isEmpty() ? 0 : blockNumber;
         BiFunction<String, Boolean, Optional<BlockHash>> hashes = (viewPath, isDeduplicating) -> hash(viewPath,
                 isDeduplicating, source, number);
@@ -172,21 +177,33 @@ public final class TableWriter implements InsertWriter {
     /** Runs the defaults and views. */
     List<InsertPlan.Routed> route(Block block, @Nullable OmittedMask omitted,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
-        List<InsertPlan.Routed> routed;
-        try {
-            routed = throughViews(block, omitted);
-        } catch (UserException e) {
-            throw shown.apply(e);
+        RepeatedBlocks repeats = new RepeatedBlocks(shards, hashes);
+        RepeatedOwnRows ownRows = new RepeatedOwnRows();
+        while (true) {
+            List<InsertPlan.Routed> routed;
+            try {
+                routed = throughViews(block, omitted, ownRows);
+            } catch (UserException e) {
+                if (ViewFailure.isOfValue(e) && patiently(() -> ownRows.findRepeats(repeats))) {
+                    continue; // a view may have failed because it saw rows twice
+                }
+                throw shown.apply(e);
+            }
+            if (!patiently(() -> ownRows.findRepeats(repeats))) {
+                return patiently(() -> repeats.withoutThoseOfFilledViews(plan, routed));
+            }
         }
+    }
+
+    private <T> T patiently(Supplier<T> question) {
         return Retry.every(FIRST_PAUSE)
-                .call(Deadline.after(ticker, options.timeout()), List.of(RetriableException.class),
-                        () -> new RepeatedBlocks(shards, hashes).withoutThoseOfFilledViews(plan, routed),
+                .call(Deadline.after(ticker, options.timeout()), List.of(RetriableException.class), question,
                         (last, _) -> gaveUp(last));
     }
 
-    private List<InsertPlan.Routed> throughViews(Block block, @Nullable OmittedMask omitted) {
+    private List<InsertPlan.Routed> throughViews(Block block, @Nullable OmittedMask omitted, OwnRows ownRows) {
         List<InsertPlan.Routed> routed = new ArrayList<>();
-        InsertPlan split = shards.route(plan, shardChoice);
+        InsertPlan split = shards.route(plan, shardChoice).withOwnRows(ownRows);
         if (plan.table().entry().kind().has(TableKind.Feature.STREAM)) {
             routed.add(new InsertPlan.Routed(plan.table(), block, "", 0, new Route.Direct(), plan.ddlIndex()));
         } else if (ignoresViewErrors) {
@@ -244,7 +261,8 @@ public final class TableWriter implements InsertWriter {
     private Optional<StaleBlockException> tryCommit(List<InsertPlan.Routed> routed,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
         boolean isCommitted = false;
-        try (PreparedWrites insert = prepare(shards.storage().context().newUuid() + tokenEnding, routed, hashes,
+        try (PreparedWrites insert = prepare(shards.storage().context().newUuid() + tokenEnding + contentEnding, routed,
+                hashes,
                 optimize)) {
             CommitOutcome outcome = commit(insert);
             isCommitted = true;
@@ -256,6 +274,7 @@ public final class TableWriter implements InsertWriter {
             if (hasMetOtherRows) {
                 return Optional.empty();
             }
+            warnOfOtherContent(outcome);
             warnOfDroppedRows(outcome);
             insert.prepareDropped(outcome).ifPresent(dropped -> {
                 try (dropped) {
@@ -287,6 +306,19 @@ public final class TableWriter implements InsertWriter {
         }
     }
 
+    /** The content of the earlier block is not known if it was stored in a batch of asynchronous inserts, or by release 0.4. */
+    private void warnOfOtherContent(CommitOutcome outcome) {
+        if (outcome.targets()
+                .stream()
+                .anyMatch(result -> result instanceof TargetResult.AlreadyThere there
+                        && there.existingToken().contains(BEFORE_CONTENT)
+                        && !there.existingToken().endsWith(contentEnding))) {
+            warn("A block for " + definition.fullName() + " was dropped, although it has other rows than the block that"
+                    + " was inserted with the same insert_deduplication_token. A token counts for the whole table,"
+                    + " not for each partition. To store these rows, insert them with another token.");
+        }
+    }
+
     private void warnOfDroppedRows(CommitOutcome outcome) {
         List<String> dropped = outcome.targets()
                 .stream()
@@ -306,8 +338,11 @@ public final class TableWriter implements InsertWriter {
     }
 
     private void warnOfDroppedRows(String consequence) {
-        String text = "A block was inserted into " + definition.fullName()
-                + " before, and some of its rows were dropped since. " + consequence;
+        warn("A block was inserted into " + definition.fullName() + " before, and some of its rows were dropped since. "
+                + consequence);
+    }
+
+    private void warn(String text) {
         LOG.warn("{}", text);
         notices.accept(text);
     }

@@ -61,8 +61,11 @@ public final class FromAnalyzer {
         return switch (from) {
             case null -> FromClause.nothing();
             case FromItem.Table t -> table(t, false);
-            case FromItem.Function f -> new TableFunctionCalls(scope, binder, this).analyze(f);
-            case FromItem.QuerySource q -> subquery(analyzer.plan(q.query(), scope), q.alias(), List.of());
+            case FromItem.Function f ->
+                analyzer.indirectly(() -> new TableFunctionCalls(scope, binder, this).analyze(f));
+            case FromItem.QuerySource q ->
+                subquery(q.isView() ? analyzer.indirectly(() -> analyzer.plan(q.query(), scope))
+                        : analyzer.plan(q.query(), scope), q.alias(), List.of());
             case FromItem.ArrayJoin a -> arrayJoin(a);
             case FromItem.Join j -> new JoinAnalyzer(scope, binder, this).analyze(j);
         };
@@ -108,8 +111,8 @@ public final class FromAnalyzer {
             analyzer.awaitKafka(full);
         }
         List<List<String>> qualifiers = qualifiers(t.alias(), found, name.name());
-        FromClause rows = temporary.isPresent() ? read(t, source, qualifiers)
-                : guarded(t, full, source, qualifiers, isGranted);
+        FromClause rows = analyzer.indirectly(() -> temporary.isPresent() ? read(t, source, qualifiers)
+                : guarded(t, full, source, qualifiers, isGranted));
         return withViewColumns(new TableFilters(analyzer).apply(rows, found, t), source);
     }
 

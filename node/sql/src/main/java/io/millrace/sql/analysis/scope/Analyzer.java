@@ -53,7 +53,8 @@ public final class Analyzer {
 
     /** Replaced while a query with a SETTINGS clause, a view with a definer or a row policy is planned. */
     private QueryContext context;
-    private final TableResolver resolver;
+    /** Replaced while the tables behind a table or a table function are planned. */
+    private TableResolver resolver;
     private final Planner planner;
     private boolean isForKeys;
     private final AnalysisLimits limits;
@@ -196,6 +197,17 @@ public final class Analyzer {
 
     public TableOpener tables() {
         return new TableOpener(resolver, context.principal());
+    }
+
+    /** Plans what stands behind a name or a table function, with the {@linkplain TableResolver#indirect resolver for that}. */
+    public <T> T indirectly(Supplier<T> planning) {
+        TableResolver outer = resolver;
+        resolver = outer.indirect();
+        try {
+            return planning.get();
+        } finally {
+            resolver = outer;
+        }
     }
 
     public TableResolver resolver() {

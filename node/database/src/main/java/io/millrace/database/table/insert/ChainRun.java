@@ -1,0 +1,127 @@
+package io.millrace.database.table.insert;
+
+import io.millrace.database.table.distributed.Route;
+import io.millrace.database.table.insert.InsertPlan.Routed;
+import io.millrace.database.table.insert.InsertPlan.View;
+import io.millrace.formats.input.OmittedMask;
+import io.millrace.sql.execution.CompiledView;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes one block down the views of an {@link InsertPlan}. Behind a Distributed table the block is in pieces, one for each shard. A table
+ * gets all its pieces before its views run on any of them, so that a view which reads the table in all shards finds the whole block.
+ * Used once, by one thread.
+ *
+ * @param failures gets each view that fails on a value, and the other views go on; null if that fails the block
+ */
+record ChainRun(OwnRows ownRows, Consumer<Routed> out, @Nullable List<ViewFailure> failures) {
+    /** Rows for one shard. */
+    private record Piece(Route route, Block rows) {}
+
+    /**
+     * How the block has come to a table.
+     *
+     * @param passed what it gives to each table on the way
+     */
+    private record Way(List<View> views, List<List<Routed>> passed) {
+        static final Way START = new Way(List.of(), List.of());
+
+        Way through(View view) {
+            return new Way(Stream.concat(views.stream(), Stream.of(view)).toList(), passed);
+        }
+
+        Way past(List<Routed> rows) {
+            return new Way(views, Stream.concat(passed.stream(), Stream.of(rows)).toList());
+        }
+
+        Routed routed(InsertPlan plan, Block complete, Route route) {
+            return new Routed(plan.table(), complete, views.stream().map(View::id).collect(Collectors.joining("/")),
+                    views.isEmpty() ? 0 : views.getLast().version(), route, plan.ddlIndex());
+        }
+    }
+
+    /** The plan's table keeps the rows, and its views see them. */
+    void insert(InsertPlan plan, Block given, @Nullable OmittedMask omitted) {
+        keep(plan, List.of(Way.START.routed(plan, plan.complete(given, omitted), new Route.Direct())), Way.START);
+    }
+
+    /** Only the views see the rows: they come from a topic, or the table has them already. */
+    void pass(InsertPlan plan, Block rows) {
+        pass(plan, List.of(new Piece(new Route.Direct(), rows)), Way.START);
+    }
+
+    /** As {@link #pass}, for the block that these slices make together. */
+    void passPieces(InsertPlan plan, List<Block> slices) {
+        for (View view : plan.views()) {
+            try {
+                insert(view.target(), List.of(new Piece(new Route.Direct(), view.program().applyToPieces(slices))),
+                        Way.START.through(view));
+            } catch (RuntimeException | StackOverflowError | OutOfMemoryError thrown) {
+                throw view.named(ViewFailure.errorOf(thrown));
+            }
+        }
+    }
+
+    private void insert(InsertPlan plan, List<Piece> given, Way way) {
+        List<Routed> complete = given.stream()
+                .filter(piece -> piece.rows().rowCount() > 0)
+                .map(piece -> way.routed(plan, plan.complete(piece.rows(), null), piece.route()))
+                .toList();
+        if (!complete.isEmpty()) {
+            keep(plan, complete, way);
+        }
+    }
+
+    private void keep(InsertPlan plan, List<Routed> complete, Way way) {
+        complete.forEach(out);
+        pass(plan, complete.stream().map(each -> new Piece(each.route(), each.block())).toList(), way.past(complete));
+    }
+
+    private void pass(InsertPlan plan, List<Piece> pieces, Way way) {
+        for (View view : plan.views()) {
+            if (view.former().isPresent()) {
+                pieces.forEach(piece -> copy(view, piece, way.through(view)));
+            } else {
+                run(view, pieces, way.through(view));
+            }
+        }
+    }
+
+    private void copy(View view, Piece piece, Way way) {
+        view.former()
+                .orElseThrow()
+                .feed(piece.rows(), copies -> new ChainRun(ownRows, copies, null).insert(view.target(),
+                        List.of(new Piece(piece.route(), view.program().apply(piece.rows()))), way), out);
+    }
+
+    private void run(View view, List<Piece> pieces, Way way) {
+        Block input = pieces.getFirst().rows();
+        try {
+            List<Piece> results = new ArrayList<>();
+            for (Piece piece : pieces) {
+                input = piece.rows();
+                view.split(input, piece.route())
+                        .forEach((route, rows) -> results
+                                .add(new Piece(route, programOf(view, way, route).apply(rows))));
+            }
+            insert(view.target(), results, way);
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError thrown) {
+            UserException e = ViewFailure.errorOf(thrown);
+            if (failures == null || !ViewFailure.isOfValue(e)) {
+                throw view.named(e);
+            }
+            failures.add(new ViewFailure(way.views(), input, e));
+        }
+    }
+
+    private CompiledView programOf(View view, Way way, Route route) {
+        return view.program().reading(tables -> new ChainTables(tables, way.passed(), route, ownRows));
+    }
+}

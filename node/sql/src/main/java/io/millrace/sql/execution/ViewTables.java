@@ -1,0 +1,65 @@
+package io.millrace.sql.execution;
+
+import io.millrace.sql.table.ClusterTables;
+import io.millrace.sql.table.FileCall;
+import io.millrace.sql.table.FileTables;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.sql.table.TableSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * The tables as the query of a materialized view finds them. Used for one analysis, by one thread.
+ *
+ * @param block    what the name of the view's source means, unless the query reaches it indirectly
+ * @param isDirect whether the names are those that the query spells out itself
+ * @param isFound  whether the source was opened before. The first table of a query is its source, even inside {@code view(…)}
+ * @param others   gets the name of each table that is opened and is not the block
+ */
+record ViewTables(BlockInFlight block, boolean isDirect, AtomicBoolean isFound, TableResolver tables,
+        Consumer<String> others)
+        implements
+            TableResolver {
+    ViewTables(BlockInFlight block, TableResolver tables, Consumer<String> others) {
+        this(block, true, new AtomicBoolean(), tables, others);
+    }
+
+    @Override
+    public Optional<TableSource> table(String database, String name) {
+        boolean isSource = database.equals(block.definition().database()) && name.equals(block.definition().name());
+        if (isSource && (!isFound.getAndSet(true) || isDirect)) {
+            return Optional.of(block);
+        }
+        others.accept(name);
+        Optional<TableSource> found = tables.table(database, name);
+        return isSource && found.filter(TableSource::isConsumedByReading).isPresent() ? Optional.of(block) : found;
+    }
+
+    @Override
+    public TableResolver indirect() {
+        return new ViewTables(block, false, isFound, tables, others);
+    }
+
+    @Override
+    public FileTables files() {
+        others.accept(FileCall.FUNCTION);
+        return tables.files();
+    }
+
+    @Override
+    public ClusterTables cluster(String function) {
+        return tables.cluster(function);
+    }
+
+    @Override
+    public boolean databaseExists(String database) {
+        return tables.databaseExists(database);
+    }
+
+    @Override
+    public List<String> similarTables(String database, String name) {
+        return tables.similarTables(database, name);
+    }
+}
