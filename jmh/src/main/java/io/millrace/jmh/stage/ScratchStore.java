@@ -39,6 +39,10 @@ final class ScratchStore implements AutoCloseable {
         table = TableStorage.open(store, UUID.randomUUID(), stages.layout());
     }
 
+    PartStore store() {
+        return store;
+    }
+
     TableStorage table() {
         return table;
     }

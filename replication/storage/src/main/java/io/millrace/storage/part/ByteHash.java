@@ -33,22 +33,47 @@ final class ByteHash {
             at += 16;
             left -= 16;
         }
-        long low;
-        long high;
-        if (left >= 8) {
-            low = (long) LONG.get(bytes, at);
-            high = (long) LONG.get(bytes, at + left - 8);
-        } else if (left >= 4) {
-            low = (int) INT.get(bytes, at) & 0xFFFFFFFFL;
-            high = (int) INT.get(bytes, at + left - 4) & 0xFFFFFFFFL;
-        } else if (left > 0) {
-            low = bytes[at] & 0xFFL | (bytes[at + (left >>> 1)] & 0xFFL) << 8 | (bytes[at + left - 1] & 0xFFL) << 16;
-            high = 0;
-        } else {
-            low = 0;
-            high = 0;
+        return mum(lowOfTail(bytes, at, left) ^ K1 ^ seed, highOfTail(bytes, at, left) ^ h ^ K3);
+    }
+
+    /** Writes the lanes of the seeds {@link #K2} and {@link #K3} into {@code lanes}. One pass over the bytes costs little more than for one. */
+    static void hashTwice(byte[] bytes, int from, int length, long[] lanes) {
+        long first = K2 ^ length * K2;
+        long second = K3 ^ length * K2;
+        int at = from;
+        int left = length;
+        while (left > 16) {
+            long low = (long) LONG.get(bytes, at) ^ K1;
+            long high = (long) LONG.get(bytes, at + 8);
+            first = mum(low, high ^ first);
+            second = mum(low, high ^ second);
+            at += 16;
+            left -= 16;
         }
-        return mum(low ^ K1 ^ seed, high ^ h ^ K3);
+        long low = lowOfTail(bytes, at, left) ^ K1;
+        long high = highOfTail(bytes, at, left) ^ K3;
+        lanes[0] = mum(low ^ K2, high ^ first);
+        lanes[1] = mum(low ^ K3, high ^ second);
+    }
+
+    /** The tail is the last 0 to 16 bytes. Its two words overlap if it is shorter than both together. */
+    private static long lowOfTail(byte[] bytes, int at, int length) {
+        if (length >= 8) {
+            return (long) LONG.get(bytes, at);
+        }
+        if (length >= 4) {
+            return (int) INT.get(bytes, at) & 0xFFFFFFFFL;
+        }
+        return length == 0 ? 0
+                : bytes[at] & 0xFFL | (bytes[at + (length >>> 1)] & 0xFFL) << 8
+                        | (bytes[at + length - 1] & 0xFFL) << 16;
+    }
+
+    private static long highOfTail(byte[] bytes, int at, int length) {
+        if (length >= 8) {
+            return (long) LONG.get(bytes, at + length - 8);
+        }
+        return length >= 4 ? (int) INT.get(bytes, at + length - 4) & 0xFFFFFFFFL : 0;
     }
 
     static long hash64(byte[] bytes, int from, int length) {

@@ -33,6 +33,8 @@ final class ColumnHash {
     private long a = ByteHash.K0;
     private long b = ByteHash.K1;
     private long count;
+    /** The two words of the last string. */
+    private final long[] lanes = new long[2];
     private final List<ColumnHash> children = new ArrayList<>();
 
     private @Nullable Column lastDictionary;
@@ -190,11 +192,13 @@ final class ColumnHash {
     private void strings(byte[] bytes, int[] offsets, int offset, int rows, byte @Nullable [] nulls, int nullsOffset) {
         long x = a;
         long y = b;
+        long[] words = lanes;
         for (int i = 0; i < rows; i++) {
             int start = offsets[offset + i];
             int length = isNull(nulls, nullsOffset, i) ? 0 : offsets[offset + i + 1] - start;
-            x = stepA(x, ByteHash.hash(bytes, start, length, ByteHash.K2));
-            y = stepB(y, ByteHash.hash(bytes, start, length, ByteHash.K3));
+            ByteHash.hashTwice(bytes, start, length, words);
+            x = stepA(x, words[0]);
+            y = stepB(y, words[1]);
         }
         a = x;
         b = y;
@@ -229,7 +233,8 @@ final class ColumnHash {
     }
 
     private void repeat(byte[] bytes, int from, int length, int rows) {
-        repeat(ByteHash.hash(bytes, from, length, ByteHash.K2), ByteHash.hash(bytes, from, length, ByteHash.K3), rows);
+        ByteHash.hashTwice(bytes, from, length, lanes);
+        repeat(lanes[0], lanes[1], rows);
     }
 
     private void repeat(long wordA, long wordB, int rows) {
@@ -244,8 +249,9 @@ final class ColumnHash {
     }
 
     private void string(byte[] bytes, int from, int length) {
-        a = stepA(a, ByteHash.hash(bytes, from, length, ByteHash.K2));
-        b = stepB(b, ByteHash.hash(bytes, from, length, ByteHash.K3));
+        ByteHash.hashTwice(bytes, from, length, lanes);
+        a = stepA(a, lanes[0]);
+        b = stepB(b, lanes[1]);
     }
 
     private void dictionary(DictionaryColumn column, int rows) {
@@ -305,10 +311,9 @@ final class ColumnHash {
     /** An entry's words are the hash of a column with that one value. */
     private void hashEntry(Column dictionary, int code) {
         if (dictionary instanceof StringColumn c) {
-            int from = c.startAt(code);
-            int length = c.lengthAt(code);
-            long x = stepA(ByteHash.K0, ByteHash.hash(c.bytes(), from, length, ByteHash.K2)) ^ ByteHash.K2;
-            long y = stepB(ByteHash.K1, ByteHash.hash(c.bytes(), from, length, ByteHash.K3)) + 1;
+            ByteHash.hashTwice(c.bytes(), c.startAt(code), c.lengthAt(code), lanes);
+            long x = stepA(ByteHash.K0, lanes[0]) ^ ByteHash.K2;
+            long y = stepB(ByteHash.K1, lanes[1]) + 1;
             entryWords[2 * code] = high(x, y);
             entryWords[2 * code + 1] = low(x, y);
         } else {

@@ -8,9 +8,11 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.dynamic.PathSource;
 import io.millrace.values.type.string.StringType;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Reads columns of one part, granule by granule. Owned by one thread. */
 public final class PartReader {
@@ -18,6 +20,7 @@ public final class PartReader {
     private final ChunkSource source;
     private final UnaryOperator<CorruptionException> damage;
     private final ChunkDecoder decoder;
+    private @Nullable ContentCheck check;
 
     public PartReader(PartManifest manifest, ChunkSource source) {
         this(manifest, source, e -> e, new ChunkDecoder());
@@ -32,6 +35,12 @@ public final class PartReader {
         this.damage = damage;
     }
 
+    /** From now on {@link #read} gives its values to the check, which several readers of one part may share in turn. Returns this. */
+    public PartReader checkedBy(ContentCheck shared) {
+        check = shared;
+        return this;
+    }
+
     public PartManifest manifest() {
         return manifest;
     }
@@ -42,7 +51,33 @@ public final class PartReader {
      * @throws CorruptionException when the chunk is missing or damaged
      */
     public Column read(int columnId, int granule) {
-        return read(columnId, granule, false);
+        Column values = read(columnId, granule, false);
+        if (check != null) {
+            ManifestColumn column = require(columnId);
+            // A mutation skips a granule of which it keeps no row. The checksum covers that one too.
+            for (int next = check.nextGranule(column); next <= granule; next++) {
+                addTo(check, column, next == granule ? values : read(columnId, next, false));
+            }
+        }
+        return values;
+    }
+
+    private void addTo(ContentCheck all, ManifestColumn column, Column values) {
+        try {
+            all.add(manifest, column, values);
+        } catch (CorruptionException e) {
+            throw damage.apply(e);
+        }
+    }
+
+    /** Reads the granules that were skipped at the end of a column, so that the check reaches its verdict on all that it has got. */
+    public void finishCheck() {
+        for (ManifestColumn column : manifest.columns()) {
+            int next = Objects.requireNonNull(check).nextGranule(column);
+            if (next > 0 && next < manifest.granuleCount()) {
+                var _ = read(column.id(), manifest.granuleCount() - 1);
+            }
+        }
     }
 
     /** As {@link #read}, but plain strings that were written with a dictionary keep it. */
@@ -152,10 +187,10 @@ public final class PartReader {
                 hash.update(read(column.id(), granule));
             }
             ContentChecksum actual = hash.finish();
-            if (!actual.equals(column.checksum())) {
-                throw damage.apply(new CorruptionException(
-                        "part=" + manifest.partId() + " column=" + column.name() + ": content checksum expected="
-                                + column.checksum() + " actual=" + actual + "; fetch or restore the part"));
+            try {
+                ContentCheck.require(manifest, column, actual);
+            } catch (CorruptionException e) {
+                throw damage.apply(e);
             }
             content.add(column.type(), actual);
         }

@@ -1,6 +1,7 @@
 package io.millrace.storage.table;
 
 import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.storage.part.ContentCheck;
 import io.millrace.storage.part.PartReader;
 import io.millrace.values.type.Block;
 import java.util.List;
@@ -45,9 +46,13 @@ public final class TableScan {
         return request.read(part.stored().newReader(), granule);
     }
 
-    /** The same for a merge or a mutation, whose reads are not cached. */
-    public static Block readGranuleOnce(ReadRequest request, VisiblePart part, int granule) {
-        return request.read(part.stored().newOnePassReader(), granule);
+    /**
+     * The same for a merge or a mutation, whose reads are not cached, and are checked because their values are stored again.
+     *
+     * @param check the same for all granules of the part
+     */
+    public static Block readGranuleOnce(ReadRequest request, VisiblePart part, int granule, ContentCheck check) {
+        return request.read(part.stored().newOnePassReader().checkedBy(check), granule);
     }
 
     /** Granules that are not pruned, read or not. */

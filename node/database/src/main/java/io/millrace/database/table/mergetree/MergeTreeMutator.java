@@ -13,6 +13,7 @@ import io.millrace.storage.merge.KeyedBlock;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.merge.Mutator;
 import io.millrace.storage.merge.SortedRows;
+import io.millrace.storage.part.ContentCheck;
 import io.millrace.storage.part.ManifestColumn;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.PartReader;
@@ -71,11 +72,14 @@ public final class MergeTreeMutator implements Mutator {
         List<CompiledMutation> programs = compile(mutations);
         Iterator<Integer> granules = IntStream.range(0, part.manifest().granuleCount()).iterator();
         List<String> names = layout.columns().stream().map(TableColumn::name).toList();
+        ContentCheck check = new ContentCheck();
         return () -> {
+            PartReader reader = part.stored().newReader().checkedBy(check);
             if (!granules.hasNext()) {
+                reader.finishCheck();
                 return null;
             }
-            Block block = apply(programs, rowsOf(part, granules.next()), names);
+            Block block = apply(programs, rowsOf(part, reader, granules.next()), names);
             return new KeyedBlock(block, keys.get().sortKey(block));
         };
     }
@@ -123,7 +127,8 @@ public final class MergeTreeMutator implements Mutator {
 
     /** Mutates a block that was read from the granule, beginning at {@code fromRow}. */
     GranuleSlice mutate(Block block, VisiblePart part, int granule, int fromRow, List<CompiledMutation> programs) {
-        MutatedRows rows = new MutatedRows(new Granule(part, granule), fromRow, fromRow + block.rowCount());
+        MutatedRows rows = new MutatedRows(new Granule(part, part.stored().newReader(), granule), fromRow,
+                fromRow + block.rowCount());
         return matches(programs, rows)
                 ? new GranuleSlice(apply(programs, rows, block.schema().names()), granule, rows::placeOf)
                 : GranuleSlice.of(block, granule, fromRow);
@@ -145,7 +150,11 @@ public final class MergeTreeMutator implements Mutator {
     }
 
     private MutatedRows rowsOf(VisiblePart part, int granule) {
-        return new MutatedRows(new Granule(part, granule), 0, part.manifest().granuleRows(granule));
+        return rowsOf(part, part.stored().newReader(), granule);
+    }
+
+    private MutatedRows rowsOf(VisiblePart part, PartReader reader, int granule) {
+        return new MutatedRows(new Granule(part, reader, granule), 0, part.manifest().granuleRows(granule));
     }
 
     private final class Granule implements MutatedRows.Origin {
@@ -153,9 +162,9 @@ public final class MergeTreeMutator implements Mutator {
         private final PartReader reader;
         private final int granule;
 
-        Granule(VisiblePart part, int granule) {
+        Granule(VisiblePart part, PartReader reader, int granule) {
             this.part = part;
-            this.reader = part.stored().newReader();
+            this.reader = reader;
             this.granule = granule;
         }
 
@@ -176,7 +185,7 @@ public final class MergeTreeMutator implements Mutator {
                 return null;
             }
             List<String> wanted = List.of(column.name());
-            Block block = TableScan.readGranuleOnce(added.readRequest(wanted, List.of(part), GranulePruner.NONE), part,
+            Block block = TableScan.readGranule(added.readRequest(wanted, List.of(part), GranulePruner.NONE), part,
                     granule);
             return new MutatedRows.Values(added.complete(block, manifest, wanted).column(0), column.type(),
                     layout.schemaVersion());

@@ -9,6 +9,7 @@ import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.merge.MergeSettings;
 import io.millrace.storage.merge.Mutator;
 import io.millrace.storage.merge.SortedRows;
+import io.millrace.storage.part.ContentCheck;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.table.GranulePruner;
@@ -39,11 +40,12 @@ public record MergeTreeRecipe(TableLayout layout, AddedColumns added, Supplier<M
         Iterator<Integer> granules = IntStream.range(0, part.manifest().granuleCount()).iterator();
         List<String> names = layout.columns().stream().map(TableColumn::name).toList();
         MergeTreeRows compiled = keys.get();
+        ContentCheck check = new ContentCheck();
         return () -> {
             if (!granules.hasNext()) {
                 return null;
             }
-            Block stored = TableScan.readGranuleOnce(request, part, granules.next());
+            Block stored = TableScan.readGranuleOnce(request, part, granules.next(), check);
             Block complete = added.complete(stored, part.manifest(), names);
             return new KeyedBlock(complete, compiled.sortKey(complete));
         };

@@ -21,6 +21,7 @@ import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.ContentChecksum;
 import io.millrace.coordination.log.LogEntry;
+import io.millrace.coordination.log.Mutation;
 import io.millrace.coordination.log.MutationCommand;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
@@ -43,6 +44,7 @@ import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.insert.TableFixture;
 import io.millrace.database.table.insert.TableWriter;
 import io.millrace.database.table.mergetree.InsertLimits;
+import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.mutation.MutationPlanner;
 import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.sql.execution.SelectExecutor;
@@ -53,13 +55,16 @@ import io.millrace.sql.syntax.Statement;
 import io.millrace.storage.call.NodeCalls;
 import io.millrace.storage.cold.ColdDisk;
 import io.millrace.storage.cold.ColdDisks;
+import io.millrace.storage.medium.Medium;
 import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.memory.MemoryObjects;
 import io.millrace.storage.merge.MergeRule;
+import io.millrace.storage.merge.SortedRows;
 import io.millrace.storage.mergescheduler.MergeFailpoints;
 import io.millrace.storage.mergescheduler.MergeLimits;
 import io.millrace.storage.mergescheduler.Merges;
 import io.millrace.storage.mergescheduler.MutationFailpoints;
+import io.millrace.storage.mergescheduler.OptimizeRequest;
 import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.mergescheduler.TableMutations;
 import io.millrace.storage.replica.BlockInserter;
@@ -67,11 +72,14 @@ import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartStore;
+import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.type.Block;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -80,6 +88,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -107,8 +116,10 @@ final class RetentionTest {
     /** Each runs once. */
     private final Map<String, Runnable> atStep = new ConcurrentHashMap<>();
     private final MemoryZnodes znodes = new MemoryZooKeeper(clock).connect();
+    /** While it is set, the third column of a part decodes to the values of the fourth, without any damaged byte. */
+    private volatile boolean decodesBadly;
     private final MemoryDisk disk = new MemoryDisk();
-    private final PartStore store = PartStore.open(disk.open(), Failpoints.NONE, clock);
+    private final PartStore store = PartStore.open(decodingBadlyAtWill(disk.open()), Failpoints.NONE, clock);
     private final Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofMillis(200));
     private final WriterFence fence = WriterFence.open(znodes, Ticker.SYSTEM, "n1", "disk", "run", TIMEOUT);
     private final Members members = new Members(znodes, ephemerals);
@@ -133,6 +144,21 @@ final class RetentionTest {
                             Topologies.of(context.znodes(), context.ticker(), context.fence(), "01"), () -> true),
                     new KafkaServices(() -> KafkaSection.EMPTY, null, 100, null, Meters.NONE)));
     private final TableLifecycle lifecycle = new TableLifecycle(tables);
+
+    private Medium decodingBadlyAtWill(Medium medium) {
+        return (Medium) Proxy.newProxyInstance(Medium.class.getClassLoader(), new Class<?>[] {Medium.class},
+                (_, method, arguments) -> {
+                    if (decodesBadly && method.getName().startsWith("chunk")
+                            && arguments[1].equals(table().columns().get(2).id())) {
+                        arguments[1] = table().columns().get(3).id();
+                    }
+                    try {
+                        return method.invoke(medium, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
 
     @AfterEach
     void close() {
@@ -350,6 +376,36 @@ final class RetentionTest {
                 false, planner.program((_, _) -> {})), TIMEOUT), 1);
         assertThat(roundAt(2 * DAY)).isEqualTo(1);
         assertThat(roundAt(11 * DAY)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void wronglyDecodedValuesAreNotStoredAgain(boolean isMutation) {
+        create(", cents UInt64, zero UInt64", "", "");
+        insert("SELECT number AS k, toDateTime(k) AS d, k + 1 AS cents, toUInt64(0) AS zero FROM numbers(20000)");
+        decodesBadly = true;
+
+        assertThatThrownBy(isMutation ? this::deleteTheLastGranule
+                : () -> tableMerges().optimize(
+                        new OptimizeRequest(Optional.empty(), true, MergeRule.KEEP_ALL, TIMEOUT, false),
+                        Allowance.unlimited()))
+                .hasStackTraceContaining("column=cents: content checksum");
+        assertThat(levels()).containsOnly(0);
+    }
+
+    /** No query needs the other columns of that granule, but their checksums do. */
+    private void deleteTheLastGranule() {
+        MutationPlanner planner = new MutationPlanner(table(),
+                replicas.find(table().uuid()).orElseThrow().storage().layout(), Set.of("k"),
+                TableFixture.CONTEXTS.get(), tables);
+        planner.delete(Optional.empty(), SqlParser.parseExpression("k >= 16384"));
+        Mutation delete = new Mutation(Long.MAX_VALUE, 0, new MutationCommand(List.of("DELETE"), List.of(),
+                table().schemaVersion(), false, planner.program((_, _) -> {})));
+        MergeTreeSource source = (MergeTreeSource) tables.engine(table().uuid()).orElseThrow().rows();
+        try (PartSnapshot parts = source.replica().storage().snapshot()) {
+            SortedRows rows = source.mutator().read(parts.parts().getFirst(), List.of(delete));
+            Stream.generate(rows::next).takeWhile(Objects::nonNull).forEach(_ -> {});
+        }
     }
 
     @Test
