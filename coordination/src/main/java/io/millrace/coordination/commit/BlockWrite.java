@@ -244,7 +244,7 @@ final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
         for (LedgerAdvance advance : commit.ledgers()) {
             Optional<Znode> ledger = reader.apply(advance.key().path());
             if (ledger.isPresent() && (ledger.get().version() == advance.expectedVersion()
-                    || ledger.get().version() == advance.expectedVersion() + 1)) {
+                    || ledger.get().version() == advance.nextVersion())) {
                 return true;
             }
         }

@@ -390,7 +390,7 @@ public final class Committer {
         private CommitOutcome committed(List<TargetResult.Logged> indexes) {
             unresolved.remove(commit.token());
             Map<LedgerKey, Integer> versions = new HashMap<>();
-            commit.ledgers().forEach(advance -> versions.put(advance.key(), advance.expectedVersion() + 1));
+            commit.ledgers().forEach(advance -> versions.put(advance.key(), advance.nextVersion()));
             List<TargetResult> targets = new ArrayList<>();
             List<TargetResult.AlreadyThere> there = new ArrayList<>();
             int next = 0;

@@ -4,6 +4,8 @@ import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerPosition;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.znode.Versioned;
+import io.millrace.coordination.znode.Znode;
+import io.millrace.coordination.znode.Znodes;
 import java.util.Objects;
 
 /**
@@ -22,7 +24,7 @@ public record LedgerAdvance(LedgerKey key, int expectedVersion, LedgerState next
     public LedgerAdvance {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(next, "next");
-        if (expectedVersion < 0) {
+        if (expectedVersion == Znodes.ANY_VERSION) {
             throw new IllegalArgumentException("a ledger is fenced by its version: key=" + key + " expectedVersion="
                     + expectedVersion);
         }
@@ -33,8 +35,13 @@ public record LedgerAdvance(LedgerKey key, int expectedVersion, LedgerState next
         return new LedgerAdvance(key, expectedVersion, other, consumedBefore);
     }
 
+    /** The ledger's version after the commit. */
+    public int nextVersion() {
+        return Znode.versionAfter(expectedVersion);
+    }
+
     /** Where the commit leaves the ledger. */
     public LedgerPosition position() {
-        return LedgerPosition.of(key, expectedVersion + 1, next, consumedBefore);
+        return LedgerPosition.of(key, nextVersion(), next, consumedBefore);
     }
 }

@@ -226,14 +226,14 @@ public final class Ledgers {
     private Optional<Versioned<LedgerState>> tryReplace(LedgerKey key, int expectedVersion, LedgerState next) {
         try {
             znodes.multi(List.of(new ZnodeOp.SetData(key.path(), next.encode(), expectedVersion)));
-            return Optional.of(new Versioned<>(next, expectedVersion + 1));
+            return Optional.of(new Versioned<>(next, Znode.versionAfter(expectedVersion)));
         } catch (ZnodeConflictException e) {
             Optional<Versioned<LedgerState>> now = read(key);
             if (now.isPresent() && now.get().value().token().equals(next.token())) {
                 // An earlier sending was applied.
                 return now;
             }
-            if (now.isPresent() && now.get().version() <= expectedVersion) {
+            if (now.isPresent() && now.get().version() - expectedVersion <= 0) { // the difference survives an overflow
                 return Optional.empty();
             }
             throw new ConflictException("ledger " + key + " was written by another: expected version="

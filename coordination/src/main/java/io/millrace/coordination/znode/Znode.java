@@ -18,4 +18,12 @@ public record Znode(String text, int version, long writtenTxn, long writtenAtMs,
         Objects.requireNonNull(text, "text");
         Objects.requireNonNull(children, "children");
     }
+
+    /**
+     * The version that a write leaves. It has 32 bits, so it turns negative after 13 years of five writes a second. ZooKeeper goes on
+     * counting, and skips only {@link Znodes#ANY_VERSION}.
+     */
+    public static int versionAfter(int version) {
+        return version + 1 == Znodes.ANY_VERSION ? 0 : version + 1;
+    }
 }

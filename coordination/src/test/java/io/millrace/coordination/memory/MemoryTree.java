@@ -133,6 +133,13 @@ final class MemoryTree {
         node.nextSequence += count;
     }
 
+    void setVersion(String path, int version) {
+        Node node = Objects.requireNonNull(byPath.get(path));
+        Znode old = Objects.requireNonNull(node.now());
+        node.newest = new Version(node.newest.txn, new Znode(old.text(), version, old.writtenTxn(), old.writtenAtMs(),
+                old.ephemeralOwner(), old.children()), node.newest.older);
+    }
+
     /** The created paths, and the paths whose watchers must be told. */
     record Applied(long txn, List<String> paths, Set<String> changed) {}
 
@@ -208,8 +215,9 @@ final class MemoryTree {
                 case ZnodeOp.SetData set -> {
                     Node node = require(set.path(), set.expectedVersion(), index);
                     Znode old = Objects.requireNonNull(node.now());
-                    write(node, new Znode(set.text(), old.version() + 1, txn, nowMs, old.ephemeralOwner(),
-                            old.children()));
+                    write(node,
+                            new Znode(set.text(), Znode.versionAfter(old.version()), txn, nowMs, old.ephemeralOwner(),
+                                    old.children()));
                     paths.add(op.path());
                 }
                 case ZnodeOp.Check check -> {

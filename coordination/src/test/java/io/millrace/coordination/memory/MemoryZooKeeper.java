@@ -308,6 +308,11 @@ public final class MemoryZooKeeper {
         tree.skipSequence(path, count);
     }
 
+    /** Gives a znode the version that it would have after very many writes. */
+    public synchronized void setVersion(String path, int version) {
+        tree.setVersion(path, version);
+    }
+
     /** Every path with its value now, for tests and messages. */
     public synchronized SortedMap<String, String> dump() {
         return tree.dump();

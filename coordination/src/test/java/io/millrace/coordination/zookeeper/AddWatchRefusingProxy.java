@@ -12,9 +12,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Stands between clients and a server; who asks for a persistent watch gets an error of choice. Threads {@code refuser-*}. */
+/**
+ * Makes a server look like an older ClickHouse Keeper. A request for a persistent watch gets an error of choice, and one that sends the
+ * watches of an earlier connection ends the connection. Threads {@code refuser-*}.
+ */
 final class AddWatchRefusingProxy implements AutoCloseable {
     private static final int ADD_WATCH = 106;
+    private static final Set<Integer> SET_WATCHES = Set.of(101, 105);
     /** In a reply, after the request's id and the transaction's. */
     private static final int ERROR_AT = 12;
 
@@ -45,6 +49,8 @@ final class AddWatchRefusingProxy implements AutoCloseable {
                 start("refuser-requests", () -> copy(client, server, frame -> {
                     if (frame.getInt(Integer.BYTES) == ADD_WATCH) {
                         refused.add(frame.getInt(0));
+                    } else if (SET_WATCHES.contains(frame.getInt(Integer.BYTES))) {
+                        throw new IOException("an unknown request");
                     }
                 }));
                 start("refuser-replies", () -> copy(server, client, frame -> {
@@ -59,7 +65,7 @@ final class AddWatchRefusingProxy implements AutoCloseable {
     }
 
     private interface Frames {
-        void pass(ByteBuffer frame);
+        void pass(ByteBuffer frame) throws IOException;
     }
 
     private static void copy(Socket from, Socket to, Frames frames) {
@@ -91,6 +97,10 @@ final class AddWatchRefusingProxy implements AutoCloseable {
     @Override
     public void close() throws IOException {
         listener.close();
+        endConnections();
+    }
+
+    void endConnections() throws IOException {
         for (Socket socket : sockets) {
             socket.close();
         }

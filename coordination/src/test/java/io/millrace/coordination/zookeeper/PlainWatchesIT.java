@@ -3,6 +3,7 @@ package io.millrace.coordination.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.znode.SessionState;
 import io.millrace.coordination.znode.Watch;
 import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeOp;
@@ -57,6 +58,29 @@ final class PlainWatchesIT {
                 CuratorZnodes client = connect(proxy, "/refused" + error)) {
             client.ensurePath("/log");
             assertChangesAreTold(client, "/log");
+        }
+    }
+
+    @Test
+    void aServerThatCannotTakeOverWatchesIsReconnectedTo() throws Exception {
+        try (AddWatchRefusingProxy proxy = new AddWatchRefusingProxy(server.getPort(), Code.UNIMPLEMENTED.intValue());
+                CuratorZnodes client = connect(proxy, "/again")) {
+            client.ensurePath("/log");
+            Semaphore told = new Semaphore(0);
+            try (Watch _ = client.watch("/log", told::release)) {
+                assertThat(told.tryAcquire(10, TimeUnit.SECONDS)).isTrue();
+                Semaphore reconnected = new Semaphore(0);
+                client.addSessionListener(state -> reconnected.release(state == SessionState.RECONNECTED ? 1 : 0));
+
+                proxy.endConnections();
+
+                assertThat(reconnected.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
+                assertThat(client.read("/log")).isPresent();
+                assertThat(client.children("/log")).isEmpty();
+                told.drainPermits();
+                create(client, "/log/one");
+                assertThat(told.tryAcquire(10, TimeUnit.SECONDS)).as("told of the child").isTrue();
+            }
         }
     }
 
