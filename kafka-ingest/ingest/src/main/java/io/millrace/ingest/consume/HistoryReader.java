@@ -12,8 +12,8 @@ import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.TopicPattern;
 import io.millrace.ingest.source.KafkaConnection;
+import io.millrace.ingest.source.RangeClient;
 import io.millrace.ingest.source.TopicIds;
-import io.millrace.ingest.source.ViewDeserializer;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
@@ -30,10 +30,7 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
@@ -51,7 +48,7 @@ public final class HistoryReader implements AutoCloseable {
     private final KafkaTableSettings settings;
     private final TopicIds topics;
     private final Runnable closeTopics;
-    private final Consumer<ByteBuffer, ByteBuffer> client;
+    private final RangeClient client;
 
     /** Of the batch that is being read. */
     private long skippedCount;
@@ -67,9 +64,8 @@ public final class HistoryReader implements AutoCloseable {
 
     public HistoryReader(KafkaTableSettings settings, KafkaClientConfig config, String clientId) {
         Map<String, Object> properties = KafkaConnection.consumerProperties(config, clientId, settings.pollMaxBatch());
-        properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10); // a fetch at the end of a log holds up the next one
         this.settings = settings;
-        this.client = asking(() -> new KafkaConsumer<>(properties, new ViewDeserializer(), new ViewDeserializer()));
+        this.client = asking(() -> new RangeClient(properties));
         KafkaConnection connection = new KafkaConnection(config, settings.group(), clientId, clientId, 1,
                 settings.pollMaxBatch(), TIMEOUT);
         this.topics = connection;
@@ -79,7 +75,7 @@ public final class HistoryReader implements AutoCloseable {
     /** With another client than Kafka's own. */
     public HistoryReader(KafkaTableSettings settings, Consumer<ByteBuffer, ByteBuffer> client, TopicIds topics) {
         this.settings = settings;
-        this.client = client;
+        this.client = new RangeClient(_ -> client);
         this.topics = topics;
         this.closeTopics = () -> {};
     }
@@ -93,7 +89,8 @@ public final class HistoryReader implements AutoCloseable {
     public List<SourceRange> holdings() {
         return asking(() -> {
             Predicate<String> isRead = TopicPattern.of(settings.topics()).asMatchPredicate();
-            List<TopicPartition> partitions = client.listTopics(TIMEOUT)
+            List<TopicPartition> partitions = client.consumer()
+                    .listTopics(TIMEOUT)
                     .values()
                     .stream()
                     .flatMap(List::stream)
@@ -101,8 +98,8 @@ public final class HistoryReader implements AutoCloseable {
                             && (!Topic.isInternal(each.topic()) || settings.topics().contains(each.topic())))
                     .map(each -> new TopicPartition(each.topic(), each.partition()))
                     .toList();
-            Map<TopicPartition, Long> starts = client.beginningOffsets(partitions, TIMEOUT);
-            Map<TopicPartition, Long> ends = client.endOffsets(partitions, TIMEOUT);
+            Map<TopicPartition, Long> starts = client.consumer().beginningOffsets(partitions, TIMEOUT);
+            Map<TopicPartition, Long> ends = client.consumer().endOffsets(partitions, TIMEOUT);
             Map<String, String> ids = new HashMap<>();
             return partitions.stream().map(each -> {
                 long start = starts.getOrDefault(each, 0L);
@@ -182,9 +179,9 @@ public final class HistoryReader implements AutoCloseable {
             reached.put(partitionOf(range), range.firstOffset());
             ends.put(partitionOf(range), range.endOffsetExclusive());
         }
-        client.assign(ends.keySet());
-        client.resume(ends.keySet());
-        reached.forEach(client::seek);
+        client.consumer().assign(ends.keySet());
+        client.consumer().resume(ends.keySet());
+        reached.forEach(client.consumer()::seek);
         long idlePolls = 0;
         while (!ends.isEmpty()) {
             Map<TopicPartition, Long> before = Map.copyOf(reached);
@@ -206,12 +203,13 @@ public final class HistoryReader implements AutoCloseable {
             }
             // Offsets of transactions and of compacted messages come without a message.
             ends.forEach(
-                    (partition, end) -> reached.put(partition, Math.min(end, client.position(partition, TIMEOUT))));
+                    (partition, end) -> reached.put(partition,
+                            Math.min(end, client.consumer().position(partition, TIMEOUT))));
             List<TopicPartition> done = ends.keySet()
                     .stream()
                     .filter(partition -> Objects.equals(reached.get(partition), ends.get(partition)))
                     .toList();
-            client.pause(done);
+            client.consumer().pause(done);
             done.forEach(ends::remove);
             idlePolls = reached.equals(before) ? idlePolls + 1 : 0;
             if (idlePolls > TIMEOUT.dividedBy(POLL)) {
@@ -252,7 +250,7 @@ public final class HistoryReader implements AutoCloseable {
     @Override
     public void close() {
         try {
-            client.close(CloseOptions.timeout(Duration.ZERO));
+            client.close();
         } finally {
             closeTopics.run();
         }

@@ -6,6 +6,7 @@ import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.ingest.block.BlockTrace;
 import io.millrace.ingest.block.MessageRows;
 import io.millrace.ingest.block.RecordDecoder;
+import io.millrace.ingest.block.SourceBlock;
 import io.millrace.ingest.block.VirtualColumn;
 import io.millrace.ingest.budget.ConsumerMemory;
 import io.millrace.ingest.fetch.ListedRun;
@@ -15,14 +16,13 @@ import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.source.KafkaConnection;
+import io.millrace.ingest.source.RangeClient;
 import io.millrace.ingest.source.TopicIds;
-import io.millrace.ingest.source.ViewDeserializer;
 import io.millrace.storage.partrepair.NotRebuildableException;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,10 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.clients.consumer.CloseOptions;
-import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -88,13 +84,8 @@ public final class RangeReader {
                 settings.pollMaxBatch(), timeout)) {
             Map<String, Object> properties = KafkaConnection.consumerProperties(config, clientId,
                     settings.pollMaxBatch());
-            properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10); // the fetch beyond one range holds up the next range
-            Consumer<ByteBuffer, ByteBuffer> client = new KafkaConsumer<>(properties, new ViewDeserializer(),
-                    new ViewDeserializer());
-            try {
+            try (RangeClient client = new RangeClient(properties)) {
                 return read(client, topics, ranges);
-            } finally {
-                client.close(CloseOptions.timeout(Duration.ZERO));
             }
         } catch (KafkaException | DecoderUnavailableException e) {
             throw new RetriableException(
@@ -102,7 +93,7 @@ public final class RangeReader {
         }
     }
 
-    Block read(Consumer<ByteBuffer, ByteBuffer> client, TopicIds topics, List<SourceRange> ranges) {
+    Block read(RangeClient client, TopicIds topics, List<SourceRange> ranges) {
         Map<String, Optional<String>> topicIds = new HashMap<>();
         for (SourceRange range : ranges.stream()
                 .sorted(Comparator.comparing(SourceRange::topic).thenComparingInt(SourceRange::topicPartition))
@@ -122,12 +113,12 @@ public final class RangeReader {
         return rows.build();
     }
 
-    private void append(Consumer<ByteBuffer, ByteBuffer> client, SourceRange range) {
+    private void append(RangeClient client, SourceRange range) {
         TopicPartition partition = new TopicPartition(range.topic(), range.topicPartition());
-        client.assign(List.of(partition));
-        client.seek(partition, range.firstOffset());
+        client.consumer().assign(List.of(partition));
+        client.consumer().seek(partition, range.firstOffset());
         long idlePolls = 0;
-        while (client.position(partition, timeout) < range.endOffsetExclusive()) {
+        while (client.consumer().position(partition, timeout) < range.endOffsetExclusive()) {
             List<MessageRun> runs = ListedRun.of(client.poll(POLL));
             idlePolls = runs.isEmpty() ? idlePolls + 1 : 0;
             if (idlePolls > timeout.dividedBy(POLL)) {

@@ -4,7 +4,7 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.ingest.block.KeptMessage;
 import io.millrace.ingest.fetch.LogBounds;
 import io.millrace.ingest.fetch.Message;
-import io.millrace.ingest.source.NarrowingPoll;
+import io.millrace.ingest.source.RangeClient;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
@@ -36,7 +35,7 @@ final class SampleReader {
     private static final int FIRST_ROUND_MESSAGES = 16;
     private static final int GROWTH = 8;
 
-    private final Consumer<ByteBuffer, ByteBuffer> client;
+    private final RangeClient client;
     private final boolean isNewestFirst;
     private final Deadline deadline;
     private final Map<TopicPartition, Unread> unread = new LinkedHashMap<>();
@@ -55,7 +54,7 @@ final class SampleReader {
     /** What one round reads of a topic partition. */
     private record Range(long start, long endExclusive, long wanted, Deque<KeptMessage> found) {}
 
-    SampleReader(Consumer<ByteBuffer, ByteBuffer> client, Map<TopicPartition, LogBounds> bounds, boolean isNewestFirst,
+    SampleReader(RangeClient client, Map<TopicPartition, LogBounds> bounds, boolean isNewestFirst,
             Deadline deadline) {
         this.client = client;
         this.isNewestFirst = isNewestFirst;
@@ -107,8 +106,8 @@ final class SampleReader {
                     : offsets.start;
             ranges.put(partition, new Range(start, offsets.endExclusive, wanted, new ArrayDeque<>()));
         });
-        client.assign(ranges.keySet());
-        ranges.forEach((partition, range) -> client.seek(partition, range.start()));
+        client.consumer().assign(ranges.keySet());
+        ranges.forEach((partition, range) -> client.consumer().seek(partition, range.start()));
         while (!ranges.isEmpty() && !deadline.isPassed() && sizeBytes < MAX_BYTES) {
             poll(ranges);
         }
@@ -119,16 +118,16 @@ final class SampleReader {
     private void poll(Map<TopicPartition, Range> ranges) {
         ConsumerRecords<ByteBuffer, ByteBuffer> polled;
         try {
-            polled = NarrowingPoll.poll(client, ranges.keySet(), POLL);
+            polled = client.poll(ranges.keySet(), POLL);
         } catch (OffsetOutOfRangeException e) {
             // Retention has deleted them meanwhile, and so all that are older.
-            client.beginningOffsets(e.partitions(), TopicPeek.ANSWER_TIMEOUT).forEach((partition, start) -> {
+            client.consumer().beginningOffsets(e.partitions(), TopicPeek.ANSWER_TIMEOUT).forEach((partition, start) -> {
                 Range range = Objects.requireNonNull(ranges.get(partition));
                 unread(partition).start = start;
                 if (start >= range.endExclusive()) {
                     finish(partition, ranges);
                 } else {
-                    client.seek(partition, start);
+                    client.consumer().seek(partition, start);
                 }
             });
             return;

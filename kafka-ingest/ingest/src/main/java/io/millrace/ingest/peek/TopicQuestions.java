@@ -8,7 +8,7 @@ import io.millrace.ingest.fetch.LogBounds;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.source.KafkaConnection;
 import io.millrace.ingest.source.KafkaLogProbe;
-import io.millrace.ingest.source.ViewDeserializer;
+import io.millrace.ingest.source.RangeClient;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
@@ -22,10 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.AdminClientConfig;
-import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
@@ -48,7 +46,7 @@ final class TopicQuestions implements AutoCloseable {
     private final KafkaClientConfig config;
     private @Nullable PooledLink link;
     private @Nullable KnownBrokers brokers;
-    private @Nullable Consumer<ByteBuffer, ByteBuffer> client;
+    private @Nullable RangeClient client;
     private List<Node> advertised = List.of();
 
     TopicQuestions(KafkaClientConfig config) {
@@ -76,7 +74,7 @@ final class TopicQuestions implements AutoCloseable {
                 .forEach((partition, start) -> bounds.computeIfPresent(partition,
                         (_, log) -> new LogBounds(Math.min(start, log.endOffsetExclusive()),
                                 log.endOffsetExclusive()))));
-        return new SampleReader(client(), bounds, since.isEmpty(),
+        return new SampleReader(reader(), bounds, since.isEmpty(),
                 Deadline.after(Ticker.SYSTEM, TopicPeek.READ_TIMEOUT))
                 .read(summary, limit);
     }
@@ -176,13 +174,16 @@ final class TopicQuestions implements AutoCloseable {
     }
 
     private Consumer<ByteBuffer, ByteBuffer> client() {
+        return reader().consumer();
+    }
+
+    private RangeClient reader() {
         if (client == null) {
             Map<String, Object> properties = KafkaConnection.consumerProperties(config, CLIENT_ID, POLL_MESSAGES);
             properties.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false); // whatever the section says
             properties.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, FETCH_BYTES);
             properties.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, PARTITION_FETCH_BYTES);
-            properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10);
-            client = new KafkaConsumer<>(properties, new ViewDeserializer(), new ViewDeserializer());
+            client = new RangeClient(properties);
         }
         return client;
     }
@@ -193,7 +194,7 @@ final class TopicQuestions implements AutoCloseable {
             link.close();
         }
         if (client != null) {
-            client.close(CloseOptions.timeout(Duration.ZERO));
+            client.close();
         }
     }
 }

@@ -18,11 +18,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +35,7 @@ public final class KafkaLogProbe implements LogProbe {
     private final KafkaClientConfig config;
     private final String clientId;
     private final Duration timeout;
-    private @Nullable Consumer<ByteBuffer, ByteBuffer> client;
+    private @Nullable RangeClient client;
 
     KafkaLogProbe(KafkaClientConfig config, String clientId, Duration timeout) {
         this.config = config;
@@ -46,12 +44,15 @@ public final class KafkaLogProbe implements LogProbe {
     }
 
     private Consumer<ByteBuffer, ByteBuffer> client() {
+        return reader().consumer();
+    }
+
+    private RangeClient reader() {
         if (client == null) {
             Map<String, Object> properties = KafkaConnection.consumerProperties(config, clientId, 1);
             properties.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, PARTITION_FETCH_BYTES);
             properties.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, FETCH_BYTES);
-            properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10);
-            client = new KafkaConsumer<>(properties, new ViewDeserializer(), new ViewDeserializer());
+            client = new RangeClient(properties);
         }
         return client;
     }
@@ -103,14 +104,13 @@ public final class KafkaLogProbe implements LogProbe {
 
     @Override
     public Map<TopicPartition, First> firstMessages(Map<TopicPartition, LogBounds> ranges) {
-        Consumer<ByteBuffer, ByteBuffer> reader = client();
-        reader.assign(ranges.keySet());
-        ranges.forEach((partition, range) -> reader.seek(partition, range.startOffset()));
+        client().assign(ranges.keySet());
+        ranges.forEach((partition, range) -> client().seek(partition, range.startOffset()));
         Set<TopicPartition> unfinished = new HashSet<>(ranges.keySet());
         Map<TopicPartition, First> found = new HashMap<>();
         Deadline deadline = Deadline.after(Ticker.SYSTEM, timeout);
         while (!unfinished.isEmpty() && !deadline.isPassed()) {
-            ConsumerRecords<ByteBuffer, ByteBuffer> polled = NarrowingPoll.poll(reader, unfinished, POLL);
+            ConsumerRecords<ByteBuffer, ByteBuffer> polled = reader().poll(unfinished, POLL);
             polled.nextOffsets().forEach((partition, next) -> {
                 long end = Objects.requireNonNull(ranges.get(partition)).endOffsetExclusive();
                 First first = polled.records(partition)
@@ -125,16 +125,16 @@ public final class KafkaLogProbe implements LogProbe {
                 }
             });
         }
-        reader.unsubscribe(); // frees what was fetched
+        client().unsubscribe(); // frees what was fetched
         return found;
     }
 
     @Override
     public void close() {
-        Consumer<ByteBuffer, ByteBuffer> open = client;
+        RangeClient open = client;
         client = null;
         if (open != null) {
-            open.close(CloseOptions.timeout(POLL));
+            open.close();
         }
     }
 }

@@ -12,9 +12,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.RequestUtils;
+import org.apache.kafka.common.requests.ResponseHeader;
 
 /**
  * A relay before a real broker that makes it as old as a test wants: clients are told of older versions of requests only, so both
@@ -25,6 +33,7 @@ final class OldBroker implements AutoCloseable {
     private final ServerSocket server;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private volatile int brokerPort;
+    private volatile int leastWaitMs;
     private volatile Map<ApiKeys, Integer> newest = Map.of();
 
     OldBroker() throws IOException {
@@ -51,6 +60,19 @@ final class OldBroker implements AutoCloseable {
         open.forEach(OldBroker::hangUp);
     }
 
+    /** From now on a fetch that waits less gets no message, as when brokers of Kafka 3.6 and 3.7 read from tiered storage. */
+    void needWait(int waitMs) {
+        leastWaitMs = waitMs;
+    }
+
+    private ByteBuffer emptied(ByteBuffer frame, RequestHeader request) {
+        FetchResponseData data = ((FetchResponse) AbstractResponse.parseResponse(frame, request)).data();
+        data.responses()
+                .forEach(topic -> topic.partitions().forEach(partition -> partition.setRecords(MemoryRecords.EMPTY)));
+        ResponseHeader header = request.toResponseHeader();
+        return RequestUtils.serialize(header.data(), header.headerVersion(), data, request.apiVersion());
+    }
+
     private void accept() {
         try {
             while (true) {
@@ -59,13 +81,26 @@ final class OldBroker implements AutoCloseable {
                 open.add(client);
                 open.add(broker);
                 Map<Integer, Short> asked = new ConcurrentHashMap<>();
+                Map<Integer, RequestHeader> hurried = new ConcurrentHashMap<>();
                 Thread.ofVirtual().start(() -> relay(client, broker, frame -> {
+                    if (frame.getShort(0) == ApiKeys.FETCH.id && leastWaitMs > 0) {
+                        ByteBuffer rest = frame.duplicate();
+                        RequestHeader header = RequestHeader.parse(rest);
+                        if (FetchRequest.parse(new ByteBufferAccessor(rest), header.apiVersion())
+                                .maxWait() < leastWaitMs) {
+                            hurried.put(header.correlationId(), header);
+                        }
+                    }
                     if (frame.getShort(0) == ApiKeys.API_VERSIONS.id) {
                         asked.put(frame.getInt(4), frame.getShort(2));
                     }
                     return frame;
                 }));
                 Thread.ofVirtual().start(() -> relay(broker, client, frame -> {
+                    RequestHeader fetch = hurried.remove(frame.getInt(0));
+                    if (fetch != null) {
+                        return emptied(frame, fetch);
+                    }
                     Short version = asked.remove(frame.getInt(0));
                     return version == null ? frame : limited(frame, version);
                 }));

@@ -2,14 +2,33 @@ package io.millrace.ingest.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.ingest.peek.TopicPeek;
+import io.millrace.ingest.settings.KafkaClientConfig;
+import io.millrace.ingest.settings.KafkaSection;
+import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.ingest.settings.SettingValue;
 import io.millrace.ingest.source.Departure;
+import io.millrace.ingest.source.KafkaConnection;
+import io.millrace.ingest.source.LogProbe;
 import io.millrace.ingest.source.TopicIds;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.string.StringType;
+import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Brokers of before Kafka 2.8 and 2.3, as far as what they know of requests makes them so. */
 final class OldBrokersIT extends BrokerFixture {
@@ -38,6 +57,7 @@ final class OldBrokersIT extends BrokerFixture {
     @BeforeEach
     void createTopic() throws Exception {
         old.become(Map.of());
+        old.needWait(0);
         broker.createTopic(topic, 2);
     }
 
@@ -45,6 +65,33 @@ final class OldBrokersIT extends BrokerFixture {
         KafkaTableConsumer table = node.table("queue", broker.bootstrap(), topic, group, FAST, Map.of());
         table.start();
         return table;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 2000})
+    void oldMessagesAreReadFromSlowTieredStorage(int waitMs) throws Exception {
+        produce(2, 0, 20);
+        old.needWait(waitMs);
+        KafkaTableSettings settings = KafkaTableSettings.parse(
+                Stream.of(broker.bootstrap(), topic, group, "LineAsString").map(SettingValue::string).toList(),
+                Map.of(),
+                KafkaTableSettings.SessionDefaults.CLICKHOUSE);
+        KafkaClientConfig config = new KafkaClientConfig(KafkaSection.EMPTY, settings);
+
+        assertThat(new TopicPeek(config, () -> {}).sample(topic, 20, Optional.empty()).messages()).hasSize(20);
+        List<SourceRange> ranges;
+        try (HistoryReader history = new HistoryReader(settings, config, "history")) {
+            ranges = history.holdings();
+            assertThat(history.earliestTimesMs(ranges)).hasSize(2);
+        }
+        assertThat(new RangeReader(settings, "queue", new Schema(List.of(new Field("line", StringType.STRING))),
+                Set.of("line"), FormatSettings.defaults(ZoneOffset.UTC), WAIT).read(config, "repair", ranges)
+                .rowCount())
+                .isEqualTo(20);
+        try (KafkaConnection connection = new KafkaConnection(config, group, "probe", "probe", 1, 1, WAIT);
+                LogProbe probe = connection.newProbe().orElseThrow()) {
+            assertThat(probe.firstMessages(probe.bounds(probe.partitions(List.of(topic))))).hasSize(2);
+        }
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.SettingValue;
+import io.millrace.ingest.source.RangeClient;
 import io.millrace.ingest.source.TopicIds;
 import io.millrace.storage.partrepair.NotRebuildableException;
 import io.millrace.values.column.LongColumn;
@@ -43,7 +44,8 @@ final class RangeReaderTest {
                 KafkaTableSettings.SessionDefaults.CLICKHOUSE);
         return new RangeReader(settings, "queue", new Schema(List.of(new Field("a", NumberType.UINT64))),
                 Set.of("a", "_offset"),
-                FormatSettings.defaults(ZoneOffset.UTC), Duration.ofSeconds(1)).read(client, topics, ranges);
+                FormatSettings.defaults(ZoneOffset.UTC), Duration.ofSeconds(1))
+                .read(new RangeClient(_ -> client), topics, ranges);
     }
 
     private void deliver(int partition, long firstOffset, String... values) {
