@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.client.doctor.Finding.Level;
 import io.millrace.client.sql.ClientFailure;
 import io.millrace.client.sql.NodeSession;
+import io.millrace.client.sql.ReadyAnswer;
 import io.millrace.sql.syntax.SqlText;
 import java.time.Duration;
 import java.util.List;
@@ -75,16 +76,18 @@ final class Examination {
 
     /** Whether the node runs statements. */
     private boolean logIn() throws InterruptedException {
-        List<String> reasons;
+        ReadyAnswer ready;
         try {
-            reasons = node.reasonsNotReady();
+            ready = node.readiness();
         } catch (ClientFailure e) {
             report.accept("Node", List.of(Finding.of(Level.FAIL, String.valueOf(e.getMessage()),
                     "If the node has stopped, its log says why. 'millrace doctor --offline --config FILE' checks its configuration.")));
             return false;
         }
+        List<String> reasons = ready.reasons();
         isInRescueMode = NodeChecks.isInRescueMode(reasons);
-        report.accept("Node", NodeChecks.readiness(node.url(), reasons));
+        report.accept("Node", ready.unavailable().isEmpty() ? NodeChecks.readiness(node.url(), reasons)
+                : NodeChecks.unavailableParts(node.url(), ready.unavailable()));
         try {
             user = node.rowsWithin("SELECT currentUser() AS name", reasons.isEmpty() ? TIMEOUT : TIMEOUT_UNLESS_READY)
                     .getFirst()

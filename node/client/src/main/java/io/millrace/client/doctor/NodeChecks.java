@@ -35,6 +35,11 @@ final class NodeChecks {
                         "The node's log says more."));
     }
 
+    static List<Finding> unavailableParts(String address, List<String> lines) {
+        return List.of(Finding.of(Level.FAIL, address + " answers, but lacks rows.", Finding.some(lines),
+                "Queries that need these parts fail. Start the node that has them. system.replication_queue lists them."));
+    }
+
     /** @param answering the nodes that have answered a query for all; empty if there was none */
     static List<Finding> members(List<JsonNode> rows, Optional<Set<String>> answering) {
         if (rows.isEmpty()) {

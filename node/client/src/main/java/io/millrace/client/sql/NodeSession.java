@@ -71,9 +71,8 @@ public final class NodeSession implements AutoCloseable {
         return parse(withoutSession().json(query, timeout));
     }
 
-    /** Why the node is not ready; empty if it is. */
-    public List<String> reasonsNotReady() throws ClientFailure, InterruptedException {
-        return withoutSession().reasonsNotReady();
+    public ReadyAnswer readiness() throws ClientFailure, InterruptedException {
+        return withoutSession().readiness();
     }
 
     /** The notices that the node has sent since the last call. */

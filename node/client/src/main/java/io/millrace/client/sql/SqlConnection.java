@@ -215,17 +215,13 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
                 timeout));
     }
 
-    /** The lines of {@code /ready}, which needs no login; none if the node is ready. */
-    List<String> reasonsNotReady() throws ClientFailure, InterruptedException {
+    /** Asks {@code /ready}, which needs no login. */
+    ReadyAnswer readiness() throws ClientFailure, InterruptedException {
         HttpResponse<String> answer = sendWithin(HttpRequest.newBuilder(URI.create(server() + "/ready")),
                 CONNECT_TIMEOUT);
-        if (answer.statusCode() == 503) {
-            return answer.body().strip().lines().toList();
-        }
-        if (answer.statusCode() != 200 || !answer.body().strip().equals("Ok.")) {
-            throw new ClientFailure(server() + " does not answer as a Millrace node does. Is that port its http_port?");
-        }
-        return List.of();
+        return ReadyAnswer.of(answer.statusCode(), answer.body())
+                .orElseThrow(() -> new ClientFailure(
+                        server() + " does not answer as a Millrace node does. Is that port its http_port?"));
     }
 
     private HttpResponse<String> sendWithin(HttpRequest.Builder request, Duration timeout)

@@ -56,6 +56,9 @@ public final class MeterHistory {
     }
 
     void sample(Instant now) {
+        // After a clock was set back, these lie in the future. The doctor would take the latest for the node's time.
+        seconds.removeNewestWhile(second -> second.time().isAfter(now));
+        asyncSamples.removeNewestWhile(sample -> sample.time().isAfter(now));
         long[] values = names.stream().mapToLong(this::read).toArray();
         for (int i = 0; i < totals.length; i++) {
             values[i] = Math.max(0, values[i] - totals[i]);

@@ -3,6 +3,7 @@ package io.millrace.database.activity;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /** A list with a limit on its weight. When it is full, the oldest items go. Thread-safe. */
@@ -22,6 +23,12 @@ final class NewestItems<T> {
         weight += weightOf.applyAsLong(item);
         while (weight > maxWeight) {
             weight -= weightOf.applyAsLong(items.removeFirst());
+        }
+    }
+
+    synchronized void removeNewestWhile(Predicate<T> isUnwanted) {
+        while (!items.isEmpty() && isUnwanted.test(items.getLast())) {
+            weight -= weightOf.applyAsLong(items.removeLast());
         }
     }
 

@@ -6,9 +6,18 @@ import io.millrace.coordination.meter.Counter;
 import io.millrace.database.meter.MeterList;
 import java.time.Instant;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class MeterHistoryTest {
+    @Test
+    void forgetsWhatAFastClockHasDatedIntoTheFuture() {
+        MeterHistory history = new MeterHistory(new MeterList());
+        LongStream.of(1, 2, 10_800, 10_801, 5, 6).mapToObj(Instant::ofEpochSecond).forEach(history::sample);
+
+        assertThat(history.seconds()).map(second -> second.time().getEpochSecond()).containsExactly(2L, 5L, 6L);
+    }
+
     @Test
     void keepsGrowthOfEventsAndValuesOfGaugesForSixHours() {
         MeterList meters = new MeterList();
