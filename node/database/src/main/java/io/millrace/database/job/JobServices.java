@@ -18,6 +18,7 @@ import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.settings.AllRows;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
@@ -40,7 +41,7 @@ import java.util.stream.Stream;
 /** What the jobs of one node share. */
 record JobServices(LiveTables tables, CurrentCatalog catalog, QueryResources resources, JobZnodes znodes) {
     /** For the end of a query that must fail rather than miss a row. */
-    static final String ALL_ROWS = " SETTINGS final = 0, fallback_to_stale_replicas_for_distributed_queries = 0, skip_unavailable_shards = 0, skip_unavailable_parts = 0";
+    static final String ALL_ROWS = AllRows.CLAUSE + ", final = 0";
 
     private static final Duration DDL_TIMEOUT = Duration.ofSeconds(10);
 

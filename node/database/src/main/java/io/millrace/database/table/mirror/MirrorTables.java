@@ -9,6 +9,7 @@ import io.millrace.formats.debezium.SettingJson;
 import io.millrace.formats.debezium.SourceHistory;
 import io.millrace.ingest.settings.DebeziumSettings;
 import io.millrace.sql.access.Principal;
+import io.millrace.sql.settings.AllRows;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.values.error.ErrorCode;
@@ -29,8 +30,7 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
     /** The view of such a database whose definer creates its tables. */
     public static final String STATUS = "_status";
     /** For the end of a query that must see all committed rows of the target, whatever the definer's profile says. */
-    public static final String ALL_ROWS = " SETTINGS wait_for_kafka = 0, skip_unavailable_shards = 0, apply_mutations_on_fly = 1,"
-            + " fallback_to_stale_replicas_for_distributed_queries = 0";
+    public static final String ALL_ROWS = AllRows.CLAUSE + ", wait_for_kafka = 0, apply_mutations_on_fly = 1";
 
     public static boolean isQueue(TableEntry table) {
         return table.kind() == TableKind.KAFKA && setting(table, DebeziumSettings.VIEW).isPresent();

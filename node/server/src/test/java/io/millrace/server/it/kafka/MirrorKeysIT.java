@@ -114,6 +114,27 @@ final class MirrorKeysIT {
         }
     }
 
+    /** {@code MissingPartsIT} shows the same for a profile that skips unavailable parts. */
+    @Test
+    void aCopyDoesNotLeaveRowsOutForTheProfileOfItsDefiner(@TempDir Path own) throws Exception {
+        broker.createTopic("capped", 1);
+        IntStream.range(0, 3).forEach(id -> changes.send("capped", 'c', id, ""));
+        try (ShardedCluster one = ShardedCluster.of(own, "", 1)) {
+            TestNode alone = one.node("s1r1");
+            changes.pipe(alone, "capped", "");
+            changes.send("capped", "{'k':9}", 'c', "{'k':9}", "");
+            alone.await(status("state", "capped"), "question");
+            alone.run("CREATE USER bob SETTINGS max_rows_to_read = 1, read_overflow_mode = 'break'",
+                    "GRANT ALL ON default.* TO bob", "GRANT KAFKA, REMOTE, CLUSTER ON *.* TO bob",
+                    "ALTER TABLE capped_mv MODIFY DEFINER = bob");
+
+            var _ = alone.ask("max_execution_time=1", "SYSTEM ANSWER MIRROR capped 'rename id to k'");
+
+            alone.await(status("state, substring(error, 1, 9)", "capped"), "failing\tCode: 158");
+            assertThat(alone.ask("SELECT count() FROM capped")).isEqualTo("3");
+        }
+    }
+
     /** As when a node that has taken over the lease begins the copy again. */
     @Test
     void onlyTheCopyThatANodeHasFilledReplacesTheTable(@TempDir Path own) throws Exception {

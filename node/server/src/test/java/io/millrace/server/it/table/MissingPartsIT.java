@@ -3,6 +3,8 @@ package io.millrace.server.it.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
+import io.millrace.database.table.mirror.MirrorTables;
+import io.millrace.server.main.DoctorRun;
 import io.millrace.server.main.TestNode;
 import java.io.RandomAccessFile;
 import java.net.http.HttpResponse;
@@ -60,10 +62,16 @@ final class MissingPartsIT {
             assertThat(node.ask("SELECT count() FROM t WHERE p IN (0, 2)")).isEqualTo("20000");
             HttpResponse<String> rest = node.send("skip_unavailable_parts=1", "SELECT count() FROM t");
             assertThat(rest.body()).isEqualTo("20000\n");
+            assertThat(node.ask("skip_unavailable_parts=1", "INSERT INTO t SELECT * FROM t" + MirrorTables.ALL_ROWS))
+                    .as("the copy of a mirror")
+                    .startsWith("Code: 369.");
             assertThat(rest.headers().map().toString()).contains(part);
             assertThat(node.ask("SELECT message FROM system.warnings")).contains(part);
             assertThat(node.page("/ready")).startsWith("200 ").contains("default.t").doesNotContain("Ok.");
             assertThat(node.page("/replicas_status")).startsWith("503 ").contains("10000 rows");
+            assertThat(DoctorRun.report(node, "default")).containsPattern("FAIL +Node.* lacks rows")
+                    .contains("except for default.t")
+                    .containsPattern("ok +Login");
         }
         try (Stream<Path> quarantined = Files.list(dir.resolve("n1/store/quarantine"))) {
             for (Path file : quarantined.toList()) {
