@@ -17,6 +17,7 @@ import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.TableEngine;
+import io.millrace.database.table.insert.InheritedSettings;
 import io.millrace.database.table.insert.InsertPlan;
 import io.millrace.database.table.insert.InsertPlanner;
 import io.millrace.database.table.insert.OwnRows;
@@ -26,6 +27,7 @@ import io.millrace.database.table.insert.TableWriter;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.ingest.settings.DeduplicationSettings;
 import io.millrace.sql.access.Principal;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.storage.partrepair.BlockReplay;
 import io.millrace.storage.shardcommit.ParticipantCall;
 import io.millrace.values.allowance.Allowance;
@@ -40,17 +42,21 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The insert plans of this node: how rows get into its tables and through their views. Any thread. */
 public final class InsertPlans {
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(15);
+    /** Clients can combine settings without end, so beyond this many plans those with settings are not kept. */
+    private static final int MAX_PLANS = 10_000;
 
     private final LiveTables tables;
     private final TableServices services;
     private final ShardWrites shards;
     private final StreamIndexes keyIndexes;
     /** Of the present catalog, made when first wanted. */
-    private volatile Map<UUID, Planned> plans = new ConcurrentHashMap<>();
+    private volatile Map<Purpose, Planned> plans = new ConcurrentHashMap<>();
     /** For each table that a rebuild has swapped out, the one in its place. Running INSERTs know only the first. */
     private final Map<UUID, UUID> successors = new ConcurrentHashMap<>();
     /** While a statement is being applied, the catalog may name tables that are closed already. */
     private volatile boolean isChanging;
+
+    private record Purpose(UUID table, SettingValues viewSettings) {}
 
     /** @param definers by name, with the rights that the plan was checked against */
     private record Planned(InsertPlan plan, Map<String, Principal> definers) {}
@@ -127,17 +133,25 @@ public final class InsertPlans {
     }
 
     InsertPlan planOf(TableEntry entry) {
-        Map<UUID, Planned> now = plans;
-        Planned known = now.get(entry.uuid());
+        return planOf(entry, SettingValues.DEFAULTS);
+    }
+
+    private InsertPlan planOf(TableEntry entry, SettingValues viewSettings) {
+        Map<Purpose, Planned> now = plans;
+        Purpose purpose = new Purpose(entry.uuid(), viewSettings);
+        Planned known = now.get(purpose);
         if (known == null || !hasPresentRights(known)) {
             // The caller's entry may have another name than this catalog knows, and views are found by name.
             Catalog current = tables.catalog();
             Map<String, Principal> definers = new ConcurrentHashMap<>();
             InsertPlan plan = planner(current,
                     name -> definers.computeIfAbsent(name, services.server().definers()::named))
+                    .withViewSettings(viewSettings)
                     .plan(current.byUuid(entry.uuid()).or(() -> current.byUuid(presentOf(entry.uuid()))).orElse(entry));
             known = new Planned(plan, definers);
-            now.put(entry.uuid(), known);
+            if (viewSettings.isEmpty() || now.size() < MAX_PLANS) {
+                now.put(purpose, known);
+            }
         }
         return known.plan();
     }
@@ -173,11 +187,18 @@ public final class InsertPlans {
         return planner(catalog, services.server().definers());
     }
 
-    /** Starts an INSERT. @throws UserException when the table or one of its views cannot take rows */
+    /** Starts an insert of the node's own. */
     public TableWriter writer(TableEntry entry, TableWriter.Options options) {
+        return writer(entry, options, SettingValues.DEFAULTS);
+    }
+
+    /** Starts an INSERT with these settings. @throws UserException when the table or one of its views cannot take rows */
+    public TableWriter writer(TableEntry entry, TableWriter.Options options, SettingValues settings) {
+        SettingValues viewSettings = InheritedSettings.of(settings, services.contexts().get().settings());
         ViewErrors errors = ViewErrors.ofStatement(tables.catalog());
         try {
-            TableWriter writer = new TableWriter(new PlansOf(entry), shards, options, services.storage().ticker());
+            TableWriter writer = new TableWriter(new PlansOf(entry, viewSettings), shards, options,
+                    services.storage().ticker());
             writer.setViewErrors(errors);
             return writer;
         } catch (UserException e) {
@@ -187,21 +208,23 @@ public final class InsertPlans {
 
     private final class PlansOf implements TableWriter.Replanning {
         private final TableEntry table;
+        private final SettingValues viewSettings;
 
-        PlansOf(TableEntry table) {
+        PlansOf(TableEntry table, SettingValues viewSettings) {
             this.table = table;
+            this.viewSettings = viewSettings;
         }
 
         @Override
         public InsertPlan newest() {
             try {
-                return planOf(table);
+                return planOf(table, viewSettings);
             } catch (UserException e) {
                 if (e.code() != ErrorCode.UNKNOWN_TABLE) {
                     throw e;
                 }
                 awaitChange(); // a view may be giving way to another
-                return planOf(table);
+                return planOf(table, viewSettings);
             }
         }
 

@@ -196,7 +196,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
     }
 
     private TableWriter writer(TableEntry table, TableWriter.Options options, SettingValues settings) {
-        TableWriter writer = tables.inserts().writer(table, options);
+        TableWriter writer = tables.inserts().writer(table, options, settings);
         writer.setBeforeCommit(queues::flushAnswered); // of two rows with one key, the later insert must win
         writer.setIgnoresViewErrors(settings.get(QuerySettings.MATERIALIZED_VIEWS_IGNORE_ERRORS));
         writer.setShardChoice(ShardChoice.of(settings));
@@ -208,7 +208,8 @@ public final class Inserts implements StatementTask<Statement.Insert> {
     public void fill(QualifiedName name, Query query, QueryContext context) {
         TableEntry table = catalog.catalog().require(name);
         TableWriter writer = tables.inserts()
-                .writer(table, options(new Statement.InsertSource.FromQuery(query), context.settings()));
+                .writer(table, options(new Statement.InsertSource.FromQuery(query), context.settings()),
+                        context.settings());
         writer.setShardChoice(ShardChoice.of(context.settings()));
         fill(FileInsert.around(writer, table, server, context.settings()), query, context);
     }

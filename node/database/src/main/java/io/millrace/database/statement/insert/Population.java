@@ -100,7 +100,8 @@ public record Population(CatalogHolder catalog, LiveTables tables, Definers defi
         Query query = view.query().orElseThrow();
         TableWriter writer = tables.inserts()
                 .writer(view,
-                        Inserts.options(new Statement.InsertSource.FromQuery(query), context.settings()));
+                        Inserts.options(new Statement.InsertSource.FromQuery(query), context.settings()),
+                        context.settings());
         context.usage().followWrites(writer::writtenRows, writer::writtenBytes);
         BlockGatherer gathered = new BlockGatherer(SelectExecutor.describe(query, context, tables),
                 context.allowance());

@@ -20,6 +20,7 @@ import io.millrace.sql.access.Principal;
 import io.millrace.sql.execution.CompiledView;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
@@ -52,6 +53,7 @@ public final class InsertPlanner {
     private final Supplier<QueryContext> contexts;
     private final Definers definers;
     private boolean isForChecks;
+    private SettingValues viewSettings = SettingValues.DEFAULTS;
     private FormerTables formerTables = (_, _, _) -> {};
 
     /** Is told of a former table that goes without rows. */
@@ -82,6 +84,12 @@ public final class InsertPlanner {
     /** For plans whose rows are committed. Returns this. */
     public InsertPlanner telling(FormerTables others) {
         formerTables = others;
+        return this;
+    }
+
+    /** For the plan of one statement, whose {@link InheritedSettings} these are. A view's own SETTINGS win. Returns this. */
+    public InsertPlanner withViewSettings(SettingValues settings) {
+        viewSettings = settings;
         return this;
     }
 
@@ -269,8 +277,10 @@ public final class InsertPlanner {
 
     private InsertPlan.View view(TableEntry view, TableEngine source, int depth) {
         QualifiedName targetName = view.target().orElseThrow();
+        SettingValues ofInsert = viewSettings;
         CompiledView program = asDefiner(view,
-                own -> CompiledView.compile(view.query().orElseThrow(), source.describe(), resolver, own),
+                own -> CompiledView.compile(view.query().orElseThrow(), source.describe(), resolver,
+                        ofInsert.isEmpty() ? own : () -> own.get().withNodesSettings(ofInsert)),
                 CompiledView::schema);
         InsertPlan target = plan(catalog.require(targetName), depth + 1);
         // As in ClickHouse, the source of SELECT * may get columns that the target lacks.

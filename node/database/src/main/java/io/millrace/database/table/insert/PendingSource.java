@@ -12,6 +12,7 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
+import io.millrace.sql.table.TextIndexDefinition;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.ErrorCode;
@@ -59,6 +60,11 @@ record PendingSource(TableSource stored, TableEngine table, Block pending) imple
     @Override
     public Optional<Expression> samplingKey() {
         return stored.samplingKey();
+    }
+
+    @Override
+    public List<TextIndexDefinition> textIndexes() {
+        return stored.textIndexes();
     }
 
     @Override

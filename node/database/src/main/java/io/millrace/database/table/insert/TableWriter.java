@@ -138,7 +138,7 @@ public final class TableWriter implements InsertWriter {
         }
         String source = options.token().isEmpty() ? ContentHash.of(block).toString() : "token:" + options.token();
         contentEnding = options.token().isEmpty() || !options.deduplicate() || !tokenEnding.isEmpty() ? ""
-                : BEFORE_CONTENT + Long.toHexString(ContentHash.of(block).high());
+                : contentEndingOf(block);
         long number = options.token().isEmpty() ? 0 : blockNumber;
         BiFunction<String, Boolean, Optional<BlockHash>> hashes = (viewPath, isDeduplicating) -> hash(viewPath,
                 isDeduplicating, source, number);
@@ -306,12 +306,27 @@ public final class TableWriter implements InsertWriter {
         }
     }
 
-    /** The content of the earlier block is not known if it was stored in a batch of asynchronous inserts, or by release 0.4. */
+    /** A hash of the columns' names and types, and one of the rows. */
+    private static String contentEndingOf(Block block) {
+        List<String> columns = block.schema()
+                .fields()
+                .stream()
+                .map(field -> field.name() + " " + field.type().text())
+                .toList();
+        return BEFORE_CONTENT + Integer.toHexString(columns.hashCode()) + BEFORE_CONTENT
+                + Long.toHexString(ContentHash.of(block).high());
+    }
+
+    /**
+     * The content of the earlier block is not known if it was stored in a batch of asynchronous inserts, or by release 0.4. It cannot be
+     * compared if the block had other columns, as before a change of a type.
+     */
     private void warnOfOtherContent(CommitOutcome outcome) {
+        String ofColumns = contentEnding.substring(0, contentEnding.lastIndexOf(BEFORE_CONTENT) + 1);
         if (outcome.targets()
                 .stream()
                 .anyMatch(result -> result instanceof TargetResult.AlreadyThere there
-                        && there.existingToken().contains(BEFORE_CONTENT)
+                        && there.existingToken().contains(ofColumns)
                         && !there.existingToken().endsWith(contentEnding))) {
             warn("A block for " + definition.fullName() + " was dropped, although it has other rows than the block that"
                     + " was inserted with the same insert_deduplication_token. A token counts for the whole table,"
