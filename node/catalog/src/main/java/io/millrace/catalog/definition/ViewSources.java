@@ -3,9 +3,12 @@ package io.millrace.catalog.definition;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.Setting;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the table whose inserted blocks run a materialized view: the leftmost one of its FROM. */
@@ -21,15 +24,22 @@ public final class ViewSources {
 
     /** The source of a view's query, in which every name has its database but for those that WITH gives. */
     public static Optional<QualifiedName> of(Query query) {
-        return of(query, Map.of()).map(FromItem.Table::name);
+        return of(query, Map.of()).map(found -> found.table().name());
     }
 
     /** Whether the source is read with FINAL. */
     public static boolean isFinal(Query query) {
-        return of(query, Map.of()).filter(FromItem.Table::isFinal).isPresent();
+        return of(query, Map.of()).filter(found -> found.table().isFinal()).isPresent();
     }
 
-    private static Optional<FromItem.Table> of(Query query, Map<String, Query> commonTables) {
+    /** The SETTINGS of the SELECTs that the source stands in, the outermost first. */
+    public static List<Setting> settingsAround(Query query) {
+        return of(query, Map.of()).map(Found::settings).orElse(List.of());
+    }
+
+    private record Found(FromItem.Table table, List<Setting> settings) {}
+
+    private static Optional<Found> of(Query query, Map<String, Query> commonTables) {
         return switch (query) {
             case Query.Select select -> {
                 Map<String, Query> known = new HashMap<>(commonTables);
@@ -38,13 +48,15 @@ public final class ViewSources {
                         known.put(table.name(), table.query());
                     }
                 }
-                yield of(select.from(), known);
+                yield of(select.from(), known).map(found -> select.settings().isEmpty() ? found
+                        : new Found(found.table(),
+                                Stream.concat(select.settings().stream(), found.settings().stream()).toList()));
             }
             case Query.Union union -> of(union.members().getFirst(), commonTables);
         };
     }
 
-    private static Optional<FromItem.Table> of(@Nullable FromItem from, Map<String, Query> commonTables) {
+    private static Optional<Found> of(@Nullable FromItem from, Map<String, Query> commonTables) {
         return switch (from) {
             case null -> Optional.empty();
             case FromItem.Table table when table.name().database() == null -> {
@@ -53,7 +65,7 @@ public final class ViewSources {
                 Query common = others.remove(table.name().name());
                 yield common == null ? Optional.empty() : of(common, others);
             }
-            case FromItem.Table table -> Optional.of(table);
+            case FromItem.Table table -> Optional.of(new Found(table, List.of()));
             case FromItem.Function function -> Optional.empty();
             case FromItem.QuerySource inner -> of(inner.query(), commonTables);
             case FromItem.Join join -> of(join.left(), commonTables);

@@ -26,7 +26,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -46,9 +48,7 @@ record Comparison(JobServices shared, JobScene scene) {
     private static final Pattern ADDITIVE = Pattern
             .compile("(Simple)?AggregateFunction\\((count(, .*)?|sum, (U?Int\\d+|Decimal.*))\\)");
 
-    private static final Question ROWS = new Question("the number of rows", Totals.Kind.SUM, "count()");
-
-    private record Question(String name, Totals.Kind kind, String sql) {}
+    private static final TotalQuery ROWS = new TotalQuery("the number of rows", Totals.Kind.SUM, "count()");
 
     /**
      * For a rebuild, it also waits until the other live replicas have the shadow's parts.
@@ -62,10 +62,11 @@ record Comparison(JobServices shared, JobScene scene) {
         shared.tables().catchUp(shadow);
         if (scene.job().kind() == Job.Kind.REBUILD) {
             awaitPeers(shadow);
+            new DetachedPartsCheck(shared).requireNone(table, scene.catalog()); // this shard may have been down at the start
         }
         MergeTreeSource old = shared.mergeTree(table);
         MergeTreeSource next = shared.mergeTree(shadow);
-        List<Question> questions = scene.job().terms().compares() ? questions(table, shadow, next.meaning())
+        List<TotalQuery> questions = scene.job().terms().compares() ? questions(table, shadow, next.meaning())
                 : List.of();
         Instant until = shared.node().clock().instant().plus(EXPIRY_MARGIN);
         try (PartSnapshot all = old.replica().storage().snapshot();
@@ -85,14 +86,19 @@ record Comparison(JobServices shared, JobScene scene) {
             Set<String> filled = partitionsOf(after);
             List<Totals.Measure> groups = measures(questions.isEmpty() ? List.of() : aboutGroups(table),
                     old.limitedTo(before), next.limitedTo(after), true, unexpired(table, until, true));
+            List<Totals.Measure> rollUps = measures(questions.isEmpty() ? List.of()
+                    : new RollUpQuestions(shared.tables().services().contexts()).of(table, old), old.limitedTo(before),
+                    next.limitedTo(after), true, unexpired(table, until, false));
             return new Totals(table.uuid(), name,
-                    Stream.of(measures.stream(), groups.stream(), offsets(before)).flatMap(each -> each).toList(),
+                    Stream.of(measures.stream(), rollUps.stream(), groups.stream(), offsets(before))
+                            .flatMap(each -> each)
+                            .toList(),
                     partitionsOf(before).stream().filter(partition -> !filled.contains(partition)).toList(),
                     List.copyOf(filled));
         }
     }
 
-    private List<Totals.Measure> measures(List<Question> questions, MergeTreeSource table, MergeTreeSource shadow,
+    private List<Totals.Measure> measures(List<TotalQuery> questions, MergeTreeSource table, MergeTreeSource shadow,
             boolean isFinal, String where) {
         List<Double> before = answers(questions, table, isFinal, where);
         List<Double> after = answers(questions, shadow, isFinal, where);
@@ -103,7 +109,7 @@ record Comparison(JobServices shared, JobScene scene) {
     }
 
     /** The source of rows that a TTL rolls up is the most likely to be gone. Only the coarsest groups outlast all rules. */
-    private static List<Question> aboutGroups(TableEntry table) {
+    private static List<TotalQuery> aboutGroups(TableEntry table) {
         return table.storage()
                 .ttl()
                 .stream()
@@ -111,7 +117,7 @@ record Comparison(JobServices shared, JobScene scene) {
                 .filter(keys -> !keys.isEmpty())
                 .min(Comparator.comparingInt(List::size))
                 .stream()
-                .map(keys -> new Question("the number of groups of its TTL", Totals.Kind.SUM,
+                .map(keys -> new TotalQuery("the number of groups of its TTL", Totals.Kind.SUM,
                         keys.stream().map(SqlText::format).collect(Collectors.joining(", ", "uniqExact(", ")"))))
                 .toList();
     }
@@ -156,35 +162,51 @@ record Comparison(JobServices shared, JobScene scene) {
     }
 
     /** Only what merges leave as it is. Totals are better than rows, whose number changes with the key or the shard. */
-    private static List<Question> questions(TableEntry table, TableEntry shadow, MergeTreeDefinition keys) {
-        EngineArguments engine = EngineArguments.of(shadow.engine().orElseThrow());
-        List<Question> questions = new ArrayList<>();
-        for (CatalogColumn column : shadow.columns()) {
-            if (!column.isStored() || shadow.retypedSince(table).contains(column)) {
-                continue;
+    private static List<TotalQuery> questions(TableEntry table, TableEntry shadow, MergeTreeDefinition keys) {
+        Map<String, TotalQuery> totals = exactTotals(table, shadow, keys);
+        List<TotalQuery> questions = new ArrayList<>(totals.isEmpty() ? List.of(ROWS) : List.of());
+        for (CatalogColumn column : comparable(table, shadow)) {
+            if (isKey(column, keys) && Takes.TIME.test(column.type())) {
+                questions.add(new TotalQuery("the earliest " + column.name(), Totals.Kind.FIRST_TIME,
+                        "if(count() = 0, " + Totals.NO_ROWS + ", toFloat64(toDateTime64(min("
+                                + SqlText.quotedIdentifier(column.name()) + "), 0, 'UTC')))"));
+            } else if (totals.containsKey(column.name())) {
+                questions.add(totals.get(column.name()));
             }
+        }
+        return questions;
+    }
+
+    /** By column, the totals that do not depend on the order of merges. Sums of floats do. */
+    static Map<String, TotalQuery> exactTotals(TableEntry table, TableEntry shadow, MergeTreeDefinition keys) {
+        EngineArguments engine = EngineArguments.of(shadow.engine().orElseThrow());
+        Map<String, TotalQuery> totals = new HashMap<>();
+        for (CatalogColumn column : comparable(table, shadow)) {
             String name = SqlText.quotedIdentifier(column.name());
-            boolean isKey = SyntaxTrees.mentions(List.of(keys.sortingKey(), keys.partitionKey()), column.name());
-            boolean isSummed = engine.variant() == MergeVariant.SUMMING && !isKey
+            String type = column.declaredType().text();
+            boolean isSummed = engine.variant() == MergeVariant.SUMMING && !isKey(column, keys)
                     && (engine.ofVariant().isEmpty() || SyntaxTrees.mentions(engine.ofVariant(), column.name()));
-            if (isKey && Takes.TIME.test(column.type())) {
-                questions.add(new Question("the earliest " + column.name(), Totals.Kind.FIRST_TIME,
-                        "if(count() = 0, " + Totals.NO_ROWS + ", toFloat64(toDateTime64(min(" + name
-                                + "), 0, 'UTC')))"));
-            } else if (isSummed && (Takes.INTEGER.test(column.type()) || column.type() instanceof DecimalType)) { // sums of floats depend on the order
-                questions.add(new Question("the sum of " + column.name(), Totals.Kind.SUM, "sum(" + name + ")"));
-            } else if (engine.variant() == MergeVariant.AGGREGATING
-                    && ADDITIVE.matcher(column.declaredType().text()).matches()) {
-                String type = column.declaredType().text();
-                questions.add(new Question("the total of " + column.name(), Totals.Kind.SUM,
+            if (isSummed && (Takes.INTEGER.test(column.type()) || column.type() instanceof DecimalType)) {
+                totals.put(column.name(),
+                        new TotalQuery("the sum of " + column.name(), Totals.Kind.SUM, "sum(" + name + ")"));
+            } else if (engine.variant() == MergeVariant.AGGREGATING && ADDITIVE.matcher(type).matches()) {
+                totals.put(column.name(), new TotalQuery("the total of " + column.name(), Totals.Kind.SUM,
                         (type.startsWith("Simple") ? "sum(" : type.contains("(count") ? "countMerge(" : "sumMerge(")
                                 + name + ")"));
             }
         }
-        if (questions.stream().noneMatch(question -> question.kind() == Totals.Kind.SUM)) {
-            questions.addFirst(ROWS);
-        }
-        return questions;
+        return totals;
+    }
+
+    private static List<CatalogColumn> comparable(TableEntry table, TableEntry shadow) {
+        return shadow.columns()
+                .stream()
+                .filter(column -> column.isStored() && !shadow.retypedSince(table).contains(column))
+                .toList();
+    }
+
+    private static boolean isKey(CatalogColumn column, MergeTreeDefinition keys) {
+        return SyntaxTrees.mentions(List.of(keys.sortingKey(), keys.partitionKey()), column.name());
     }
 
     /** @param withGroups whether to keep the rows that a TTL only rolls up */
@@ -199,7 +221,7 @@ record Comparison(JobServices shared, JobScene scene) {
         return rules.isEmpty() ? "" : " WHERE " + rules;
     }
 
-    private List<Double> answers(List<Question> questions, MergeTreeSource parts, boolean isFinal, String where) {
+    private List<Double> answers(List<TotalQuery> questions, MergeTreeSource parts, boolean isFinal, String where) {
         if (questions.isEmpty()) {
             return List.of();
         }

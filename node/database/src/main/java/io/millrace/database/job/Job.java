@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 /** The value of a job's znode. For POPULATE, the id is the UUID of the view. */
 record Job(UUID id, Subject subject, Terms terms, Progress progress, Optional<End> end) {
     static final JsonCodec<Job> CODEC = JsonCodec.of("job", 1, Job.class);
+    /** The stored mark of a rollback. Release 0.4 writes it too, and would drop a new field, so this text must not change. */
+    private static final String ROLLED_BACK = "The rebuild was rolled back.";
 
     enum Kind {
         POPULATE, REBUILD, REPROCESS
@@ -45,8 +47,10 @@ record Job(UUID id, Subject subject, Terms terms, Progress progress, Optional<En
      * @param replaces   the view that has the name until the cut
      * @param targetLogs of the MergeTree tables that get rows and are not the view's own
      * @param sendsRows  a topic, a lake or another table without a log gets rows
+     * @param isFinal    the first round reads the source with FINAL. Format level 9
      */
-    record Populate(Optional<UUID> replaces, List<String> targetLogs, boolean sendsRows) implements Work {}
+    record Populate(Optional<UUID> replaces, List<String> targetLogs, boolean sendsRows,
+            @Stored(orElse = "false", omitDefault = true) boolean isFinal) implements Work {}
 
     record Rebuild(long keepSeconds) implements Work {}
 
@@ -128,7 +132,11 @@ record Job(UUID id, Subject subject, Terms terms, Progress progress, Optional<En
     /** Only the rollback of a rebuild ends a job for a second time. */
     Job done(long atMs, JobCursor.Report report, long keptUntilMs) {
         return ended(new End(Outcome.DONE, atMs, report, 0, "", keptUntilMs,
-                isRunning() ? warning() : "The rebuild was rolled back."));
+                isRunning() ? warning() : ROLLED_BACK));
+    }
+
+    boolean isRolledBack() {
+        return end.filter(last -> last.warning().equals(ROLLED_BACK)).isPresent();
     }
 
     Kind kind() {

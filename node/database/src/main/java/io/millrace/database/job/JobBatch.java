@@ -3,6 +3,7 @@ package io.millrace.database.job;
 import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.table.JobCursor;
 import io.millrace.database.statement.insert.BlockGatherer;
 import io.millrace.database.table.insert.HistoryWriter;
@@ -24,7 +25,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The next rows of a round.
@@ -45,10 +49,7 @@ record JobBatch(BlockGatherer rows, Optional<JobCursor.Place> next, long storedR
             Batches.Limits limits,
             QueryContext context) {
         List<PartFact> parts = unread(source, cursor);
-        ReplicaPhase phase = source.replica().view().phase();
-        if (phase != ReplicaPhase.FOLLOWING) { // a closed table looks empty
-            throw new RetriableException("the replica of " + source.replica().path() + " is " + phase);
-        }
+        requireFollowing(source);
         BlockGatherer gathered = new BlockGatherer(schemaOf(source.definition(), columns), context.allowance());
         Predicate<Block> takes = block -> {
             gathered.add(block);
@@ -57,9 +58,7 @@ record JobBatch(BlockGatherer rows, Optional<JobCursor.Place> next, long storedR
         Optional<JobCursor.Place> next = Optional.empty();
         for (int i = 0; i < parts.size() && next.isEmpty(); i++) {
             PartFact part = parts.get(i);
-            if (part.schemaVersion() > schemaVersion) {
-                throw new StaleBlockException("the source has got a column that this batch would leave out");
-            }
+            requireKnownColumns(part, schemaVersion);
             int first = firstGranule(part, cursor.next());
             try (PartSnapshot here = source.replica()
                     .storage()
@@ -78,6 +77,53 @@ record JobBatch(BlockGatherer rows, Optional<JobCursor.Place> next, long storedR
         }
         long restRows = next.map(place -> rowsFrom(parts, place)).orElse(0L);
         return new JobBatch(gathered, next, rowsFrom(parts, cursor.next()) - restRows, restRows);
+    }
+
+    /**
+     * As {@link #read}, for a round that is read with FINAL. It takes all parts of the round at once, so the cursor's granule counts ranges
+     * of keys instead, and its block stays below those of all parts.
+     */
+    static JobBatch readFinal(MergeTreeSource source, int schemaVersion, JobCursor cursor, List<String> columns,
+            Batches.Limits limits, QueryContext context) {
+        List<PartFact> parts = unread(source, cursor);
+        requireFollowing(source);
+        parts.forEach(part -> requireKnownColumns(part, schemaVersion));
+        Schema schema = schemaOf(source.definition(), columns);
+        BlockGatherer gathered = new BlockGatherer(schema, context.allowance());
+        Set<PartId> wanted = parts.stream().map(PartFact::partId).collect(Collectors.toSet());
+        try (PartSnapshot all = source.replica().storage().snapshot();
+                PartSnapshot round = all.only(part -> wanted.contains(part.partId()))) {
+            round.parts().forEach(part -> wanted.remove(part.partId()));
+            for (PartFact part : parts) {
+                if (wanted.contains(part.partId())) {
+                    throw missing(source.replica(), part);
+                }
+            }
+            int first = cursor.next().granule();
+            MergeTreeSource.RangesRead read = source.readFinalFrom(round, first, columns, context, block -> {
+                gathered.add(block);
+                return hasRoom(gathered, limits);
+            });
+            IntToLongFunction rowsFrom = range -> round.rowCount() * (read.count() - range) / Math.max(1, read.count());
+            long restRows = rowsFrom.applyAsLong(read.next());
+            return new JobBatch(gathered,
+                    Optional.of(new JobCursor.Place(JobCursor.Place.FIRST.minBlock(), "", read.next()))
+                            .filter(_ -> read.next() < read.count()),
+                    rowsFrom.applyAsLong(first) - restRows, restRows);
+        }
+    }
+
+    private static void requireFollowing(MergeTreeSource source) {
+        ReplicaPhase phase = source.replica().view().phase();
+        if (phase != ReplicaPhase.FOLLOWING) { // a closed table looks empty
+            throw new RetriableException("the replica of " + source.replica().path() + " is " + phase);
+        }
+    }
+
+    private static void requireKnownColumns(PartFact part, int schemaVersion) {
+        if (part.schemaVersion() > schemaVersion) {
+            throw new StaleBlockException("the source has got a column that this batch would leave out");
+        }
     }
 
     /** A repair that gives other rows than the lost part had cannot commit during the round, so the job must give way. */

@@ -93,7 +93,7 @@ record JobEnding(JobServices shared, DdlService ddl) {
         ops.add(shared.znodes()
                 .replacement(ended, job.ended(breakOf(job)
                         .map(reason -> new Job.End(end.outcome(), end.atMs(), end.report(), 0,
-                                "The former table was dropped early: " + reason, 0))
+                                "The former table was dropped early: " + reason, 0, end.warning()))
                         .orElse(end))));
         if (job.kind() != Job.Kind.POPULATE) {
             return ddl.log(catalog, new ShadowStep.Drop(job.id()), ops, shared.ddlDeadline());
@@ -131,7 +131,7 @@ record JobEnding(JobServices shared, DdlService ddl) {
                 .flatMap(each -> catalog.byUuid(each).stream())
                 .toList();
         TableEntry named = used.getFirst();
-        Job.Work work = shadows.isEmpty() ? new Job.Populate(Optional.empty(), List.of(), false)
+        Job.Work work = shadows.isEmpty() ? new Job.Populate(Optional.empty(), List.of(), false, false)
                 : named.kind().isView() ? new Job.Reprocess(named.uuid(), List.of()) : new Job.Rebuild(0);
         String error = "ZooKeeper has lost the progress of the job" + switch (work) {
             case Job.Populate _ -> named.innerTable().isPresent() ? "" : ". The target keeps the rows that it has got";

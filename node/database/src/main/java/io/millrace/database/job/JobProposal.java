@@ -107,11 +107,9 @@ record JobProposal(Job.Subject subject, TableEntry source, List<TableEntry> writ
                 .map(TableEntry::uuid)
                 .distinct()
                 .toList();
-        // With another partition key, nothing tells which table partitions of a roll-up have rows of the chosen ones.
+        SamePartitions same = new SamePartitions(target, catalog);
         List<Job.Target> targets = written.stream()
-                .map(table -> new Job.Target(table.uuid(),
-                        Objects.equals(table.storage().partitionBy(), target.storage().partitionBy()) ? partitions
-                                : Set.of()))
+                .map(table -> new Job.Target(table.uuid(), same.holdIn(table) ? partitions : Set.of()))
                 .toList();
         List<ShadowJob.Shadow> shadows = written.stream()
                 .map(table -> new ShadowJob.Shadow(table.uuid(),
@@ -125,9 +123,20 @@ record JobProposal(Job.Subject subject, TableEntry source, List<TableEntry> writ
                 Optional.of(new ShadowJob(id, false, uses, shadows)));
     }
 
+    /** The tables that REPROCESS replaces whole, although the statement names table partitions. */
+    List<TableEntry> replacedWhole() {
+        if (!(subject.work() instanceof Job.Reprocess work)
+                || work.targets().stream().allMatch(target -> target.partitions().isEmpty())) {
+            return List.of();
+        }
+        return written.stream()
+                .filter(table -> work.targets().contains(new Job.Target(table.uuid(), Set.of())))
+                .toList();
+    }
+
     /** @param target empty if the view has a table of its own */
     static JobProposal ofPopulation(QualifiedName view, Optional<UUID> replaces, TableEntry source,
-            Optional<TableEntry> target,
+            boolean isFinal, Optional<TableEntry> target,
             Function<TableEntry, List<TablePath>> logs, Catalog catalog) {
         List<TableEntry> written = keepingRows(target.map(catalog::reachedFrom).orElse(List.of())).toList();
         Map<Boolean, List<TableEntry>> byLog = written.stream()
@@ -138,7 +147,7 @@ record JobProposal(Job.Subject subject, TableEntry source, List<TableEntry> writ
                         .flatMap(table -> logs.apply(table).stream())
                         .map(TablePath::path)
                         .toList(),
-                !byLog.getOrDefault(false, List.of()).isEmpty());
+                !byLog.getOrDefault(false, List.of()).isEmpty(), isFinal);
         return new JobProposal(
                 new Job.Subject(Objects.requireNonNull(view.database()), view.name(), source.uuid(), work), source,
                 written, List.of(), Optional.empty());

@@ -34,6 +34,7 @@ import io.millrace.values.type.Columns;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -117,15 +118,31 @@ record JobServices(LiveTables tables, CurrentCatalog catalog, QueryResources res
 
     /** Runs a query whose columns are all of the type String. */
     List<List<String>> ask(String sql, TableResolver resolver) {
-        return read(sql, resolver, rows -> rows.map(
+        return read(sql, resolver, JobServices::texts);
+    }
+
+    /** As {@link #ask}, but a node that does not answer is left out. */
+    List<List<String>> askRunningNodes(String sql, TableResolver resolver) {
+        return read(sql + " SETTINGS skip_unavailable_shards = 1", resolver, QueryContext::allowPartialAnswer,
+                JobServices::texts);
+    }
+
+    private static List<List<String>> texts(Stream<Block> rows) {
+        return rows.map(
                 row -> row.columns().stream().map(column -> ((StringColumn) Columns.full(column)).stringAt(0)).toList())
-                .toList());
+                .toList();
     }
 
     /** Runs a query, and gives the reader each of its rows as a block. */
     <T> T read(String sql, TableResolver resolver, Function<Stream<Block>, T> reader) {
+        return read(sql, resolver, _ -> {}, reader);
+    }
+
+    private <T> T read(String sql, TableResolver resolver, Consumer<QueryContext> prepare,
+            Function<Stream<Block>, T> reader) {
         Query query = ((Statement.SelectStatement) SqlParser.parse(sql).statement()).query();
         QueryContext context = contextOf(query, Catalog.DEFAULT_DATABASE);
+        prepare.accept(context);
         try (Allowance _ = context.allowance();
                 SelectResult result = SelectExecutor.execute(query, context, resolver)) {
             return reader.apply(Stream.generate(result::next)

@@ -44,6 +44,7 @@ final class JobTable {
                 warning String
                 cancel_statement String
                 former_table_until Nullable(DateTime)
+                is_rolled_back UInt8
                 """, (sink, _) -> {
             if (!shared.storage().rescue().isOn()) {
                 shared.znodes().readAll().forEach(job -> write(job.value(), shared, catalog.get(), sink));
@@ -69,7 +70,8 @@ final class JobTable {
                 job.isRunning() ? waitsFor(job, report, shared, catalog) : "",
                 job.end().map(Job.End::errorCode).orElse(0), job.end().map(Job.End::error).orElse(""), job.warning(),
                 job.isRunning() && !job.progress().isSealed() ? "CANCEL JOB '" + job.id() + "'" : "",
-                appliedEnd.filter(_ -> job.isOpen()).map(end -> time(end.keptUntilMs())).orElse(null));
+                appliedEnd.filter(_ -> job.isOpen()).map(end -> time(end.keptUntilMs())).orElse(null),
+                job.isRolledBack());
     }
 
     private static String lower(Enum<?> constant) {

@@ -11,6 +11,7 @@ import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.table.insert.HistoryWriter;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.table.QueryContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -97,9 +98,15 @@ record LogReading(JobServices shared, Batches batches, String job) {
     private Batches.Reader readerAt(JobScene scene, TablePath log, JobCursor cursor) {
         return (writer, limits, context) -> {
             // The parts of a round are not rewritten, so mutations that were sent before are applied here.
-            JobBatch batch = JobBatch.read(shared.mergeTree(scene.source()), scene.source().schemaVersion(), cursor,
-                    writer.sourceColumns(), limits,
-                    context.withSettings(context.settings().with(QuerySettings.APPLY_MUTATIONS_ON_FLY, "1")));
+            QueryContext mutating = context
+                    .withSettings(context.settings().with(QuerySettings.APPLY_MUTATIONS_ON_FLY, "1"));
+            MergeTreeSource source = shared.mergeTree(scene.source());
+            int version = scene.source().schemaVersion();
+            // Rows of later rounds were inserted during the job, and the view gets all of those, as it will afterwards.
+            JobBatch batch = cursor.isInFirstRound() && scene.job().subject().work() instanceof Job.Populate work
+                    && work.isFinal()
+                            ? JobBatch.readFinal(source, version, cursor, writer.sourceColumns(), limits, mutating)
+                            : JobBatch.read(source, version, cursor, writer.sourceColumns(), limits, mutating);
             return new Batches.Batch(writer.takesPieces() ? batch.rows()::pieces : () -> List.of(batch.rows().take()),
                     batch.storedRows(), batch.rows().sizeBytes(),
                     written -> advance(log, cursor, batch, written),

@@ -96,7 +96,19 @@ record PopulateByJob(JobServices shared, LoggedDdl logged, Consumer<UUID> join,
                 .flatMap(written -> catalog.entry(written.inDatabase(context.currentDatabase())));
         return sourceOf(view, context).map(source -> JobProposal.ofPopulation(name,
                 catalog.entry(name).filter(old -> canRunBeside(old, view, source)).map(TableEntry::uuid), source,
-                target, shared::logsOf, catalog));
+                readsFinal(view, source, context), target, shared::logsOf, catalog));
+    }
+
+    /** Whether the view's query, sent by itself, would read the source with FINAL. */
+    private boolean readsFinal(DdlStatement.CreateMaterializedView view, TableEntry source, QueryContext context) {
+        if (source.kind() != TableKind.MERGE_TREE || !shared.mergeTree(source).supportsFinal()) {
+            return false;
+        }
+        SettingValues settings = context.settings()
+                .with(SettingValues.ofLenient(ViewSources
+                        .settingsAround(NameQualifier.qualify(view.query(), context.currentDatabase(), Set.of()))));
+        return settings.isSet(QuerySettings.FINAL) ? settings.get(QuerySettings.FINAL)
+                : shared.mergeTree(source).isFinalByDefault();
     }
 
     @Override
@@ -112,6 +124,9 @@ record PopulateByJob(JobServices shared, LoggedDdl logged, Consumer<UUID> join,
         Optional<TableEntry> old = catalog().entry(name);
         if (old.isPresent() && !written.orReplace()) {
             return logged.run(named(written, name, written.uuid(), false), call); // fails, or does nothing with IF NOT EXISTS
+        }
+        if (proposal.subject().work() instanceof Job.Populate work && work.isFinal()) {
+            var _ = logged.ddl().requireLevelFor("POPULATE with FINAL");
         }
         UUID id = Objects.requireNonNullElseGet(written.uuid(), shared.node()::newUuid);
         Job job = new Job(id, proposal.subject(),

@@ -58,6 +58,7 @@ record ShadowStatements(JobServices shared, LoggedDdl logged,
         CatalogStep step = new ShadowStep.Add(proposal.shadows().orElseThrow()).apply(catalog);
         if (statement instanceof JobStatement.Rebuild) {
             new TableSwap(shared, logged.ddl(), id).check(step.next());
+            new DetachedPartsCheck(shared).requireNone(proposal.source(), catalog);
         }
         return proposal;
     }
@@ -96,6 +97,12 @@ record ShadowStatements(JobServices shared, LoggedDdl logged,
                                     + ". If it has none in these table partitions, set "
                                     + QuerySettings.COMPARE_BEFORE_SWAP + " = 0");
                 });
+        RollUpQuestions rollUps = new RollUpQuestions(shared.tables().services().contexts());
+        if (context.settings().get(QuerySettings.COMPARE_BEFORE_SWAP) && proposal.written()
+                .stream()
+                .anyMatch(table -> !rollUps.of(table, shared.mergeTree(table)).isEmpty())) {
+            var _ = logged.ddl().requireLevelFor("The comparison of this roll-up");
+        }
         shared.tables().inserts().planner(catalog).checkRights(view);
         Set<String> used = proposal.shadows()
                 .orElseThrow()
@@ -126,6 +133,12 @@ record ShadowStatements(JobServices shared, LoggedDdl logged,
                 context.notice("These keep what the old rows have given them: "
                         + JobProposal.names(proposal.leftAlone(), catalog, context.principal())
                         + ". CASCADE also reprocesses the MergeTree tables behind a target.");
+            }
+            if (!proposal.replacedWhole().isEmpty()) {
+                context.notice("These are computed from the whole source with the present query: "
+                        + JobProposal.names(proposal.replacedWhole(), catalog, context.principal())
+                        + ". If that query changes other table partitions of the view's target, reprocess those too,"
+                        + " or the tables will disagree.");
             }
             return Optional.of(next);
         });

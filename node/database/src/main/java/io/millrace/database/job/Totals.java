@@ -23,12 +23,21 @@ record Totals(UUID id, String table, List<Measure> measures, List<String> emptie
     /** The least value of no rows. */
     static final double NO_ROWS = Double.MAX_VALUE;
 
+    /** Two sums of floats are equal if they differ by less than this share. */
+    private static final double ROUNDING = 1e-6;
+
     enum Kind {
         /** The shards' values add up. */
         SUM,
         /** The least counts. It is in seconds since 1970. */
         FIRST_TIME,
-        FIRST_OFFSET
+        FIRST_OFFSET,
+        /** As {@link #SUM}, but of floats, whose last digits depend on the order of rows. Format level 9, as are the next two. */
+        ROUNDED_SUM,
+        /** The sum of floats that are no totals, such as averages. A change in either direction may be a loss. */
+        ROUNDED_VALUES,
+        /** The sum of the hashes of other values that are no totals. */
+        DIGEST
     }
 
     /** The table partitions that either table has in some shard. */
@@ -41,20 +50,33 @@ record Totals(UUID id, String table, List<Measure> measures, List<String> emptie
 
     record Measure(String name, Kind kind, double before, double after) {
         Measure plus(Measure other) {
-            return kind == Kind.SUM ? new Measure(name, kind, before + other.before, after + other.after)
-                    : new Measure(name, kind, Math.min(before, other.before), Math.min(after, other.after));
+            return kind == Kind.FIRST_TIME || kind == Kind.FIRST_OFFSET
+                    ? new Measure(name, kind, Math.min(before, other.before), Math.min(after, other.after))
+                    : new Measure(name, kind, before + other.before, after + other.after);
         }
 
+        /** Whether the new rows may lack something that the old ones had. */
         boolean hasShrunk() {
-            return kind == Kind.SUM ? Math.abs(after) < Math.abs(before) : after > before;
+            return switch (kind) {
+                case SUM -> Math.abs(after) < Math.abs(before);
+                case FIRST_TIME, FIRST_OFFSET -> after > before;
+                case ROUNDED_SUM -> after < before * (1 - ROUNDING);
+                case ROUNDED_VALUES -> before != 0 && Math.abs(after - before) > before * ROUNDING;
+                case DIGEST -> before != 0 && after != before;
+            };
         }
 
         boolean hasGrown() {
-            return kind == Kind.SUM && before != 0 && Math.abs(after) > Math.abs(before);
+            return before != 0 && ((kind == Kind.SUM && Math.abs(after) > Math.abs(before))
+                    || (kind == Kind.ROUNDED_SUM && after > before * (1 + ROUNDING)));
         }
 
         String text() {
-            return name + " is " + text(before) + ", and would be " + text(after);
+            String change = kind == Kind.DIGEST ? " would change"
+                    : " is " + text(before) + ", and would be " + text(after);
+            return name + change + (kind == Kind.DIGEST || kind == Kind.ROUNDED_VALUES
+                    ? ", and nothing tells whether lost rows are the reason"
+                    : "");
         }
 
         private String text(double value) {

@@ -183,7 +183,8 @@ final class JobTest {
                                         List.of("entry"))))),
                         List.of())));
         List<Job> jobs = Stream.<Job.Work> of(
-                new Job.Populate(Optional.of(new UUID(0, 2)), List.of("/tables/u/01"), true), new Job.Rebuild(60),
+                new Job.Populate(Optional.of(new UUID(0, 2)), List.of("/tables/u/01"), true, false),
+                new Job.Rebuild(60),
                 new Job.Reprocess(new UUID(0, 4), List.of(new Job.Target(new UUID(0, 5), Set.of("202603")))))
                 .map(work -> new Job(new UUID(0, 1), new Job.Subject("db", "v", new UUID(0, 3), work),
                         new Job.Terms("ann", 4, 5, 11, true),

@@ -9,6 +9,7 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.NestedColumns;
 import io.millrace.catalog.definition.TableArguments;
 import io.millrace.catalog.namedcollection.CollectionArguments;
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
@@ -21,6 +22,7 @@ import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.TablePlacements;
+import io.millrace.database.table.distributed.UnplacedRows;
 import io.millrace.database.table.kafka.LentCredentials;
 import io.millrace.database.table.newfield.LentAlters;
 import io.millrace.sql.access.Principal;
@@ -81,7 +83,20 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
                     .ifPresentOrElse(table -> new TablePlacements(storage(), now).alter(table,
                             alter.actions(), execution), execution);
         } else {
+            Catalog before = catalog.catalog();
             execution.run();
+            if (statement instanceof DdlStatement.Exchange || statement instanceof DdlStatement.Rename) {
+                warnOfUnplacedRows(before, context);
+            }
+        }
+    }
+
+    private void warnOfUnplacedRows(Catalog before, QueryContext context) {
+        try {
+            new UnplacedRows(storage(), services.contexts()).notices(before, catalog.catalog(), context.principal())
+                    .forEach(context::notice);
+        } catch (RetriableException e) {
+            context.notice("It is not known whether Distributed tables can write to these tables: " + e.getMessage());
         }
     }
 

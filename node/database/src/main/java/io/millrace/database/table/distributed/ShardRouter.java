@@ -127,7 +127,8 @@ public final class ShardRouter {
         return new TablePlacements(storage, target.catalog()).ensure(target.table(), key, withRows -> {
             if (withRows.size() > 1 && target.keyed().isPresent()) {
                 throw separated(target, "the shards " + withRows + " have rows that were not placed by the key "
-                        + key.text() + ". Run `millrace admin rebalance start` first");
+                        + key.text() + ". Run `millrace admin rebalance start` first."
+                        + " To change a table and keep its placement, use REBUILD TABLE instead of EXCHANGE");
             }
         }).value();
     }

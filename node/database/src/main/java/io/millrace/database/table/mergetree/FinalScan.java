@@ -38,6 +38,7 @@ import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,7 @@ final class FinalScan implements BlockStream {
     private final List<String> shown;
     /** Those, and what the key and the rule need. */
     private final List<String> merged;
+    private final List<Group> planned;
     private final Iterator<Group> groups;
     private final Fetches plainFetches;
     private final Fetches mergedFetches;
@@ -95,6 +97,7 @@ final class FinalScan implements BlockStream {
         new ScanGuards(table, context).checkPartitions(
                 () -> all.stream().flatMap(group -> group.parts().stream()).map(each -> each.part()));
         context.usage().expectRows(FinalPlan.rowCount(all));
+        this.planned = all;
         this.groups = all.iterator();
         this.plainFetches = new Fetches(all.stream().filter(Group::isMerged).toList());
         this.mergedFetches = new Fetches(all.stream().filter(group -> !group.isMerged()).toList());
@@ -114,11 +117,7 @@ final class FinalScan implements BlockStream {
                         .anyMatch(each -> each.part().fact().isCold())) {
             return Optional.empty();
         }
-        int keySize = table.meaning().sortingKey().size();
-        List<KeyRange> cut = all.stream()
-                .flatMap(group -> KeyRange.of(group, part -> Optional.of(SnapshotKeys.marksOf(table, part))
-                        .filter(marks -> keySize > 0 && marks.key().size() == keySize)).stream())
-                .toList();
+        List<KeyRange> cut = cut(all);
         long mostBytes = targetBytes() / context.workers().threadCount();
         return Optional.of(cut)
                 .filter(_ -> cut.stream()
@@ -126,6 +125,27 @@ final class FinalScan implements BlockStream {
                                 .stream()
                                 .mapToLong(each -> granuleBytes(each.part()) * each.granules().length)
                                 .sum() <= mostBytes));
+    }
+
+    /** The same parts are always cut into the same ranges, on every node. */
+    private List<KeyRange> cut(List<Group> all) {
+        int keySize = table.meaning().sortingKey().size();
+        return all.stream()
+                .flatMap(group -> KeyRange.of(group, part -> Optional.of(SnapshotKeys.marksOf(table, part))
+                        .filter(marks -> keySize > 0 && marks.key().size() == keySize)).stream())
+                .toList();
+    }
+
+    /** See {@link MergeTreeSource#readFinalFrom}. Call it in place of {@link #next}. */
+    MergeTreeSource.RangesRead readFrom(int firstRange, Predicate<Block> takes) {
+        List<KeyRange> all = cut(planned);
+        int next = firstRange;
+        for (boolean wantsMore = true; wantsMore && next < all.size(); next++) {
+            for (Block block : combine(all.get(next), read -> context.addRead(read.rowCount(), read.sizeBytes()))) {
+                wantsMore &= takes.test(block);
+            }
+        }
+        return new MergeTreeSource.RangesRead(next, all.size());
     }
 
     /** It may be repeated when memory is short, and counts what it reads only once. */

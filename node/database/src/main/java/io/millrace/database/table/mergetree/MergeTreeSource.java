@@ -7,6 +7,7 @@ import io.millrace.database.table.mask.MaskedGranules;
 import io.millrace.database.table.mask.TableMasks;
 import io.millrace.database.table.projection.CompiledProjection;
 import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.BlockStream;
@@ -36,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -148,6 +150,24 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
             }
         }
         return OptionalInt.empty();
+    }
+
+    /** @param next the first range of keys that was not read; {@code count} if all were */
+    public record RangesRead(int next, int count) {}
+
+    /**
+     * Reads some parts with FINAL, range of keys by range of keys, for as long as {@code takes} wants more. It gets each range whole. The
+     * same parts have the same ranges on every node, so another node can go on from the result.
+     */
+    public RangesRead readFinalFrom(PartSnapshot parts, int firstRange, List<String> names, QueryContext context,
+            Predicate<Block> takes) {
+        ScanRequest request = new ScanRequest(names, Optional.empty(), OptionalLong.empty(), true, Optional.empty());
+        // With more threads, the scan would begin to combine the first ranges.
+        QueryContext alone = context.withNodesSettings(SettingValues.DEFAULTS.with(QuerySettings.MAX_THREADS, "1"));
+        try (PartSnapshot own = parts.share();
+                FinalScan scan = new FinalScan(this, own, new PendingDeletes(this, own, alone), request, alone)) {
+            return scan.readFrom(firstRange, takes);
+        }
     }
 
     @Override

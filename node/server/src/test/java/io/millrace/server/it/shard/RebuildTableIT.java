@@ -130,6 +130,8 @@ final class RebuildTableIT {
         assertThat(one().ask("SELECT s FROM kept WHERE k = 20")).isEqualTo("new");
         assertThat(two().ask("SELECT warning FROM system.jobs WHERE table = 'kept' AND warning != ''"))
                 .isEqualTo("The rebuild was rolled back.");
+        assertThat(two().ask("SELECT status, is_rolled_back FROM system.jobs WHERE table = 'kept'"))
+                .isEqualTo("done\t1");
         assertThat(one().ask("REBUILD TABLE kept ROLLBACK")).contains("has no former table");
         assertThat(one().ask("REBUILD TABLE kept MODIFY COLUMN k UInt64")).contains("Code: 36", "are placed by k");
     }
@@ -154,6 +156,41 @@ final class RebuildTableIT {
 
         one().run("REBUILD TABLE narrow ORDER BY a SETTINGS compare_before_swap = 0");
         assertThat(one().ask("SELECT b FROM narrow FINAL")).isEqualTo("4000000000");
+    }
+
+    @Test
+    void detachedPartsOfAnyShardStopARebuild() throws Exception {
+        one().run("CREATE TABLE parked (k UInt32) ENGINE = MergeTree PARTITION BY k ORDER BY k");
+        two().run("INSERT INTO parked VALUES (1), (2)", "ALTER TABLE parked DETACH PARTITION 1");
+
+        for (String prefix : List.of("EXPLAIN ", "")) {
+            assertThat(one().ask(prefix + "REBUILD TABLE parked ORDER BY (k % 2, k)")).contains("Code: 630",
+                    "has detached parts", "on node s2r1");
+        }
+        two().run("ALTER TABLE parked ATTACH PARTITION 1");
+        one().run("REBUILD TABLE parked ORDER BY (k % 2, k)");
+        assertThat(two().ask("SELECT sum(k) FROM parked")).isEqualTo("3");
+        assertThat(two().ask(job("is_rolled_back", "parked"))).isEqualTo("0");
+    }
+
+    @Test
+    void anExchangeThatStopsWritesThroughADistributedTableSaysSo() throws Exception {
+        String columns = " (k UInt32, v UInt32) ENGINE = ReplacingMergeTree ORDER BY k";
+        one().run("CREATE TABLE live" + columns, "CREATE TABLE copied" + columns, "CREATE TABLE unused" + columns,
+                "CREATE TABLE live_all AS live ENGINE = Distributed(default, default, live, k)",
+                "INSERT INTO live_all SELECT number, 1 FROM numbers(10)", "INSERT INTO copied SELECT * FROM live");
+        two().run("INSERT INTO copied SELECT * FROM live");
+
+        assertThat(one().send("", "EXCHANGE TABLES live AND copied").headers().allValues("X-Millrace-Notice"))
+                .singleElement()
+                .asString()
+                .contains("Writes through default.live_all now fail", "REBUILD TABLE");
+        assertThat(one().ask("INSERT INTO live_all VALUES (1, 2)")).contains("were not placed by", "REBUILD TABLE");
+        for (String other : List.of("copied", "unused")) {
+            assertThat(one().send("", "EXCHANGE TABLES live AND " + other).headers().allValues("X-Millrace-Notice"))
+                    .isEmpty();
+            one().run("INSERT INTO live_all VALUES (1, 2)");
+        }
     }
 
     @Test

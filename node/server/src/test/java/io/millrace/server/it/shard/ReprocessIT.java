@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** REPROCESS on two shards, and the jobs that read a topic. {@code JobCellsIT} kills their nodes. */
@@ -223,6 +224,52 @@ final class ReprocessIT {
                 "ALTER DELETE ON default.long");
         one().run("REPROCESS VIEW long_mv PARTITION ALL SETTINGS compare_before_swap = 0");
         one().await(rows, "[2,3]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '"', textBlock = """
+            SummingMergeTree;     sum(n / 2);                      the total of v
+            SummingMergeTree;     toFloat32(sum(-n / 2));          the total of v
+            AggregatingMergeTree; sumState(n / 2);                 the total of v
+            AggregatingMergeTree; uniqState(n);                    the total of v
+            AggregatingMergeTree; uniqExactIfState(n, n > 0);      the total of v
+            AggregatingMergeTree; avgState(n);                     nothing tells whether lost rows are the reason
+            AggregatingMergeTree; minSimpleState(n);               the values of v would change
+            AggregatingMergeTree; quantilesExactState(0, 0.5)(n);  the values of v would change
+            AggregatingMergeTree; sumMapState([1], [n]);           the values of v would change
+            """)
+    void aRollUpKeepsTheHistoryThatItsSourceHasLost(String engine, String value, String reason) throws Exception {
+        one().run("DROP TABLE IF EXISTS lifetime, recent_mv, recent, inflow", "CREATE TABLE inflow " + DAYS,
+                "CREATE TABLE recent " + DAYS, "CREATE MATERIALIZED VIEW recent_mv TO recent AS SELECT * FROM inflow",
+                "CREATE MATERIALIZED VIEW lifetime ENGINE = %s ORDER BY k AS SELECT 1 AS k, %s AS v FROM recent"
+                        .formatted(engine, value),
+                "INSERT INTO inflow" + ROWS);
+        String statement = "REPROCESS VIEW recent_mv PARTITION 202602 CASCADE";
+        one().run(statement, "ALTER TABLE inflow DROP PARTITION 202601", "ALTER TABLE recent DROP PARTITION 202601");
+        String history = "SELECT hex(toString(v)) FROM lifetime FINAL";
+        String before = one().ask(history);
+
+        assertThat(one().ask(statement)).contains("Code: 117", "default.lifetime", reason);
+        assertThat(one().ask(history)).isEqualTo(before);
+    }
+
+    @Test
+    void aRollUpWhoseRowsChangeTheirTablePartitionIsReplacedWhole() throws Exception {
+        one().run("CREATE TABLE sold " + DAYS, "CREATE TABLE daily " + DAYS,
+                "CREATE MATERIALIZED VIEW daily_mv TO daily AS SELECT * FROM sold",
+                "CREATE TABLE weekly (day Date, n UInt64) ENGINE = SummingMergeTree PARTITION BY toYYYYMM(day) ORDER BY day",
+                "CREATE MATERIALIZED VIEW weekly_mv TO weekly AS SELECT toMonday(daily.day) AS day, n FROM daily",
+                "INSERT INTO sold VALUES ('2026-03-31', 1), ('2026-04-01', 2), ('2026-04-08', 3)",
+                "ALTER TABLE daily_mv MODIFY QUERY SELECT day, if(toMonth(day) = 4, n * 10, n) AS n FROM sold");
+
+        // The first day of April is in a week of March.
+        assertThat(one().ask("EXPLAIN REPROCESS VIEW daily_mv PARTITION 202604 CASCADE"))
+                .contains("Replaces: default.weekly, all partitions");
+        assertThat(one().send("", "REPROCESS VIEW daily_mv PARTITION 202604 CASCADE")
+                .headers()
+                .allValues("X-Millrace-Notice"))
+                .anyMatch(notice -> notice.contains("from the whole source with the present query: default.weekly."));
+        one().await("SELECT day, sum(n) FROM weekly GROUP BY day ORDER BY day", "2026-03-30\t21\n2026-04-06\t30");
     }
 
     @Test
