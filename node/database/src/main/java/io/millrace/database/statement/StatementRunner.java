@@ -1,6 +1,7 @@
 package io.millrace.database.statement;
 
 import io.millrace.catalog.access.Principals;
+import io.millrace.catalog.access.Profiles;
 import io.millrace.catalog.ddl.CatalogHolder;
 import io.millrace.catalog.definer.Invoker;
 import io.millrace.coordination.meter.Meters;
@@ -76,7 +77,11 @@ public final class StatementRunner implements QueryService {
         this.meters = new QueryMeters(meters);
         meters.gauge("ClickHouseMetrics_Query", "Running statements.", activity::runningCount);
         activity.idleLimits().note(config.get().profile());
-        config.get().userProfiles().values().forEach(activity.idleLimits()::note);
+        Profiles profiles = tables.principals().profiles();
+        profiles.configured()
+                .byName()
+                .keySet()
+                .forEach(name -> activity.idleLimits().note(profiles.named(name).values()));
     }
 
     @Override

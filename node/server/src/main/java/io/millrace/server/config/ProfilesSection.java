@@ -5,6 +5,7 @@ import io.millrace.api.configfile.ConfigNode;
 import io.millrace.catalog.access.ConfiguredProfiles;
 import io.millrace.catalog.access.ProfileElements;
 import io.millrace.sql.settings.CustomSettings;
+import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.Profile;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Literal;
@@ -86,9 +87,11 @@ final class ProfilesSection {
             if (child.name().equals(CONSTRAINTS)) {
                 child.children().forEach(each -> own.add(constraint(path + CONSTRAINTS + ".", each)));
             } else if (!child.name().equals(PROFILE)) {
-                own.add(checked(path,
-                        new Element(child.name(), literal(child.name(), child.text()), null, null, null)));
-                settings = custom.has(child.name()) ? settings : settings.with(child.name(), child.text());
+                Literal value = literal(child.name(), child.text());
+                own.add(checked(path, new Element(child.name(), value, null, null, null)));
+                settings = custom.has(child.name()) ? settings
+                        : settings
+                                .with(SettingValues.ofChecked(Map.of(child.name(), Profile.text(child.name(), value))));
             }
         }
         elements.put(profile.name(), ProfileElements.NONE
@@ -127,7 +130,12 @@ final class ProfilesSection {
 
     private Element checked(String path, Element element) {
         try {
-            Profile.check(element, custom);
+            if (element.value() != null && KnownSettings.wasHint(element.name())) {
+                // The value must only be well-formed. Nothing reads it, and the node warns of it.
+                var _ = Profile.text(element.name(), element.value());
+            } else {
+                Profile.check(element, custom);
+            }
             return element;
         } catch (UserException e) {
             throw new ConfigException(path + element.name() + ": " + e.getMessage(), e);

@@ -56,6 +56,18 @@ final class ProfilesSectionTest extends ConfigFixture {
     }
 
     @Test
+    void aValueThatRelease04TookAsAHintIsKeptButMustBeWellFormed() {
+        NodeConfig config = yaml("""
+                profiles:
+                  default: {precise_float_parsing: false}
+                  child: {profile: default, parallel_replicas_count: 2, snappy_mode: framed}
+                """);
+        assertThat(config.profile().texts()).isEqualTo(Map.of("precise_float_parsing", "0"));
+        assertThatThrownBy(() -> yaml("profiles: {p: {parallel_replicas_count: many}}"))
+                .hasMessageContaining("profiles.p.parallel_replicas_count");
+    }
+
+    @Test
     void aWrongConstraintIsNamed() {
         Map.of("limit: {most: 1}", "limit must have min, max", "limit: {const: 0}",
                 "limit.const cannot be switched off",

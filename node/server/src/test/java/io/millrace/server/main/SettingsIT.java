@@ -88,7 +88,7 @@ final class SettingsIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = ShardedCluster.of(dir, "", 1, 1);
+        cluster = ShardedCluster.of(dir, "profiles: {of_04: {snappy_mode: framed}}\n", 1, 1);
         node = cluster.node("s1r1");
         node.run("CREATE TABLE one_row ENGINE = MergeTree ORDER BY e AS SELECT '' AS e",
                 "CREATE TABLE far_row (e String) ENGINE = MergeTree ORDER BY e",
@@ -231,6 +231,14 @@ final class SettingsIT {
         assertThat(node.ask("SELECT message FROM system.warnings WHERE message LIKE '%mistyped%'"))
                 .isEqualTo(
                         "The definition of default.mistyped has the setting no_such_setting, which is ignored there");
+    }
+
+    @Test
+    void aProfileWithAFormerHintWorksAndIsReported() throws Exception {
+        String warned = "SELECT count() FROM system.warnings WHERE message LIKE 'The setting %s was set%%'";
+        assertThat(node.ask(warned.formatted("snappy_mode"))).isEqualTo("1");
+        assertThat(node.ask("SELECT count() FROM all_shard_rows SETTINGS profile = 'of_04'")).isEqualTo("50");
+        assertThat(node.ask("CREATE SETTINGS PROFILE p SETTINGS snappy_mode = 'framed'")).startsWith(REFUSED);
     }
 
     /** It is the last test, because merges and mutations go on after the restart. */

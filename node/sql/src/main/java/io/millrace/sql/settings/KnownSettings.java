@@ -24,6 +24,21 @@ public final class KnownSettings {
     /** Views of format level 4 may have any text for these. They must keep working. */
     private static final Set<String> ONCE_ANY_TEXT = Set.of("totals_mode", "join_default_strictness",
             "except_default_mode", "intersect_default_mode");
+    /** Release 0.4 took any value for these, so a configuration file may have one. The node must still start. */
+    private static final Set<String> ONCE_HINTS = Set.of("aggregate_function_input_format",
+            "allow_nullable_tuple_in_extracted_subcolumns", "allow_special_bool_values_inside_variant",
+            "apply_row_policy_after_final", "default_temporary_table_engine", "enable_global_with_statement",
+            "enable_positional_arguments_for_projections", "enable_scopes_for_with_statement", "iceberg_snapshot_id",
+            "iceberg_timestamp_ms", "input_format_parquet_local_time_as_utc",
+            "merge_table_max_tables_to_look_for_schema_inference", "output_format_arrow_uuid_as_fixed_byte_array",
+            "output_format_arrow_variant_as_string", "output_format_schema", "parallel_replica_offset",
+            "parallel_replicas_count", "precise_float_parsing", "recursive_cte_max_steps_in_type_inference",
+            "restore_replace_external_dictionary_source_to_null", "restore_replace_external_engines_to_null",
+            "restore_replace_external_table_functions_to_null", "schema_inference_make_json_columns_nullable",
+            "skip_unavailable_shards_mode", "snappy_mode",
+            "type_json_allow_duplicated_key_with_literal_and_nested_object",
+            "type_json_use_partial_match_to_skip_paths_by_regexp",
+            "use_variant_default_implementation_for_comparisons");
 
     private final Map<String, KnownSetting> byName;
 
@@ -48,6 +63,11 @@ public final class KnownSettings {
     /** False for an unknown name. */
     public boolean isDefaultOnly(String name) {
         return isKnown(name) && find(name).effect() == KnownSetting.Effect.DEFAULT;
+    }
+
+    /** Whether a setting is default only now, but was a hint in an earlier release. */
+    public static boolean wasHint(String name) {
+        return ONCE_HINTS.contains(name);
     }
 
     /**
