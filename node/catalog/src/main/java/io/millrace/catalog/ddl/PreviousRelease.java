@@ -9,17 +9,26 @@ import io.millrace.formats.input.InputFormats;
 import io.millrace.formats.output.OutputFormats;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.sql.aggregate.registry.AggregateRegistry;
+import io.millrace.sql.analysis.scope.InnerSettings;
 import io.millrace.sql.execution.FunctionCatalog;
+import io.millrace.sql.function.ValueSettings;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.DictionaryClauses;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.ParsedStatement;
+import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.SettingsChange;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.syntax.TypeName;
+import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.Utf8;
@@ -48,6 +57,9 @@ public final class PreviousRelease {
             + "|generateRandom|null");
     private static final Pattern BETWEEN_WORDS = Pattern.compile("\\W+");
     private static final int FORMAT_ARGUMENT = 3;
+    private static final Pattern OLD_TEXT_INDEX = Pattern
+            .compile("text\\(tokenizer = ('?(splitByNonAlpha|array|ngrams)'?|(splitByNonAlpha|array|ngrams)\\(\\d*\\))\\)");
+    private static final Set<String> NEW_COLUMNS = Set.of("_part_offset", "_block_number", "_block_offset");
 
     /** In lower case, by the heading that they stand under. */
     private final Map<String, Set<String>> names = new HashMap<>();
@@ -86,15 +98,23 @@ public final class PreviousRelease {
 
     private Stream<String> lacksIn(Record node) {
         return switch (node) {
+            case DdlStatement.CreateMaterializedView view when view.refresh() != null -> limits(view.query());
+            case AlterAction.ModifyQuery(Query query) when limits(query).findAny().isPresent() -> limits(query); // the view may be refreshable
             case DdlStatement _,AlterAction _ -> statement(node.getClass().getSimpleName());
             case DdlStatement.Engine engine -> Stream.concat(unlisted("engine", engine.name()), arguments(engine));
-            case DdlStatement.IndexDefinition index -> unlisted("index type", index.typeName());
+            case DdlStatement.IndexDefinition index -> index(index);
+            case DictionaryClauses dictionary -> dictionary(dictionary);
+            case Query.Select select -> ValueSettings.ignoredBeforeLevel9(select)
+                    .map(name -> "the setting " + name + " in a stored query");
+            case Expression.Identifier name when NEW_COLUMNS.contains(name.parts().getLast()) ->
+                Stream.of("the column " + name.parts().getLast());
             case DdlStatement.CollectionEntry entry -> setting(entry.key(), entry.value());
             case Setting setting -> setting(setting.name(), setting.value());
             case SettingsChange.Element element -> setting(element.name(), element.value());
-            case TypeName type -> words(type.name());
-            case Expression.FunctionCall call -> call(call);
-            case FromItem.Function from when from.database() == null -> unlisted("table function", from.call().name());
+            case TypeName type -> Stream.concat(words(type.name()), typedPaths(type));
+            case Expression.FunctionCall call -> Stream.concat(call(call), tokenizer(call));
+            case FromItem.Function from when from.database() == null -> Stream.concat(unlisted("table function", from.call().name()), structure(from.call()));
+            case DdlStatement.CreateSource.OfFunction(Expression.FunctionCall function) -> structure(function);
             case FromItem.Table from when "system".equals(from.name().database()) ->
                 unlisted("system table", from.name().name());
             default -> Stream.empty();
@@ -106,9 +126,83 @@ public final class PreviousRelease {
             case "kafka_format" -> value instanceof Literal.StringLiteral || value instanceof Expression.Identifier
                     ? format(Settings.text(value))
                     : Stream.empty();
+            case "cast_keep_nullable" -> isOn(value) ? Stream.of("the setting " + name) : Stream.empty();
             default -> unlisted("setting", name)
                     .filter(_ -> KafkaTableSettings.isKnown(name) || FormatSettings.isKnown(name));
         };
+    }
+
+    private static boolean isOn(@Nullable Expression value) {
+        return value instanceof Literal && !Set.of("0", "false").contains(Settings.text(value).toLowerCase(Locale.ROOT));
+    }
+
+    /** The previous release ignores these two in the outermost SELECT of a refreshable view. */
+    private static Stream<String> limits(Query query) {
+        return (query instanceof Query.Select select ? select.settings() : List.<Setting> of()).stream()
+                .map(Setting::name)
+                .filter(name -> name.equals(QuerySettings.LIMIT.name()) || name.equals(QuerySettings.OFFSET.name()))
+                .map(name -> "the setting " + name + " in a stored query");
+    }
+
+    private Stream<String> index(DdlStatement.IndexDefinition index) {
+        String type = SqlText.format(index.type());
+        return index.typeName().equals("text") && !OLD_TEXT_INDEX.matcher(type).matches()
+                ? Stream.of("the index type " + type)
+                : unlisted("index type", index.typeName());
+    }
+
+    /** A walk of the tree reaches neither the options and expressions of a dictionary, nor the queries that it has as text. */
+    private Stream<String> dictionary(DictionaryClauses dictionary) {
+        List<ParsedStatement> queries = InnerSettings.queriesOf(dictionary.source()).toList();
+        Stream<String> options = Stream.of("UPDATE_FIELD", "UPDATE_LAG")
+                .filter(dictionary.source().options()::containsKey);
+        Stream<Setting> ignored = Stream.concat(InnerSettings.of(queries), dictionary.settings()
+                .stream()
+                .filter(each -> !queries.isEmpty() && each.name().equals(QuerySettings.USE_LEGACY_TO_TIME.name())));
+        return Stream.of(options, ignored.map(each -> "the setting " + each.name() + " in the query of a dictionary"),
+                lacks(List.of(queries, List.copyOf(dictionary.expressions().values()))).stream()).flatMap(each -> each);
+    }
+
+    private static Stream<String> tokenizer(Expression.FunctionCall call) {
+        List<Expression> arguments = call.arguments();
+        boolean isNew = switch (call.name()) {
+            case "hasAnyTokens", "hasAllTokens" -> arguments.size() > 2;
+            case "tokens" -> arguments.stream().skip(1).anyMatch(each -> !each.equals(new Literal.StringLiteral("splitByNonAlpha")));
+            default -> false;
+        };
+        return isNew ? Stream.of("a tokenizer in " + call.name()) : Stream.empty();
+    }
+
+    /** The previous release does not fill a typed path from the object at a typed path above it. */
+    private static Stream<String> typedPaths(TypeName type) {
+        List<String> paths = type.arguments()
+                .stream()
+                .flatMap(each -> each instanceof TypeName.Argument.Field path ? Stream.of(path.name()) : Stream.empty())
+                .toList();
+        return paths.stream()
+                .filter(path -> type.name().equalsIgnoreCase("JSON") && paths.stream().anyMatch(above -> path.startsWith(above + ".")))
+                .map(path -> "the typed JSON path " + path + " below another one");
+    }
+
+    /** The previous release does not flatten Nested there. */
+    private static Stream<String> structure(Expression.FunctionCall function) {
+        return function.arguments()
+                .stream()
+                .flatMap(PreviousRelease::typesIn)
+                .flatMap(type -> type.name().equals("Nested") ? Stream.of("Nested in the structure of a table function")
+                        : typedPaths(type));
+    }
+
+    /** The types in a string that is a type or a list of columns. */
+    private static Stream<TypeName> typesIn(Expression argument) {
+        try {
+            return argument.withoutAlias() instanceof Literal.StringLiteral text
+                    ? SyntaxTrees.nodes(SqlParser.parseType("Tuple(" + text.value() + ")"))
+                            .flatMap(node -> node instanceof TypeName type ? Stream.of(type) : Stream.empty())
+                    : Stream.empty();
+        } catch (UserException _) {
+            return Stream.empty(); // the string is something else, such as a path
+        }
     }
 
     private Stream<String> arguments(DdlStatement.Engine engine) {
@@ -132,7 +226,7 @@ public final class PreviousRelease {
                         .stream()
                         .skip(name.startsWith("JSONExtract") ? Math.max(0, call.arguments().size() - 1) : 0) // the path
                         .flatMap(argument -> argument.withoutAlias() instanceof Literal.StringLiteral text
-                                ? Stream.concat(words(text.value()), format(text.value()))
+                                ? Stream.of(words(text.value()), format(text.value()), typesIn(text).flatMap(PreviousRelease::typedPaths)).flatMap(each -> each)
                                 : Stream.empty());
     }
 

@@ -53,6 +53,43 @@ final class PreviousReleaseTest {
         assertThat(PreviousRelease.INSTANCE.lacks(Catalogs.parse(statement))).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            CREATE VIEW v AS SELECT (SELECT toJSONString(a) SETTINGS output_format_json_quote_denormals = 1) | quote_denormals
+            CREATE VIEW v AS SELECT 1 UNION ALL SELECT CAST(a AS String) SETTINGS cast_keep_nullable = 1 | cast_keep_nullable
+            CREATE ROW POLICY p ON t USING a IN (SELECT 1 SETTINGS flatten_nested = 0) TO ALL | flatten_nested
+            CREATE SETTINGS PROFILE p SETTINGS cast_keep_nullable = 1 | cast_keep_nullable
+            ALTER USER u SETTINGS json_type_escape_dots_in_keys = 1 | json_type_escape_dots_in_keys
+            CREATE VIEW v AS SELECT * FROM generateRandom('k UInt8, n Nested(a UInt8)') | Nested
+            CREATE TABLE t AS file('a.csv', CSV, 'n Nested(a UInt8)') | Nested
+            CREATE TABLE t (j JSON(a String, a.b UInt8)) ENGINE = Log | path a.b
+            CREATE VIEW v AS SELECT CAST(s, 'Array(JSON(a.b UInt8, a String))') FROM t | path a.b
+            CREATE MATERIALIZED VIEW v REFRESH EVERY 1 DAY TO t AS SELECT 1 SETTINGS offset = 1 | offset
+            ALTER TABLE v MODIFY QUERY SELECT 1 SETTINGS limit = 1 | limit
+            CREATE DICTIONARY d (k UInt64) PRIMARY KEY k SOURCE(CLICKHOUSE(QUERY 'SELECT 1 SETTINGS limit = 1')) LAYOUT(DIRECT()) | limit
+            CREATE DICTIONARY d (k UInt64) PRIMARY KEY k SOURCE(CLICKHOUSE(QUERY 'SELECT byteSize(1)')) LAYOUT(DIRECT()) | byteSize
+            CREATE DICTIONARY d (k UInt64, n UInt64 EXPRESSION byteSize(k)) PRIMARY KEY k SOURCE(CLICKHOUSE(TABLE t)) LAYOUT(DIRECT()) | byteSize
+            CREATE DICTIONARY d (k UInt64) PRIMARY KEY k SOURCE(CLICKHOUSE(TABLE t update_field u)) LAYOUT(DIRECT()) | UPDATE_FIELD
+            ALTER TABLE t ADD INDEX i s TYPE text(tokenizer = array, preprocessor = lower(s)) | preprocessor
+            ALTER TABLE t ADD INDEX i s TYPE text(tokenizer = splitByString) | splitByString
+            CREATE FUNCTION f AS s -> hasAllTokens(s, 'a', 'array') | tokenizer in hasAllTokens
+            ALTER TABLE t ADD COLUMN w Array(String) DEFAULT tokens(s, 'ngrams', 2) | tokenizer in tokens
+            CREATE VIEW v AS SELECT t._part_offset FROM t | _part_offset
+            """)
+    void whatLevel9AddedIsLacking(String statement, String feature) {
+        assertThat(PreviousRelease.INSTANCE.lacks(Catalogs.parse(statement)).orElse("")).contains(feature);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CREATE SETTINGS PROFILE p SETTINGS cast_keep_nullable = false, date_time_output_format = 'iso'",
+        "CREATE VIEW v AS SELECT tokens(s, 'splitByNonAlpha'), hasAnyTokens(s, 'a') FROM file('Nested(.csv') SETTINGS limit = 1",
+        "CREATE TABLE t (n Nested(a UInt8), j JSON(a String, ab.c UInt8), u Tuple(a UInt8, `a.b` UInt8)) ENGINE = Log",
+        "ALTER TABLE t ADD INDEX i s TYPE text(tokenizer = ngrams(3)), ADD INDEX j s TYPE text(tokenizer = 'array')",
+        "CREATE DICTIONARY d (k UInt64) PRIMARY KEY k SOURCE(CLICKHOUSE(QUERY 'SELECT 1')) LAYOUT(DIRECT()) SETTINGS(max_threads = 1)"})
+    void whatOnlyResemblesLevel9IsNotLacking(String statement) {
+        assertThat(PreviousRelease.INSTANCE.lacks(Catalogs.parse(statement))).isEmpty();
+    }
+
     @Test
     void definitionsNeedTheNewLevelOnlyForWhatIsNew() {
         assertThat(PreviousRelease.levelOf(Catalogs.after("CREATE VIEW v (a UInt8) AS SELECT a FROM system.jobs")))

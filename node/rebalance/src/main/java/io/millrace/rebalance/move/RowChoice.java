@@ -67,7 +67,7 @@ record RowChoice(TableEntry table, MergeTreeSource source, LiveTables tables, Su
     private String deleting(String condition, QueryContext context) {
         MutationPlanner planner = new MutationPlanner(table, source.meaning().layout(), Set.of(), context, tables);
         planner.delete(Optional.empty(), SqlParser.parseExpression(condition));
-        return planner.program((_, _) -> {}); // all nodes have this node's format level
+        return planner.program((_, _, _) -> {}); // all nodes have this node's format level
     }
 
     private static boolean mayChange(List<CatalogColumn> columns, MutationCommand command, QueryContext context) {

@@ -3,6 +3,7 @@ package io.millrace.sql.execution;
 import io.millrace.sql.analysis.ExpressionAnalyzer;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.ChangedCalls;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.expression.Parts;
@@ -100,6 +101,16 @@ public final class CompiledExpressions {
             fields.add(new Field(SqlText.expression(expressions.get(i)), program.bound().get(i).type()));
         }
         return fields;
+    }
+
+    /** The name of a function that is among the {@link ChangedCalls} here. */
+    public Optional<String> changedCall() {
+        List<Bound> parts = new ArrayList<>();
+        Parts.each(program.bound(), parts::add);
+        return parts.stream()
+                .filter(ChangedCalls::isOne)
+                .findFirst()
+                .map(part -> ((Bound.Call) part).function().name());
     }
 
     /** Names of the schema's columns that the expressions read. */

@@ -145,6 +145,7 @@ public final class FragmentWriter {
     private void scan(ScanNode node) {
         TableDefinition table = node.table().definition();
         Optional<TableSpread> spread = node.table().spread();
+        spread.ifPresent(portability::restrictTo);
         boolean hasShardNumber = spread.isPresent() && table.column(TableSpread.SHARD_NUMBER).isEmpty();
         code(StepKind.SCAN);
         text(spread.map(TableSpread::source)

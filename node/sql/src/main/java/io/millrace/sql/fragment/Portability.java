@@ -4,6 +4,7 @@ import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.aggregate.AggregateOrigin;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.CallOrigin;
+import io.millrace.sql.expression.ChangedCalls;
 import io.millrace.sql.expression.Parts;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.Trait;
@@ -31,6 +32,7 @@ import io.millrace.sql.plan.TiesNode;
 import io.millrace.sql.plan.UnionNode;
 import io.millrace.sql.plan.ValuesNode;
 import io.millrace.sql.plan.WindowNode;
+import io.millrace.sql.table.TableSpread;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataType;
@@ -51,6 +53,12 @@ public final class Portability {
             .compile("rand.*|generateU.*|materialize|sleep.*|arrayShuffle|arrayRandomSample");
 
     private final Map<String, Boolean> types = new HashMap<>();
+    private boolean hasOlderNode;
+
+    /** From now on, allows only what all nodes of these shards compute as this node does. */
+    public void restrictTo(TableSpread shards) {
+        hasOlderNode = hasOlderNode || shards.hasOlderNode();
+    }
 
     public boolean allows(Bound expression) {
         return !Parts.any(expression, part -> !allowsPart(part));
@@ -92,19 +100,24 @@ public final class Portability {
         List<Bound> parts = new ArrayList<>();
         Parts.each(step.expressions(), parts::add);
         parts.addAll(step.layout().slots());
-        return ofKind.or(() -> parts.stream().filter(part -> !allowsPart(part)).findFirst().map(Portability::inWords));
+        return ofKind.or(() -> parts.stream().filter(part -> !allowsPart(part)).findFirst().map(this::inWords));
     }
 
-    private static String inWords(Bound part) {
+    private String inWords(Bound part) {
         return switch (part) {
-            case Bound.Call call -> "function " + call.function().name();
+            case Bound.Call call ->
+                "function " + call.function().name() + (isChanged(call) ? " until all nodes are upgraded" : "");
             case Bound.Membership _ -> "a large set after IN";
             default -> "a value of type " + part.type().text();
         };
     }
 
+    private boolean isChanged(Bound part) {
+        return hasOlderNode && ChangedCalls.isOne(part);
+    }
+
     private boolean allowsPart(Bound part) {
-        return allows(part.declaredType()) && switch (part) {
+        return allows(part.declaredType()) && !isChanged(part) && switch (part) {
             case Bound.Slot _,Bound.Parameter _,Bound.HigherOrder _ -> true;
             case Bound.Constant constant -> constant.value().sizeBytes() <= MAX_VALUE_BYTES;
             case Bound.Membership in -> in.set().types().stream().allMatch(this::allows)

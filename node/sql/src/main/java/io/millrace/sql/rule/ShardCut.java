@@ -38,6 +38,7 @@ final class ShardCut {
             return node;
         }
         if (node instanceof ScanNode scan) {
+            scan.table().spread().ifPresent(portability::restrictTo);
             return scan.table().spread().isPresent() ? new ExchangeNode(scan.table(), scan) : node;
         }
         Rewrite inner = node instanceof SettingsNode clause ? rewrite.below(clause) : rewrite;

@@ -20,6 +20,9 @@ public interface TableSpread {
     /** All shards, also those that a query skips. */
     int shardCount();
 
+    /** Whether a running node of one of the shards has the previous release. */
+    boolean hasOlderNode();
+
     /**
      * The same shards, if rows with equal values in these columns are known to be on one shard. Their {@link #open} fails if that is no
      * longer so.

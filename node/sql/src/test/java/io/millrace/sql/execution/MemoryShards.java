@@ -32,6 +32,7 @@ final class MemoryShards implements TableResolver {
     final List<MemoryTables> shards = List.of(new MemoryTables(), new MemoryTables(), new MemoryTables());
     final List<byte[]> fragments = new ArrayList<>();
     long sentRowCount;
+    boolean hasOlderNode;
     List<Column> lastBatch;
     private final Map<String, TableSource> spread = new HashMap<>();
 
@@ -101,6 +102,11 @@ final class MemoryShards implements TableResolver {
         @Override
         public int shardCount() {
             return shards.size();
+        }
+
+        @Override
+        public boolean hasOlderNode() {
+            return hasOlderNode;
         }
 
         /** No two rows of the tests have the same id. */

@@ -71,6 +71,21 @@ class SpreadQueriesTest {
     }
 
     @Test
+    void whatAnOlderNodeWouldComputeInAnotherWayStaysWithTheAsker() {
+        for (String condition : List.of("extractURLParameter(concat('?a=', toString(id)), 'a') = '7'",
+                "match(toString(id), '(?m)^7\\\\z')", "multiMatchAny(toString(id), ['x', '(?m)^7\\\\z'])",
+                "hasAnyTokens(toString(id), '7', 'array')",
+                "CAST(id AS String) = '7' SETTINGS cast_keep_nullable = 1",
+                "toJSONString(id) = '\"7\"' SETTINGS output_format_json_quote_64bit_integers = 1")) {
+            shards.hasOlderNode = false;
+            assertThat(sentFor("SELECT id FROM $t WHERE " + condition)).as(condition).isEqualTo(1);
+            shards.hasOlderNode = true;
+            assertThat(sentFor("SELECT id FROM $t WHERE " + condition)).as(condition).isEqualTo(300);
+        }
+        assertThat(sentFor("SELECT id FROM $t WHERE match(toJSONString(id), '^7\\\\z')")).isEqualTo(1);
+    }
+
+    @Test
     void shardsComputeTheArgumentsOfWhatTheAskerAggregates() {
         sentFor("SELECT varPop(length(concat(s, toString(id)))) FROM $t WHERE k = 1");
         assertThat(shards.lastBatch).as("the header and the lengths").hasSize(2).last().isInstanceOf(LongColumn.class);

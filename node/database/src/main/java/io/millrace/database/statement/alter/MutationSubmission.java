@@ -92,7 +92,10 @@ final class MutationSubmission {
         MutationCommand command = new MutationCommand(shown.stream().map(SqlText::format).toList(),
                 partitions.contains(Optional.empty()) ? List.of()
                         : partitions.stream().flatMap(Optional::stream).toList(),
-                table.schemaVersion(), isLightweight, planner.program(ddl::requireLevelOf));
+                table.schemaVersion(), isLightweight, planner.program((expressions, types, changedCall) -> {
+                    ddl.requireLevelOf(expressions, types);
+                    changedCall.ifPresent(name -> ddl.requireLevelFor("this call of " + name + " in a mutation"));
+                }));
         Runnable change = () -> placements.alter(table, shown, () -> submit(command, sync));
         return isLightweight ? new CheckedChange(() -> tryOut(command), change) : change;
     }

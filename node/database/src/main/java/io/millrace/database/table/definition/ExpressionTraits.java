@@ -1,5 +1,6 @@
 package io.millrace.database.table.definition;
 
+import io.millrace.sql.expression.ChangedCalls;
 import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
@@ -9,14 +10,11 @@ import io.millrace.sql.syntax.SyntaxTrees;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Looks into expressions of a table's definition. Pure. */
 public final class ExpressionTraits {
     private static final Set<String> MEMBERSHIPS = Set.of("in", "notIn", "globalIn", "globalNotIn");
-
-    private static final Pattern MULTI_LINE = Pattern.compile("\\(\\?[a-zA-Z]*m");
 
     private ExpressionTraits() {}
 
@@ -43,13 +41,12 @@ public final class ExpressionTraits {
 
     /**
     * Whether release 0.4 may have computed other values for a syntax tree, so that what its indexes and projections hold must not be used.
-    * It found other parameters in URLs, and other beginnings of lines with {@code (?m)}.
     */
     public static boolean hasLaterCorrection(Object tree) {
         return SyntaxTrees.any(tree,
-                node -> (node instanceof Expression.FunctionCall call && call.name().startsWith("extractURLParameter"))
+                node -> (node instanceof Expression.FunctionCall call && ChangedCalls.isCorrected(call.name()))
                         || (node instanceof Literal.StringLiteral pattern
-                                && MULTI_LINE.matcher(pattern.value()).find()));
+                                && ChangedCalls.isMultiLine(pattern.value())));
     }
 
     /** The expression and all that it is made of, outermost first. Subqueries are not entered. */

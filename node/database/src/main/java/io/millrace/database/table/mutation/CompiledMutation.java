@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A program that is ready to run. Immutable; any thread. */
 public final class CompiledMutation {
@@ -93,6 +94,14 @@ public final class CompiledMutation {
 
     private List<MutationProgram.UsedColumn> columns(Predicate<String> byName) {
         return program.columns().stream().filter(each -> byName.test(each.field().name())).toList();
+    }
+
+    /** The name of a function that a replica with the previous release would compute in another way. */
+    Optional<String> changedCall() {
+        return steps.stream()
+                .flatMap(step -> Stream.concat(Stream.of(step.condition()), step.stages().stream()))
+                .flatMap(stage -> stage.values().changedCall().stream())
+                .findFirst();
     }
 
     List<MutationProgram.UsedColumn> usedColumns() {

@@ -172,7 +172,8 @@ public final class MutationPlanner {
     /** Refuses a program that some replica could not run. */
     @FunctionalInterface
     public interface ReplicaCheck {
-        void require(List<Expression> expressions, List<TypeName> constantTypes);
+        /** @param changedCall a function that the previous release would compute in another way */
+        void require(List<Expression> expressions, List<TypeName> constantTypes, Optional<String> changedCall);
     }
 
     /** The program of the commands so far. */
@@ -189,7 +190,8 @@ public final class MutationPlanner {
                 context.settings(), filter)
                 .encode();
         var _ = new CompiledMutation(MutationProgram.decode(text), table.schemaVersion(), context.dictionaries()); // as every replica will
-        replicas.require(steps.stream().flatMap(MutationProgram.Step::expressions).toList(), constants.types());
+        replicas.require(steps.stream().flatMap(MutationProgram.Step::expressions).toList(), constants.types(),
+                checked.changedCall());
         return text;
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.database.table.remote;
 
 import io.millrace.catalog.definition.TableEntry;
+import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Topology;
@@ -64,6 +65,15 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
     @Override
     public int shardCount() {
         return shards.apply(reads.topology()).size();
+    }
+
+    @Override
+    public boolean hasOlderNode() {
+        return shards.apply(reads.topology())
+                .stream()
+                .flatMap(shard -> shard.nodes().stream())
+                .flatMap(node -> node.live().stream())
+                .anyMatch(node -> node.formatLevel() < FormatLevel.CURRENT);
     }
 
     @Override

@@ -27,6 +27,11 @@ record PlacedSpread(ClusterSpread shards, KeyedTable keyed) implements TableSpre
     }
 
     @Override
+    public boolean hasOlderNode() {
+        return shards.hasOlderNode();
+    }
+
+    @Override
     public Optional<TableSpread> keepingTogether(Set<String> columns) {
         return columns.containsAll(keyed.key().columns()) ? Optional.of(this) : Optional.empty();
     }

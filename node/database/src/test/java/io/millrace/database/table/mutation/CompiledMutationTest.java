@@ -32,6 +32,20 @@ final class CompiledMutationTest {
                 .containsExactly("updated", "derived");
     }
 
+    @Test
+    void aCallIsChangedOnlyUnderASettingThatThePreviousReleaseIgnores() {
+        SettingValues quoting = SettingValues.DEFAULTS.with("output_format_json_quote_denormals", "1");
+        assertThat(deleting("toJSONString(n / 0) = ''", quoting).changedCall()).hasValue("toJSONString");
+        assertThat(deleting("toJSONString(n / 0) = ''", SettingValues.DEFAULTS).changedCall()).isEmpty();
+        assertThat(deleting("toString(n) = ''", quoting).changedCall()).isEmpty();
+    }
+
+    private static CompiledMutation deleting(String where, SettingValues settings) {
+        MutationProgram.Step step = new MutationProgram.Step(Optional.empty(), parseExpression(where), true, List.of());
+        return new CompiledMutation(new MutationProgram(List.of(column(1, "n")), List.of(step), new FixedTables(),
+                ZoneOffset.UTC, settings, Optional.empty()), 1, Optional.empty());
+    }
+
     private static MutationProgram.UsedColumn column(int id, String name) {
         return new MutationProgram.UsedColumn(id, new Field(name, NumberType.UINT64));
     }

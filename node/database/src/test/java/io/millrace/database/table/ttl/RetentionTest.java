@@ -373,7 +373,7 @@ final class RetentionTest {
         atStep.put(MutationFailpoints.AFTER_SEARCH, () -> roundAt(2 * DAY));
         TableMutations mutations = tableMerges().mutations();
         mutations.await(mutations.submit(new MutationCommand(List.of("UPDATE"), List.of(), table().schemaVersion(),
-                false, planner.program((_, _) -> {})), TIMEOUT), 1);
+                false, planner.program((_, _, _) -> {})), TIMEOUT), 1);
         assertThat(roundAt(2 * DAY)).isEqualTo(1);
         assertThat(roundAt(11 * DAY)).isZero();
     }
@@ -400,7 +400,7 @@ final class RetentionTest {
                 TableFixture.CONTEXTS.get(), tables);
         planner.delete(Optional.empty(), SqlParser.parseExpression("k >= 16384"));
         Mutation delete = new Mutation(Long.MAX_VALUE, 0, new MutationCommand(List.of("DELETE"), List.of(),
-                table().schemaVersion(), false, planner.program((_, _) -> {})));
+                table().schemaVersion(), false, planner.program((_, _, _) -> {})));
         MergeTreeSource source = (MergeTreeSource) tables.engine(table().uuid()).orElseThrow().rows();
         try (PartSnapshot parts = source.replica().storage().snapshot()) {
             SortedRows rows = source.mutator().read(parts.parts().getFirst(), List.of(delete));

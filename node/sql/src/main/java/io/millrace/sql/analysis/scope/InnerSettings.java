@@ -44,17 +44,22 @@ public final class InnerSettings {
             // The format of a file or a URL obeys the dictionary's time zone.
             return dictionary.settings().stream().filter(setting -> !setting.name().equals(ZONE));
         }
-        Stream<String> queries = Stream
-                .of(source.option("QUERY").map(text -> text.replace("{condition}", "1")),
-                        source.option("INVALIDATE_QUERY"), source.option("WHERE").map("SELECT "::concat))
-                .flatMap(Optional::stream);
-        return Stream.concat(dictionary.settings().stream(), queries.flatMap(InnerSettings::ofText));
+        return Stream.concat(dictionary.settings().stream(), queriesOf(source)
+                .flatMap(parsed -> Stream.concat(of(parsed.statement()), parsed.settings().stream())));
     }
 
-    private static Stream<Setting> ofText(String query) {
+    /** The queries that the source of a dictionary has as text. */
+    public static Stream<ParsedStatement> queriesOf(DictionaryClauses.Clause source) {
+        return Stream
+                .of(source.option("QUERY").map(text -> text.replace("{condition}", "1")),
+                        source.option("INVALIDATE_QUERY"), source.option("WHERE").map("SELECT "::concat))
+                .flatMap(Optional::stream)
+                .flatMap(InnerSettings::parsed);
+    }
+
+    private static Stream<ParsedStatement> parsed(String query) {
         try {
-            ParsedStatement parsed = SqlParser.parse(query);
-            return Stream.concat(of(parsed.statement()), parsed.settings().stream());
+            return Stream.of(SqlParser.parse(query));
         } catch (UserException _) {
             return Stream.empty(); // the check of the dictionary reports the syntax error, with the name of the option
         }

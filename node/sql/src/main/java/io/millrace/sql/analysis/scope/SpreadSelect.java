@@ -200,8 +200,9 @@ public final class SpreadSelect {
         return plan.withInputs(plan.inputs().stream().map(input -> inlined(input, paired)).toList());
     }
 
-    private static Optional<String> obstacleIn(PlanNode plan, Predicate<ScanNode> isOwn) {
+    private Optional<String> obstacleIn(PlanNode plan, Predicate<ScanNode> isOwn) {
         Portability portability = new Portability();
+        table.spread().ifPresent(portability::restrictTo);
         return plan.steps().flatMap(step -> {
             if (step instanceof ScanNode scan && !isOwn.test(scan)) {
                 return Stream.of("table " + scan.table().definition().fullName() + " beside the shard's own");

@@ -141,6 +141,11 @@ public final class JsonType implements SchemalessType {
                 .toList(), skipped);
     }
 
+    /** Whether a typed path lies below another one. */
+    public boolean hasTypedParents() {
+        return !typedParents.isEmpty();
+    }
+
     boolean hasTypedBelow(TypedPath parent) {
         return typedParents.contains(parent);
     }
