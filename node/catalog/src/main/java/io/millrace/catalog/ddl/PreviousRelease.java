@@ -15,6 +15,7 @@ import io.millrace.sql.function.ValueSettings;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.Settings;
+import io.millrace.sql.settings.ViewSettings;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.DictionaryClauses;
@@ -58,7 +59,8 @@ public final class PreviousRelease {
     private static final Pattern BETWEEN_WORDS = Pattern.compile("\\W+");
     private static final int FORMAT_ARGUMENT = 3;
     private static final Pattern OLD_TEXT_INDEX = Pattern
-            .compile("text\\(tokenizer = ('?(splitByNonAlpha|array|ngrams)'?|(splitByNonAlpha|array|ngrams)\\(\\d*\\))\\)");
+            .compile(
+                    "text\\(tokenizer = ('?(splitByNonAlpha|array|ngrams)'?|(splitByNonAlpha|array|ngrams)\\(\\d*\\))\\)");
     private static final Set<String> NEW_COLUMNS = Set.of("_part_offset", "_block_number", "_block_offset");
 
     /** In lower case, by the heading that they stand under. */
@@ -104,6 +106,8 @@ public final class PreviousRelease {
             case DdlStatement.Engine engine -> Stream.concat(unlisted("engine", engine.name()), arguments(engine));
             case DdlStatement.IndexDefinition index -> index(index);
             case DictionaryClauses dictionary -> dictionary(dictionary);
+            case Query.Select select when ViewSettings.leavesColumnsOut(select) ->
+                Stream.of("the setting " + ViewSettings.LEAVING_OUT + " in a view");
             case Query.Select select -> ValueSettings.ignoredBeforeLevel9(select)
                     .map(name -> "the setting " + name + " in a stored query");
             case Expression.Identifier name when NEW_COLUMNS.contains(name.parts().getLast()) ->
@@ -113,7 +117,8 @@ public final class PreviousRelease {
             case SettingsChange.Element element -> setting(element.name(), element.value());
             case TypeName type -> Stream.concat(words(type.name()), typedPaths(type));
             case Expression.FunctionCall call -> Stream.concat(call(call), tokenizer(call));
-            case FromItem.Function from when from.database() == null -> Stream.concat(unlisted("table function", from.call().name()), structure(from.call()));
+            case FromItem.Function from when from.database() == null ->
+                Stream.concat(unlisted("table function", from.call().name()), structure(from.call()));
             case DdlStatement.CreateSource.OfFunction(Expression.FunctionCall function) -> structure(function);
             case FromItem.Table from when "system".equals(from.name().database()) ->
                 unlisted("system table", from.name().name());
@@ -133,7 +138,8 @@ public final class PreviousRelease {
     }
 
     private static boolean isOn(@Nullable Expression value) {
-        return value instanceof Literal && !Set.of("0", "false").contains(Settings.text(value).toLowerCase(Locale.ROOT));
+        return value instanceof Literal
+                && !Set.of("0", "false").contains(Settings.text(value).toLowerCase(Locale.ROOT));
     }
 
     /** The previous release ignores these two in the outermost SELECT of a refreshable view. */
@@ -167,7 +173,8 @@ public final class PreviousRelease {
         List<Expression> arguments = call.arguments();
         boolean isNew = switch (call.name()) {
             case "hasAnyTokens", "hasAllTokens" -> arguments.size() > 2;
-            case "tokens" -> arguments.stream().skip(1).anyMatch(each -> !each.equals(new Literal.StringLiteral("splitByNonAlpha")));
+            case "tokens" ->
+                arguments.stream().skip(1).anyMatch(each -> !each.equals(new Literal.StringLiteral("splitByNonAlpha")));
             default -> false;
         };
         return isNew ? Stream.of("a tokenizer in " + call.name()) : Stream.empty();
@@ -180,7 +187,8 @@ public final class PreviousRelease {
                 .flatMap(each -> each instanceof TypeName.Argument.Field path ? Stream.of(path.name()) : Stream.empty())
                 .toList();
         return paths.stream()
-                .filter(path -> type.name().equalsIgnoreCase("JSON") && paths.stream().anyMatch(above -> path.startsWith(above + ".")))
+                .filter(path -> type.name().equalsIgnoreCase("JSON")
+                        && paths.stream().anyMatch(above -> path.startsWith(above + ".")))
                 .map(path -> "the typed JSON path " + path + " below another one");
     }
 
@@ -226,7 +234,8 @@ public final class PreviousRelease {
                         .stream()
                         .skip(name.startsWith("JSONExtract") ? Math.max(0, call.arguments().size() - 1) : 0) // the path
                         .flatMap(argument -> argument.withoutAlias() instanceof Literal.StringLiteral text
-                                ? Stream.of(words(text.value()), format(text.value()), typesIn(text).flatMap(PreviousRelease::typedPaths)).flatMap(each -> each)
+                                ? Stream.of(words(text.value()), format(text.value()),
+                                        typesIn(text).flatMap(PreviousRelease::typedPaths)).flatMap(each -> each)
                                 : Stream.empty());
     }
 

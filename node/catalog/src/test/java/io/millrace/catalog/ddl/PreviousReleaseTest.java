@@ -74,6 +74,7 @@ final class PreviousReleaseTest {
             ALTER TABLE t ADD INDEX i s TYPE text(tokenizer = splitByString) | splitByString
             CREATE FUNCTION f AS s -> hasAllTokens(s, 'a', 'array') | tokenizer in hasAllTokens
             ALTER TABLE t ADD COLUMN w Array(String) DEFAULT tokens(s, 'ngrams', 2) | tokenizer in tokens
+            ALTER TABLE v MODIFY QUERY SELECT 1 SETTINGS allow_materialized_view_with_bad_select = 1 | bad_select
             CREATE VIEW v AS SELECT t._part_offset FROM t | _part_offset
             """)
     void whatLevel9AddedIsLacking(String statement, String feature) {
@@ -81,7 +82,8 @@ final class PreviousReleaseTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"CREATE SETTINGS PROFILE p SETTINGS cast_keep_nullable = false, date_time_output_format = 'iso'",
+    @ValueSource(strings = {
+        "CREATE SETTINGS PROFILE p SETTINGS cast_keep_nullable = false, date_time_output_format = 'iso'",
         "CREATE VIEW v AS SELECT tokens(s, 'splitByNonAlpha'), hasAnyTokens(s, 'a') FROM file('Nested(.csv') SETTINGS limit = 1",
         "CREATE TABLE t (n Nested(a UInt8), j JSON(a String, ab.c UInt8), u Tuple(a UInt8, `a.b` UInt8)) ENGINE = Log",
         "ALTER TABLE t ADD INDEX i s TYPE text(tokenizer = ngrams(3)), ADD INDEX j s TYPE text(tokenizer = 'array')",

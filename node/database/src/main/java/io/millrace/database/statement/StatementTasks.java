@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The task for each kind of statement. Of several that would take a statement, the one added first gets it. Filled once, then only read. */
 public final class StatementTasks {
@@ -45,7 +46,16 @@ public final class StatementTasks {
     /** @throws UserException NOT_IMPLEMENTED (48) for a SYSTEM command without a task, SUPPORT_IS_DISABLED (344) for others */
     public QueryResult run(Statement statement, StatementCall call) {
 
-        Optional<Entry<?>> taking = entries.stream()
+        return run(entries.stream(), statement, call);
+    }
+
+    /** For a task that has prepared a statement, and leaves it to those that were added later. */
+    public QueryResult runAfter(StatementTask<?> task, Statement statement, StatementCall call) {
+        return run(entries.stream().dropWhile(entry -> !entry.task().equals(task)).skip(1), statement, call);
+    }
+
+    private QueryResult run(Stream<Entry<?>> candidates, Statement statement, StatementCall call) {
+        Optional<Entry<?>> taking = candidates
                 .filter(entry -> entry.takes(statement, call.context()))
                 .findFirst();
         if (taking.isEmpty() && statement instanceof Statement.SystemCommand command) {

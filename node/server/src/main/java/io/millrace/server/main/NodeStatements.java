@@ -25,6 +25,7 @@ import io.millrace.database.statement.alter.TruncateTable;
 import io.millrace.database.statement.define.CloneTable;
 import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.database.statement.define.TemporaryTableDdl;
+import io.millrace.database.statement.define.UnstoredColumns;
 import io.millrace.database.statement.define.ViewComments;
 import io.millrace.database.statement.insert.Population;
 import io.millrace.database.statement.oncluster.AfterBacklog;
@@ -133,6 +134,7 @@ final class NodeStatements {
         StatementTask<DdlStatement.CreateMaterializedView> population = jobs.populate(logged, inexact);
         tasks.add(DdlStatement.CreateTable.class, new CloneTable(logged, tasks));
         tasks.add(DdlStatement.class, new PartialFill(logged, population));
+        tasks.add(DdlStatement.AlterTable.class, new UnstoredColumns(logged, tasks));
         tasks.add(DdlStatement.class, new ShardedDdl(changes, population));
         tasks.add(DdlStatement.class, new SmallTableChange(targets, tables));
         tasks.add(DdlStatement.Optimize.class, new OptimizeTable(targets, tables));

@@ -235,10 +235,45 @@ final class SettingsIT {
 
     @Test
     void aProfileWithAFormerHintWorksAndIsReported() throws Exception {
-        String warned = "SELECT count() FROM system.warnings WHERE message LIKE 'The setting %s was set%%'";
-        assertThat(node.ask(warned.formatted("snappy_mode"))).isEqualTo("1");
+        assertThat(
+                node.ask("SELECT count() FROM system.warnings WHERE message LIKE 'The setting snappy_mode was set%'"))
+                .isEqualTo("1");
         assertThat(node.ask("SELECT count() FROM all_shard_rows SETTINGS profile = 'of_04'")).isEqualTo("50");
         assertThat(node.ask("CREATE SETTINGS PROFILE p SETTINGS snappy_mode = 'framed'")).startsWith(REFUSED);
+    }
+
+    @Test
+    void aViewLeavesOutTheColumnsThatItsTargetLacksOnlyIfAStatementAllowsIt() throws Exception {
+        String setting = "allow_materialized_view_with_bad_select";
+        node.run("CREATE TABLE feed (a UInt8, b UInt8, c UInt8) ENGINE = Null",
+                "CREATE TABLE fed (a UInt8, b UInt8) ENGINE = MergeTree ORDER BY a",
+                "CREATE MATERIALIZED VIEW feeder TO fed AS SELECT a, b FROM feed SETTINGS " + setting + " = 0");
+        String drop = "ALTER TABLE fed DROP COLUMN b";
+        String modify = "ALTER TABLE feeder MODIFY QUERY SELECT a, c FROM feed";
+        String create = "CREATE MATERIALIZED VIEW second TO fed AS SELECT a + 100 AS a, c FROM feed WHERE 0";
+        assertThat(node.ask(drop)).startsWith("Code: 524.").contains(setting);
+        assertThat(node.ask(modify)).startsWith("Code: 8.").contains(setting);
+        assertThat(node.ask(create)).startsWith("Code: 8.").contains(setting);
+        assertLeavesOut(drop, "feeder", "b");
+        cluster.node("s2r1").run("INSERT INTO feed VALUES (1, 2, 3)");
+        assertLeavesOut(modify, "feeder", "c");
+        assertLeavesOut(create, "second", "c");
+        TestNode other = cluster.restart("s2r1");
+        other.run("INSERT INTO feed VALUES (4, 5, 6)", "ALTER TABLE fed ADD COLUMN c UInt8",
+                "INSERT INTO feed VALUES (7, 8, 9)");
+        assertThat(other.ask("SELECT * FROM fed ORDER BY a")).isEqualTo("1\t0\n4\t0\n7\t9");
+        assertThat(node.ask("ALTER TABLE fed DROP COLUMN c")).startsWith("Code: 524.").contains(setting);
+        node.run("DROP TABLE second");
+        assertThat(node.ask(setting + "=1", modify)).isEmpty();
+        assertThat(node.ask("SHOW CREATE feeder")).doesNotContain(setting);
+    }
+
+    private static void assertLeavesOut(String statement, String view, String column) throws Exception {
+        HttpResponse<String> answer = node.send("allow_materialized_view_with_bad_select=1", statement);
+        assertThat(answer.body()).isEmpty();
+        assertThat(answer.headers().allValues("X-Millrace-Notice")).singleElement()
+                .asString()
+                .contains("default." + view, "column " + column, "default.fed", "not stored");
     }
 
     /** It is the last test, because merges and mutations go on after the restart. */

@@ -17,6 +17,7 @@ import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.plan.SettingsNode;
 import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.ViewSettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Query;
@@ -316,11 +317,12 @@ public final class CompiledView {
         }
     }
 
-    /** The settings of a view's error mode do not change its rows, and those of functions are in its bound calls already. */
+    /** The settings about a view's errors and its target do not change its rows, and those of functions are in its bound calls already. */
     private static PlanNode withoutSpentSettings(PlanNode node) {
         return node instanceof SettingsNode clause
                 && clause.settings()
-                        .without(name -> name.startsWith("materialized_view") || ValueSettings.has(name))
+                        .without(name -> name.startsWith("materialized_view") || name.equals(ViewSettings.LEAVING_OUT)
+                                || ValueSettings.has(name))
                         .isEmpty()
                                 ? clause.input()
                                 : node;

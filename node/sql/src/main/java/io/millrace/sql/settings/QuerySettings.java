@@ -181,7 +181,7 @@ public final class QuerySettings {
     public static final SettingKey<Boolean> APPLY_MUTATIONS_ON_FLY = bool("apply_mutations_on_fly", false,
             "Queries apply all unfinished mutations while they read.");
     public static final SettingKey<Boolean> APPLY_PREWHERE_AFTER_FINAL = bool("apply_prewhere_after_final", false,
-            "PREWHERE filters after FINAL. With 0, it may use only columns of the sorting key.");
+            "PREWHERE filters after FINAL. With 0, it may use only columns and expressions of the sorting key.");
     public static final SettingKey<Boolean> CHECK_QUERY_SINGLE_VALUE_RESULT = bool("check_query_single_value_result",
             false, "CHECK TABLE gives one row for the whole table.");
     public static final SettingKey<Boolean> DEFER_PARTITION_PRUNING_AFTER_FINAL = bool(
@@ -514,6 +514,9 @@ public final class QuerySettings {
     public static final SettingKey<Boolean> KAFKA_DISABLE_NUM_CONSUMERS_LIMIT = bool(
             "kafka_disable_num_consumers_limit", false,
             "Lifts the limit on kafka_num_consumers. Nodes read it from the default profile at their start.");
+    public static final SettingKey<Boolean> ALLOW_MATERIALIZED_VIEW_WITH_BAD_SELECT = bool(
+            "allow_materialized_view_with_bad_select", false,
+            "A materialized view may have columns that its target lacks. Their values are not stored.");
     public static final SettingKey<Boolean> MATERIALIZED_VIEWS_IGNORE_ERRORS = bool("materialized_views_ignore_errors",
             false,
             "A view that fails on a value goes without that block of an INSERT. In the default profile, it"

@@ -10,6 +10,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Settings that had no effect inside a stored query before format level 5. Materialized views of that time must go on making the
@@ -17,6 +18,7 @@ import java.util.Set;
  */
 public final class ViewSettings {
     public static final String MARK = QuerySettings.APPLY_SETTINGS_IN_VIEWS.name();
+    public static final String LEAVING_OUT = QuerySettings.ALLOW_MATERIALIZED_VIEW_WITH_BAD_SELECT.name();
     private static final Set<String> NEED_MARK = Set.of(QuerySettings.JOIN_USE_NULLS.name(),
             QuerySettings.JOIN_DEFAULT_STRICTNESS.name(), QuerySettings.UNION_DEFAULT_MODE.name(),
             QuerySettings.LIMIT.name(), QuerySettings.OFFSET.name());
@@ -40,6 +42,28 @@ public final class ViewSettings {
         List<Setting> settings = new ArrayList<>(select.settings());
         settings.add(new Setting(MARK, new Literal.IntegerLiteral(BigInteger.ONE)));
         return select.withSettings(settings);
+    }
+
+    /** Whether a materialized view with this query leaves out the columns that its target lacks. */
+    public static boolean leavesColumnsOut(Query query) {
+        return switch (query) {
+            case Query.Union union -> union.members().stream().anyMatch(ViewSettings::leavesColumnsOut);
+            case Query.Select select -> SettingValues
+                    .ofLenient(select.settings().stream().filter(each -> each.name().equals(LEAVING_OUT)).toList())
+                    .get(QuerySettings.ALLOW_MATERIALIZED_VIEW_WITH_BAD_SELECT);
+        };
+    }
+
+    /** The query with the setting that {@link #leavesColumnsOut} looks for. */
+    public static Query leavingColumnsOut(Query query) {
+        return switch (query) {
+            case Query.Union union ->
+                new Query.Union(Stream.concat(Stream.of(leavingColumnsOut(union.members().getFirst())),
+                        union.members().stream().skip(1)).toList(), union.modes());
+            case Query.Select select -> select.withSettings(Stream.concat(
+                    select.settings().stream().filter(each -> !each.name().equals(LEAVING_OUT)),
+                    Stream.of(new Setting(LEAVING_OUT, Literal.IntegerLiteral.of(1)))).toList());
+        };
     }
 
     /** What a materialized view applies of a SETTINGS clause. */

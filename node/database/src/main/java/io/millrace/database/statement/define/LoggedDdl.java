@@ -8,6 +8,7 @@ import io.millrace.catalog.definer.SecurityClauses;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.NestedColumns;
 import io.millrace.catalog.definition.TableArguments;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.namedcollection.CollectionArguments;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.database.session.DatabaseConfig;
@@ -146,7 +147,17 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         }
     }
 
-    private void discreetly(DdlStatement statement, QueryContext context, Runnable work) {
+    /** For a statement that is made of a view's present definition. */
+    static DdlGuard whileUnchanged(TableEntry view) {
+        return new DdlGuard((before, _) -> {
+            if (!before.attached(view.name()).equals(Optional.of(view))) {
+                throw new UserException(ErrorCode.CANNOT_ASSIGN_ALTER, "View " + view.name()
+                        + " was changed by another statement at the same time. Nothing was done; send this one again");
+            }
+        }, _ -> true);
+    }
+
+    void discreetly(DdlStatement statement, QueryContext context, Runnable work) {
         try {
             work.run();
         } catch (UserException e) {
@@ -178,9 +189,10 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
             guards.forEach(each -> each.check(before, step));
         }, _ -> guards.stream().anyMatch(DdlHook.Guard::needsInPlace))).and(further);
         UnaryOperator<DdlStatement> run = each -> {
-            DdlStatement done = ddl.execute(nested.flatten(inferred.complete(TableArguments.qualify(each, database))),
-                    database, timeout,
-                    query -> columns(query, context), guard);
+            DdlStatement done = UnstoredColumns.log(
+                    nested.flatten(inferred.complete(TableArguments.qualify(each, database))),
+                    complete -> ddl.execute(complete, database, timeout, query -> columns(query, context), guard), this,
+                    context);
             guards.forEach(DdlHook.Guard::finish);
             return done;
         };

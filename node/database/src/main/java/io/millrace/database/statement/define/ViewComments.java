@@ -1,6 +1,5 @@
 package io.millrace.database.statement.define;
 
-import io.millrace.catalog.ddl.DdlGuard;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
@@ -65,11 +64,6 @@ public record ViewComments(LoggedDdl logged,
         DdlStatement listed = new DdlStatement.CreateView(true, false, view.name(), null, null,
                 old.definition().withColumns(Definitions.written(Definitions.declaredSchema(shape.columns()))),
                 old.query(), old.comment(), old.security());
-        logged.runAs(statement, _ -> listed, new DdlGuard((before, _) -> {
-            if (!before.attached(view.name()).equals(Optional.of(view))) {
-                throw new UserException(ErrorCode.CANNOT_ASSIGN_ALTER, "View " + view.name()
-                        + " was changed by another statement at the same time. Nothing was done; send this one again");
-            }
-        }, _ -> true), call);
+        logged.runAs(statement, _ -> listed, LoggedDdl.whileUnchanged(view), call);
     }
 }

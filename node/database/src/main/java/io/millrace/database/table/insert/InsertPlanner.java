@@ -21,6 +21,7 @@ import io.millrace.sql.execution.CompiledView;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.settings.ViewSettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
@@ -126,6 +127,12 @@ public final class InsertPlanner {
         } else {
             triggered(view).ifPresent(planned -> StaticViewCheck.check(planned, isStopping));
         }
+    }
+
+    /** The columns that a materialized view writes. @throws UserException when it cannot be planned */
+    public List<String> columnsOf(TableEntry view) {
+        return view.refresh().isPresent() ? refreshColumns(view).names()
+                : triggered(view).map(planned -> planned.program().schema().names()).orElse(List.of());
     }
 
     private Schema refreshColumns(TableEntry view) {
@@ -303,11 +310,12 @@ public final class InsertPlanner {
         TableDefinition targetDefinition = target.table().describe();
         for (Field field : output.fields()) {
             boolean isThere = targetDefinition.column(field.name()).isPresent();
-            if (!isThere) {
+            if (!isThere && !ViewSettings.leavesColumnsOut(view.query().orElseThrow())) {
                 throw new UserException(ErrorCode.THERE_IS_NO_COLUMN, "SELECT query of " + view.name()
                         + " outputs column with name '" + field.name() + "', which is not found in the target table "
                         + view.target().orElseThrow()
-                        + ". Use 'AS' to assign alias that matches a column name");
+                        + ". Use 'AS' to assign alias that matches a column name, or set "
+                        + ViewSettings.LEAVING_OUT + " = 1 to leave the column out");
             }
         }
     }
