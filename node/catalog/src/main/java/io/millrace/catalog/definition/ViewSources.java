@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the table whose inserted blocks run a materialized view: the leftmost one of its FROM. */
 public final class ViewSources {
+    /** The only source that is not in the catalog. Each node feeds its views with its own rows. */
+    public static final QualifiedName QUERY_LOG = QualifiedName.of("system", "query_log");
+
     private ViewSources() {}
 
     /** Empty for what is no materialized view, for a refreshable one, and for one without a table in FROM. */

@@ -39,6 +39,14 @@ public final class Activity {
     /** How often statements have failed with a code. The other fields describe the last such failure. */
     public record ErrorCount(ErrorCode code, long count, Instant time, String message, String queryId, String user) {}
 
+    /**
+     * A stretch of the log.
+     *
+     * @param end       the {@linkplain #logPosition position} after it
+     * @param lostCount how many events the log had dropped from its beginning before it was taken
+     */
+    public record Logged(List<QueryEvent> events, long end, long lostCount) {}
+
     /** @param seesAll whether an unrestricted user may see the statements of other users */
     public Activity(Predicate<String> seesAll, long maxLogBytes) {
         this.seesAll = seesAll;
@@ -96,8 +104,23 @@ public final class Activity {
 
     /** The oldest first. */
     public List<QueryEvent> log(Principal viewer) {
+        return shownTo(viewer, log.copy());
+    }
+
+    public List<QueryEvent> shownTo(Principal viewer, List<QueryEvent> events) {
         Predicate<String> isShown = usersShown(viewer, "query_log");
-        return log.copy().stream().filter(event -> isShown.test(event.query().user())).toList();
+        return events.stream().filter(event -> isShown.test(event.query().user())).toList();
+    }
+
+    /** How many events were logged since the node's start. */
+    public long logPosition() {
+        return log.addedCount();
+    }
+
+    /** The events of all users from this position on. */
+    public Logged loggedSince(long position) {
+        NewestItems.Tail<QueryEvent> tail = log.after(position);
+        return new Logged(tail.items(), tail.end(), tail.end() - position - tail.items().size());
     }
 
     /** In order of code. Unrestricted users see all counts. */

@@ -12,6 +12,10 @@ final class NewestItems<T> {
     private final ToLongFunction<T> weightOf;
     private final Deque<T> items = new ArrayDeque<>();
     private long weight;
+    private long addedCount;
+
+    /** @param end how many items had been added in all after the last of these */
+    record Tail<T>(List<T> items, long end) {}
 
     NewestItems(long maxWeight, ToLongFunction<T> weightOf) {
         this.maxWeight = maxWeight;
@@ -20,6 +24,7 @@ final class NewestItems<T> {
 
     synchronized void add(T item) {
         items.addLast(item);
+        addedCount++;
         weight += weightOf.applyAsLong(item);
         while (weight > maxWeight) {
             weight -= weightOf.applyAsLong(items.removeFirst());
@@ -30,6 +35,15 @@ final class NewestItems<T> {
         while (!items.isEmpty() && isUnwanted.test(items.getLast())) {
             weight -= weightOf.applyAsLong(items.removeLast());
         }
+    }
+
+    /** Those that were added after the first {@code count} and are still here, the oldest first. Not for a list whose newest are removed. */
+    synchronized Tail<T> after(long count) {
+        return new Tail<>(items.reversed().stream().limit(addedCount - count).toList().reversed(), addedCount);
+    }
+
+    synchronized long addedCount() {
+        return addedCount;
     }
 
     /** The oldest first. */

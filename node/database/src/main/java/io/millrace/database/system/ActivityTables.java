@@ -9,6 +9,7 @@ import io.millrace.database.activity.QueryFacts;
 import io.millrace.database.meter.ClickHouseNames;
 import io.millrace.database.session.ClientFacts;
 import io.millrace.database.session.QueryProgress;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
@@ -19,11 +20,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The system tables of statements, asynchronous inserts, errors and sampled metrics. {@link Activity} decides whose statements a viewer gets. */
-final class ActivityTables {
+public final class ActivityTables {
     /** Older names, which many scripts of operators use. */
     private static final String MAP_SIDES = """
             ProfileEvents.Names Array(String) ALIAS mapKeys(ProfileEvents)
@@ -35,7 +37,7 @@ final class ActivityTables {
     private ActivityTables() {}
 
     static List<RowTable> of(NodeFacts node, Activity activity, MeterHistory history) {
-        return List.of(processes(activity), queryLog(node, activity), errors(activity), metricLog(node, history),
+        return List.of(processes(activity), queryLog(node, activity::log), errors(activity), metricLog(node, history),
                 asynchronousMetricLog(node, history), asynchronousInserts(activity),
                 asynchronousInsertLog(node, activity));
     }
@@ -90,7 +92,8 @@ final class ActivityTables {
         });
     }
 
-    private static RowTable queryLog(NodeFacts node, Activity activity) {
+    /** @param events those that a viewer gets */
+    public static RowTable queryLog(NodeFacts node, Function<Principal, List<QueryEvent>> events) {
         return new RowTable("query_log", Disclosure.OPEN, """
                 hostname LowCardinality(String)
                 type Enum8('QueryStart' = 1, 'QueryFinish' = 2, 'ExceptionBeforeStart' = 3, 'ExceptionWhileProcessing' = 4)
@@ -134,8 +137,11 @@ final class ActivityTables {
                 initial_query_start_time_microseconds DateTime64(6)
                 projections Array(LowCardinality(String))
                 notices Array(String)
+                formatted_query String
+                stack_trace String
+                peak_threads_usage UInt64
                 """ + MAP_SIDES, (sink, scan) -> {
-            for (QueryEvent e : activity.log(scan.viewer())) {
+            for (QueryEvent e : events.apply(scan.viewer())) {
                 scan.context().checkRunning();
                 QueryFacts q = e.query();
                 ClientFacts client = q.client();
@@ -164,7 +170,7 @@ final class ActivityTables {
                                 () -> q.settings().get(QuerySettings.LOG_QUERY_SETTINGS) ? pairs(q.settings().texts())
                                         : List.of()),
                         initial.startedAt(), RowSink.lazy(() -> e.projections().stream().sorted().toList()),
-                        e.notices());
+                        e.notices(), "", "", 0);
             }
         });
     }

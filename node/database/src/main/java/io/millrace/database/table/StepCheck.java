@@ -109,6 +109,7 @@ record StepCheck(TableServices services, LiveTables tables) {
         }
         // A materialized view must fit its source and its target, which may be made by the same statement.
         ViewSources.of(entry)
+                .filter(source -> !source.equals(ViewSources.QUERY_LOG))
                 .ifPresent(source -> planner(after).plan(after.require(source)));
     }
 

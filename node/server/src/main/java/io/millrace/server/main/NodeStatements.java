@@ -28,6 +28,7 @@ import io.millrace.database.statement.define.TemporaryTableDdl;
 import io.millrace.database.statement.define.UnstoredColumns;
 import io.millrace.database.statement.define.ViewComments;
 import io.millrace.database.statement.insert.Population;
+import io.millrace.database.statement.insert.QueryLogViews;
 import io.millrace.database.statement.oncluster.AfterBacklog;
 import io.millrace.database.statement.oncluster.AllNodes;
 import io.millrace.database.statement.oncluster.AllShards;
@@ -169,7 +170,7 @@ final class NodeStatements {
         tasks.add(Set.of(SystemAction.FLUSH_OUTBOX), new FlushOutbox(catalog, tables));
     }
 
-    void addNodeCommands(ConfigInForce config, NodeSchemas schemas, Replicas replicas) {
+    void addNodeCommands(ConfigInForce config, NodeSchemas schemas, Replicas replicas, QueryLogViews logViews) {
         tasks.add(Set.of(SystemAction.SYNC_REPLICA), new SyncReplica(catalog, replicas, ticker));
         tasks.add(Set.of(SystemAction.DROP_REPLICA),
                 new DropReplica(storage.currentOf(catalog::catalog)::require, storage));
@@ -188,7 +189,10 @@ final class NodeStatements {
                     storage.context().store().dropConditionCaches();
                     return call.done();
                 });
-        // System tables are made when they are read, so nothing is ever waiting to be flushed.
-        tasks.add(Set.of(SystemAction.FLUSH_LOGS), (_, call) -> call.done());
+        // System tables are made when they are read, so only their views can be waiting for rows.
+        tasks.add(Set.of(SystemAction.FLUSH_LOGS), (_, call) -> {
+            logViews.flushOrFail();
+            return call.done();
+        });
     }
 }

@@ -200,7 +200,7 @@ final class NodeWiring {
                 parts.orders);
         kinds.addTableCommands(storage.merges(), parts.retention, opened.asyncInserts(), parts.refreshes.commands(),
                 changes.logged());
-        kinds.addNodeCommands(start.inForce(), schemas, storage.replicas());
+        kinds.addNodeCommands(start.inForce(), schemas, storage.replicas(), parts.logViews);
         parts.registry.opened(new OpenNode(kinds.tasks(), changes.logged(), opened.staging(), self));
         return new StatementRunner(inForce, kinds.tasks(), catalog, tables, parts.services.storage().rescue(),
                 opened.asyncInserts(), parts.resources,

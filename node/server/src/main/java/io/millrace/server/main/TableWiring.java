@@ -42,6 +42,7 @@ import io.millrace.database.resource.CpuShare;
 import io.millrace.database.resource.QueryResources;
 import io.millrace.database.resource.QueryThreads;
 import io.millrace.database.resource.TemporaryDisk;
+import io.millrace.database.statement.insert.QueryLogViews;
 import io.millrace.database.system.AccessListing;
 import io.millrace.database.system.AccessTables;
 import io.millrace.database.system.AuditTables;
@@ -122,6 +123,7 @@ final class TableWiring {
     final ClusterQueueRunner orders;
     final RunningNode running;
     final Activity activity;
+    final QueryLogViews logViews;
     final AccessListing listing;
     final FeatureRegistry registry;
     private final Startup start;
@@ -208,6 +210,7 @@ final class TableWiring {
             shards.wake();
         });
         activity = Activity.of(() -> start.inForce().get().database());
+        logViews = new QueryLogViews(live, running, activity, resources, start.loops());
         history = new MeterHistory(meters);
         listing = new AccessListing(principals, () -> ListedUsers.of(start.inForce().get()));
         systemTables.add(SystemTables.builtIn(running, meters,
@@ -294,6 +297,7 @@ final class TableWiring {
         startMaintenance(ddl);
         start.keep(jobs).start(ddl);
         start.keep(asyncInserts);
+        start.keep(logViews).start();
         start.keep(storage.calls()).followDdl(position::appliedIndex);
         isOpen = true;
         return new Opened(ddl, applier, asyncInserts, staging.resultNow());

@@ -124,8 +124,49 @@ final class ActivityIT {
 
     @Test
     void refusesAMaterializedViewThatWouldGetNoRows() {
-        assertThat(ask("CREATE MATERIALIZED VIEW kept ENGINE = Memory AS SELECT query FROM system.query_log"))
+        assertThat(ask("CREATE MATERIALIZED VIEW kept ENGINE = Memory AS SELECT event_time FROM system.metric_log"))
                 .startsWith("Code: 48");
+    }
+
+    @Test
+    void aViewOfTheQueryLogGetsEachRowOnceEvenAfterAFailure() {
+        assertThat(ask("CREATE TABLE archive (id String, share UInt8) ORDER BY id")).isEmpty();
+        String create = "CREATE MATERIALIZED VIEW archiving TO archive AS ";
+        String query = "SELECT query_id AS id, %s AS share FROM system.query_log"
+                + " WHERE type = 'QueryFinish' AND log_comment = 'keep' AND formatted_query = ''";
+        assertThat(ask(create + "SELECT query AS other FROM system.query_log")).startsWith("Code: 8");
+        assertThat(ask(create + query.formatted("intDiv(6, result_rows)"))).isEmpty();
+
+        assertThat(send("log_comment=keep&query_id=first", "SELECT 1").join()).isEqualTo("1");
+        await("SELECT * FROM archive", "first\t6");
+        assertThat(send("log_comment=keep&query_id=empty", "SELECT 1 WHERE 0").join()).isEmpty();
+        await("SELECT count() FROM system.query_log WHERE query_id = 'empty'", "2");
+        assertThat(ask("SYSTEM FLUSH LOGS")).startsWith("Code: 153").doesNotContain("intDiv");
+        assertThat(send("log_comment=keep&query_id=later", "SELECT 1").join()).isEqualTo("1");
+        await("SELECT count() FROM system.query_log WHERE query_id = 'later'", "2");
+        assertThat(ask("ALTER TABLE archiving MODIFY QUERY " + query.formatted("result_rows"))).isEmpty();
+        assertThat(ask("SYSTEM FLUSH LOGS") + ask("SYSTEM FLUSH LOGS")).isEmpty();
+
+        assertThat(ask("SELECT * FROM archive ORDER BY id")).isEqualTo("empty\t0\nfirst\t6\nlater\t1");
+        assertThat(ask("ALTER TABLE archive ADD COLUMN more UInt8") + ask("DROP VIEW archiving")).isEmpty();
+    }
+
+    @Test
+    void aViewOfTheQueryLogRunsOnlyWhileItsDefinerMayReadTheLog() {
+        String create = "CREATE MATERIALIZED VIEW users ORDER BY user DEFINER = keeper SQL SECURITY DEFINER"
+                + " AS SELECT user FROM system.query_log WHERE log_comment = 'users'";
+        String grant = "GRANT SELECT ON system.query_log TO keeper";
+        assertThat(ask("CREATE USER keeper") + ask("GRANT ALL ON default.* TO keeper")
+                + ask("GRANT FEED VIEW ON system.query_log TO keeper")).isEmpty();
+        assertThat(ask(create)).startsWith("Code: 497");
+        assertThat(ask(grant) + ask(create) + ask("REVOKE SELECT ON system.query_log FROM keeper")).isEmpty();
+
+        assertThat(send("log_comment=users", "SELECT 1").join()).isEqualTo("1");
+        assertThat(ask("SYSTEM FLUSH LOGS")).startsWith("Code: 497");
+        assertThat(ask("SELECT count() FROM users")).isEqualTo("0");
+        assertThat(ask(grant) + ask("SYSTEM FLUSH LOGS")).isEmpty();
+        assertThat(ask("SELECT DISTINCT user FROM users")).isEqualTo("default");
+        assertThat(ask("DROP VIEW users")).isEmpty();
     }
 
     @Test

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /** Reads as its target. Insert plans run its query, and send rows that are inserted into it to the target. */
 record MaterializedViewEngine(TableEntry entry, ServerDefaults server, TableResolver resolver) implements TableEngine {
     /** ClickHouse inserts into these. Here they are lists in memory. */
-    private static final Set<String> LOGS = Set.of("query_log", "metric_log", "asynchronous_metric_log",
+    private static final Set<String> LOGS = Set.of("metric_log", "asynchronous_metric_log",
             "asynchronous_insert_log");
     /** Bound while the query of a view is analyzed for its names. That query may read the view itself. */
     private static final ScopedValue<Boolean> IS_NAMING = ScopedValue.newInstance();

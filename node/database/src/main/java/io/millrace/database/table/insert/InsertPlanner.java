@@ -36,6 +36,7 @@ import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
@@ -159,15 +160,20 @@ public final class InsertPlanner {
 
     /** Empty for a view that reads another view: rows go past that one into its target. */
     private Optional<InsertPlan.View> triggered(TableEntry view) {
-        return Optional.of(catalog.require(ViewSources.of(view).orElseThrow()))
+        QualifiedName name = ViewSources.of(view).orElseThrow();
+        if (name.equals(ViewSources.QUERY_LOG)) {
+            return resolver.table(Objects.requireNonNull(name.database()), name.name())
+                    .map(log -> view(view, log.definition(), 0));
+        }
+        return Optional.of(catalog.require(name))
                 .filter(source -> !source.kind().isView())
-                .map(source -> view(view, live.apply(source), 0));
+                .map(source -> view(view, live.apply(source).describe(), 0));
     }
 
     /** For stored rows of a view's source, which go through this view alone. */
     public InsertPlan planHistory(TableEntry view) {
         TableEngine source = live.apply(catalog.require(ViewSources.of(view).orElseThrow()));
-        return new InsertPlan(source, null, null, List.of(view(view, source, 0)), catalog.ddlIndex());
+        return new InsertPlan(source, null, null, List.of(view(view, source.describe(), 0)), catalog.ddlIndex());
     }
 
     /** For stored rows of a table, which go into its shadow alone. */
@@ -273,7 +279,7 @@ public final class InsertPlanner {
 
     private Optional<InsertPlan.View> viewUnlessSkipped(TableEntry view, TableEngine source, int depth) {
         try {
-            return Optional.of(view(view, source, depth));
+            return Optional.of(view(view, source.describe(), depth));
         } catch (UserException e) {
             if (isForChecks && Definers.isRefusal(e)) {
                 return Optional.empty();
@@ -282,11 +288,11 @@ public final class InsertPlanner {
         }
     }
 
-    private InsertPlan.View view(TableEntry view, TableEngine source, int depth) {
+    private InsertPlan.View view(TableEntry view, TableDefinition source, int depth) {
         QualifiedName targetName = view.target().orElseThrow();
         SettingValues ofInsert = viewSettings;
         CompiledView program = asDefiner(view,
-                own -> CompiledView.compile(view.query().orElseThrow(), source.describe(), resolver,
+                own -> CompiledView.compile(view.query().orElseThrow(), source, resolver,
                         ofInsert.isEmpty() ? own : () -> own.get().withNodesSettings(ofInsert)),
                 CompiledView::schema);
         InsertPlan target = plan(catalog.require(targetName), depth + 1);
