@@ -42,7 +42,10 @@ class UpgradeIT {
     private static final boolean IS_RETIRED = Boolean.getBoolean("upgrade.retired");
     private static final String EXACT_VALUES = "input_format_exact_values";
     /** What waits for the last node: a statement for each kind of gate that format level 9 has. */
-    private static final List<String> LEVEL_9 = List.of("CREATE VIEW sized AS SELECT byteSize(a) FROM changed");
+    private static final List<String> LEVEL_9 = List.of("CREATE VIEW sized AS SELECT byteSize(a) FROM changed",
+            "CREATE VIEW cast_view AS SELECT CAST(a AS String) AS s FROM changed SETTINGS cast_keep_nullable = 1",
+            "CREATE TABLE paths (j JSON(a String, a.b UInt8)) ENGINE = MergeTree ORDER BY tuple()",
+            "CREATE MATERIALIZED VIEW archive ENGINE = MergeTree ORDER BY query_id AS SELECT query_id FROM system.query_log");
     /** What needed all nodes at one level in release 0.4, and now works beside it. */
     private static final List<String> LEVEL_8 = List.of(
             "CREATE VIEW partial AS SELECT a FROM changed SETTINGS skip_unavailable_parts = 1",

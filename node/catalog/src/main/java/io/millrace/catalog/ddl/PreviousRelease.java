@@ -2,6 +2,7 @@ package io.millrace.catalog.ddl;
 
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.ViewSources;
 import io.millrace.catalog.namedcollection.CollectionArguments;
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.formats.debezium.DebeziumDecoder;
@@ -101,7 +102,11 @@ public final class PreviousRelease {
     private Stream<String> lacksIn(Record node) {
         return switch (node) {
             case DdlStatement.CreateMaterializedView view when view.refresh() != null -> limits(view.query());
+            case DdlStatement.CreateMaterializedView view when readsQueryLog(view.query()) ->
+                Stream.of("a materialized view of system.query_log");
             case AlterAction.ModifyQuery(Query query) when limits(query).findAny().isPresent() -> limits(query); // the view may be refreshable
+            case AlterAction.ModifyQuery(Query query) when readsQueryLog(query) ->
+                Stream.of("a materialized view of system.query_log");
             case DdlStatement _,AlterAction _ -> statement(node.getClass().getSimpleName());
             case DdlStatement.Engine engine -> Stream.concat(unlisted("engine", engine.name()), arguments(engine));
             case DdlStatement.IndexDefinition index -> index(index);
@@ -135,6 +140,10 @@ public final class PreviousRelease {
             default -> unlisted("setting", name)
                     .filter(_ -> KafkaTableSettings.isKnown(name) || FormatSettings.isKnown(name));
         };
+    }
+
+    private static boolean readsQueryLog(Query query) {
+        return ViewSources.of(query).equals(Optional.of(ViewSources.QUERY_LOG));
     }
 
     private static boolean isOn(@Nullable Expression value) {

@@ -66,6 +66,8 @@ final class PreviousReleaseTest {
             CREATE VIEW v AS SELECT CAST(s, 'Array(JSON(a.b UInt8, a String))') FROM t | path a.b
             CREATE MATERIALIZED VIEW v REFRESH EVERY 1 DAY TO t AS SELECT 1 SETTINGS offset = 1 | offset
             ALTER TABLE v MODIFY QUERY SELECT 1 SETTINGS limit = 1 | limit
+            CREATE MATERIALIZED VIEW v TO t AS SELECT query FROM system.query_log | query_log
+            ALTER TABLE v MODIFY QUERY SELECT query FROM system.query_log | query_log
             CREATE DICTIONARY d (k UInt64) PRIMARY KEY k SOURCE(CLICKHOUSE(QUERY 'SELECT 1 SETTINGS limit = 1')) LAYOUT(DIRECT()) | limit
             CREATE DICTIONARY d (k UInt64) PRIMARY KEY k SOURCE(CLICKHOUSE(QUERY 'SELECT byteSize(1)')) LAYOUT(DIRECT()) | byteSize
             CREATE DICTIONARY d (k UInt64, n UInt64 EXPRESSION byteSize(k)) PRIMARY KEY k SOURCE(CLICKHOUSE(TABLE t)) LAYOUT(DIRECT()) | byteSize
