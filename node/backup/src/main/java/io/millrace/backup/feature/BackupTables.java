@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** {@code system.backups} and {@code system.backup_log}. They ask ZooKeeper. */
 final class BackupTables {
-    private static final Disclosure OWN = Disclosure.OPEN.ownRowsUnlessGranted("user");
+    private static final Disclosure OWN = Disclosure.OPEN.ownRowsUnlessGranted("user").quotingAnything("error");
     private static final String COLUMNS = """
             id String
             name String

@@ -5,6 +5,7 @@ import io.millrace.backup.format.SavedSystemTable;
 import io.millrace.catalog.access.Directory;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.DatabaseEntry;
+import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.sql.access.Need;
@@ -70,7 +71,7 @@ public record BackupNeeds(Principal author, boolean isStructureOnly) {
         });
     }
 
-    /** The rights on a view count for its inner table. */
+    /** The rights on a view count for its inner table, and those on the owners of a key table count for that. */
     private void checkTable(QualifiedName name, Catalog catalog) {
         String database = Objects.requireNonNull(name.database());
         author.require(new Need(Privilege.BACKUP, GrantTarget.table(name)));
@@ -81,6 +82,13 @@ public record BackupNeeds(Principal author, boolean isStructureOnly) {
             catalog.entry(name)
                     .flatMap(TableEntry::innerTable)
                     .ifPresent(inner -> author.requireUnfiltered(database, inner.name()));
+            catalog.entry(name)
+                    .flatMap(table -> KafkaKeyTables.of(table, catalog))
+                    .filter(keys -> !author.seesAllOf(author.rights().ownership().of(keys.name()).whole()))
+                    .ifPresent(_ -> {
+                        throw author.denial("SELECT, without a row policy, on all tables that " + name
+                                + " fills, whose keys it keeps");
+                    });
         }
     }
 

@@ -21,6 +21,7 @@ final class PolicyFilters implements RowFilters {
     private final PolicyIndex index;
     private final Reader reader;
     private final Map<GrantTarget, Optional<RowFilter>> made = new ConcurrentHashMap<>();
+    private volatile @Nullable Boolean hidesRows;
 
     /** @param isExempt whether it sees the rows of all tables whose permissive policies do not name it */
     record Reader(String name, Set<String> roles, Grants grants, boolean isExempt) {
@@ -42,6 +43,20 @@ final class PolicyFilters implements RowFilters {
         return own.isEmpty() && shared.isEmpty() ? Optional.empty()
                 : made.computeIfAbsent(target,
                         _ -> filter(target, Stream.concat(own.stream(), shared.stream()).toList()));
+    }
+
+    @Override
+    public boolean mayHideRows() {
+        Boolean known = hidesRows;
+        if (known == null) {
+            known = index.byTarget().entrySet().stream().anyMatch(each -> {
+                List<String> names = each.getKey().names();
+                return (names.size() == 2 ? of(names.getFirst(), names.getLast())
+                        : filter(each.getKey(), each.getValue())).isPresent();
+            });
+            hidesRows = known;
+        }
+        return known;
     }
 
     private Optional<RowFilter> filter(GrantTarget table, List<RowPolicy> policies) {

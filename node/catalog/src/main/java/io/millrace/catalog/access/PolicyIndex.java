@@ -42,6 +42,10 @@ final class PolicyIndex {
     }
 
     List<RowPolicy> on(GrantTarget target) {
+        return byTarget().getOrDefault(target, List.of());
+    }
+
+    Map<GrantTarget, List<RowPolicy>> byTarget() {
         Map<GrantTarget, List<RowPolicy>> index = byTarget;
         if (index == null) {
             index = policies.values()
@@ -49,6 +53,6 @@ final class PolicyIndex {
                     .collect(Collectors.groupingBy(RowPolicy::target));
             byTarget = index;
         }
-        return index.getOrDefault(target, List.of());
+        return index;
     }
 }

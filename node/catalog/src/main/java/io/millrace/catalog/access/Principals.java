@@ -4,6 +4,7 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.sql.access.Identity;
+import io.millrace.sql.access.Ownership;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.error.ErrorCode;
@@ -30,14 +31,15 @@ public final class Principals {
     private final BooleanSupplier isCurrent;
     private final Ticker ticker;
     private final InstantSource clock;
-    private volatile Known known = new Known(Directory.EMPTY, AccessConfig.NONE);
+    private final Ownership ownership;
+    private volatile Known known;
 
     private record Asked(Identity identity, Optional<Set<String>> chosenRoles) {}
 
     private record Known(Directory directory, AccessConfig config, Resolution resolution,
             Map<Asked, Principal> resolved) {
-        Known(Directory directory, AccessConfig config) {
-            this(directory, config, new Resolution(directory, config),
+        Known(Directory directory, AccessConfig config, Ownership ownership) {
+            this(directory, config, new Resolution(directory, config, ownership),
                     new ConcurrentHashMap<>());
         }
     }
@@ -45,6 +47,13 @@ public final class Principals {
     /** @param isCurrent false while the node has yet to apply statements that it has missed */
     public Principals(Supplier<Directory> directory, Supplier<AccessConfig> config, BooleanSupplier isCurrent,
             Ticker ticker, InstantSource clock) {
+        this(directory, config, isCurrent, ticker, clock, Ownership.NONE);
+    }
+
+    public Principals(Supplier<Directory> directory, Supplier<AccessConfig> config, BooleanSupplier isCurrent,
+            Ticker ticker, InstantSource clock, Ownership ownership) {
+        this.ownership = ownership;
+        this.known = new Known(Directory.EMPTY, AccessConfig.NONE, ownership);
         this.directory = directory;
         this.config = config;
         this.isCurrent = isCurrent;
@@ -59,7 +68,7 @@ public final class Principals {
 
     /** The same for a directory that is not in force. */
     public Principals under(Directory other) {
-        return new Principals(() -> other, config, isCurrent, ticker, clock);
+        return new Principals(() -> other, config, isCurrent, ticker, clock, ownership);
     }
 
     public Directory directory() {
@@ -134,7 +143,7 @@ public final class Principals {
 
     /** The same in another directory, such as the one that a statement would make. */
     public Principal definer(String name, Directory other) {
-        return new Resolution(other, config()).resolve(named(name, other));
+        return new Resolution(other, config(), ownership).resolve(named(name, other));
     }
 
     private Principal named(String name, Directory among) {
@@ -173,7 +182,7 @@ public final class Principals {
         Known last = known;
         if (last.directory() != present || last.config().profiles() != configured.profiles()
                 || last.config().readsWithoutPolicy() != configured.readsWithoutPolicy()) {
-            last = new Known(present, configured);
+            last = new Known(present, configured, ownership);
             known = last;
         }
         return last;

@@ -2,6 +2,7 @@ package io.millrace.catalog.access;
 
 import io.millrace.sql.access.Grants;
 import io.millrace.sql.access.Identity;
+import io.millrace.sql.access.Ownership;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.access.Rights;
 import io.millrace.sql.access.RowFilters;
@@ -23,8 +24,15 @@ public final class Resolution {
     private final boolean readsWithoutPolicy;
     private final PolicyIndex policies;
     private final Profiles profiles;
+    private final Ownership ownership;
 
+    /** For questions about grants on names, which need no catalog. */
     public Resolution(Directory directory, AccessConfig config) {
+        this(directory, config, Ownership.NONE);
+    }
+
+    Resolution(Directory directory, AccessConfig config, Ownership ownership) {
+        this.ownership = ownership;
         this.profiles = new Profiles(config.profiles(), directory);
         this.directory = directory;
         this.configured = config.users();
@@ -67,7 +75,8 @@ public final class Resolution {
         }
         RowFilters filters = filters(identity.name(), enabled, grants, principal.isUnrestricted());
         return new Principal(identity, principal.chosenRoles(),
-                new Rights(grants, filters, current, enabled, byDefault, administered, profiles.of(identity, enabled)),
+                new Rights(grants, filters, current, enabled, byDefault, administered, profiles.of(identity, enabled),
+                        ownership),
                 principal.readOnlyReason());
     }
 

@@ -1,7 +1,10 @@
 package io.millrace.catalog.definer;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.DictionaryUses;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
+import io.millrace.sql.analysis.binding.DictionaryCalls;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.DictionaryClauses;
@@ -26,9 +29,29 @@ import java.util.stream.Stream;
  * @param patterns the database of each Merge table or function; empty where it is no plain string
  * @param isOpen   whether a name is computed
  */
-record ReachedNames(Set<QualifiedName> names, Set<Optional<String>> patterns, boolean isOpen) {
+public record ReachedNames(Set<QualifiedName> names, Set<Optional<String>> patterns, boolean isOpen) {
     private static final Set<String> MEMBERSHIPS = Set.of("in", "notIn", "globalIn", "globalNotIn", "nullIn",
             "notNullIn", "globalNullIn", "globalNotNullIn");
+
+    /**
+     * The tables that a definition reads by itself: those of its query, source or engine, and those that it looks up values in. The
+     * target of a materialized view is among them.
+     */
+    public static Set<QualifiedName> readBy(TableEntry table, Catalog catalog) {
+        ReachedNames reached = of(table);
+        Stream<QualifiedName> named = reached.isOpen || !reached.patterns.isEmpty()
+                || table.kind() == TableKind.DICTIONARY // its source names the database apart from the table
+                        ? catalog.tables().map(TableEntry::name).filter(reached::mayInclude)
+                        : reached.names.stream().map(name -> name.inDatabase(table.database()));
+        Stream<QualifiedName> lookedInto = SyntaxTrees.nodes(table.create())
+                .flatMap(node -> node instanceof Expression.FunctionCall call && !call.arguments().isEmpty()
+                        && (DictionaryCalls.isOne(call.name()) || call.name().matches("joinGet.*|dictionary"))
+                                ? DictionaryUses.lookedInto(call, table.database()).stream()
+                                : Stream.empty());
+        return Stream.concat(named, lookedInto)
+                .filter(name -> catalog.entry(name).isPresent())
+                .collect(Collectors.toSet());
+    }
 
     static ReachedNames of(TableEntry table) {
         Set<QualifiedName> names = new HashSet<>();

@@ -67,12 +67,17 @@ public final class KafkaKeyTables {
         return deduplicates(table) ? catalog.entry(nameOf(table.name())) : Optional.empty();
     }
 
+    /** The name of the Kafka table that a key table was made for, whether that still exists or not. */
+    public static QualifiedName kafkaNameOf(QualifiedName keyTable) {
+        return QualifiedName.of(Objects.requireNonNull(keyTable.database()),
+                keyTable.name().substring(PREFIX.length()));
+    }
+
     /** The Kafka table that needs this key table. It may be detached. */
     public static Optional<TableEntry> ownerOf(QualifiedName keyTable, Catalog catalog) {
         return Optional.of(keyTable)
                 .filter(KafkaKeyTables::isKeyTable)
-                .flatMap(name -> catalog.entry(QualifiedName.of(Objects.requireNonNull(name.database()),
-                        name.name().substring(PREFIX.length()))))
+                .flatMap(name -> catalog.entry(kafkaNameOf(name)))
                 .filter(KafkaKeyTables::deduplicates);
     }
 

@@ -105,13 +105,23 @@ record Job(UUID id, Subject subject, Terms terms, Progress progress, Optional<En
 
     /**
      * @param keptUntilMs when the former table of a rebuild is dropped
+     * @param quoted      the tables that the error can quote, as of the failure. The view of a failed POPULATE is dropped, so the catalog
+     *                    cannot tell them later. Release 0.4 ignores the field, and writes none
      */
     record End(Outcome outcome, long atMs, JobCursor.Report report, int errorCode, String error, long keptUntilMs,
-            @Stored(orElse = "\"\"", omitDefault = true) String warning) {
+            @Stored(orElse = "\"\"", omitDefault = true) String warning,
+            @Stored(orElse = "[]", omitDefault = true) List<Quoted> quoted) {
+        End(Outcome outcome, long atMs, JobCursor.Report report, int errorCode, String error, long keptUntilMs,
+                String warning) {
+            this(outcome, atMs, report, errorCode, error, keptUntilMs, warning, List.of());
+        }
+
         End(Outcome outcome, long atMs, JobCursor.Report report, int errorCode, String error, long keptUntilMs) {
             this(outcome, atMs, report, errorCode, error, keptUntilMs, "");
         }
     }
+
+    record Quoted(String database, String table) {}
 
     /** What the result may lack. Empty if nothing is known. */
     String warning() {

@@ -60,7 +60,8 @@ record JobEnding(JobServices shared, DdlService ddl) {
                 : error + (error.isEmpty() ? "" : ". ") + "Of " + report.writtenRows()
                         + " written rows, those stay that are in a topic, in a lake, or in a table with rows of others";
         ops.add(shared.znodes()
-                .replacement(running, job.ended(new Job.End(outcome, shared.nowMs(), report, errorCode, text, 0))));
+                .replacement(running, job.ended(new Job.End(outcome, shared.nowMs(), report, errorCode, text, 0, "",
+                        JobErrors.quotedBy(job, shared.catalog().applied().get())))));
         return shared.znodes().write(ops.stream());
     }
 

@@ -6,6 +6,7 @@ import io.millrace.database.system.Disclosure;
 import io.millrace.database.system.RowSink;
 import io.millrace.database.system.RowTable;
 import io.millrace.database.table.distributed.ShardPaths;
+import io.millrace.sql.access.Principal;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 /** {@code system.jobs}, read from ZooKeeper, so that each node shows those of the whole cluster. */
 final class JobTable {
     private static final Disclosure SHOWN = Disclosure.GRANTED.rowsOfTables()
-            .quoting("exception warning waits_for read_rows total_rows written_rows written_bytes");
+            .quoting("read_rows total_rows written_rows written_bytes");
 
     private JobTable() {}
 
@@ -45,14 +46,16 @@ final class JobTable {
                 cancel_statement String
                 former_table_until Nullable(DateTime)
                 is_rolled_back UInt8
-                """, (sink, _) -> {
+                """, (sink, scan) -> {
             if (!shared.storage().rescue().isOn()) {
-                shared.znodes().readAll().forEach(job -> write(job.value(), shared, catalog.get(), sink));
+                shared.znodes()
+                        .readAll()
+                        .forEach(job -> write(job.value(), shared, catalog.get(), scan.viewer(), sink));
             }
         });
     }
 
-    private static void write(Job job, JobServices shared, Catalog catalog, RowSink sink) {
+    private static void write(Job job, JobServices shared, Catalog catalog, Principal viewer, RowSink sink) {
         JobCursor.Report report = shared.znodes().reportOf(job);
         // Until this node has applied the end, it refuses the statements that a client sends after waiting for it.
         Optional<Job.End> appliedEnd = job.end()
@@ -61,14 +64,16 @@ final class JobTable {
         Optional<Job.Outcome> outcome = appliedEnd.map(Job.End::outcome);
         double progress = outcome.equals(Optional.of(Job.Outcome.DONE)) ? 1
                 : (double) report.readRows() / Math.max(1, report.totalRows());
+        boolean isShown = JobErrors.areShownTo(viewer, job, job.end(), catalog);
         sink.row(job.id(), lower(job.kind()), job.subject().database(), job.subject().name(),
                 outcome.map(JobTable::lower).orElse("running"),
                 appliedEnd.isPresent() ? "" : stageOf(job, report), job.terms().user(), time(job.terms().startedMs()),
                 appliedEnd.map(end -> time(end.atMs())).orElse(null), progress,
                 report.readRows(), report.totalRows(), report.writtenRows(), report.writtenBytes(),
                 job.terms().rowsPerSecond(), report.node(),
-                job.isRunning() ? waitsFor(job, report, shared, catalog) : "",
-                job.end().map(Job.End::errorCode).orElse(0), job.end().map(Job.End::error).orElse(""), job.warning(),
+                isShown && job.isRunning() ? waitsFor(job, report, shared, catalog) : "",
+                job.end().map(Job.End::errorCode).orElse(0), isShown ? job.end().map(Job.End::error).orElse("") : "",
+                isShown ? job.warning() : "",
                 job.isRunning() && !job.progress().isSealed() ? "CANCEL JOB '" + job.id() + "'" : "",
                 appliedEnd.filter(_ -> job.isOpen()).map(end -> time(end.keptUntilMs())).orElse(null),
                 job.isRolledBack());

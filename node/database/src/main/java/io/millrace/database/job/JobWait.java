@@ -17,6 +17,7 @@ import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,15 +58,18 @@ final class JobWait {
                 + job.fullName()
                 + " has ended, but system.jobs no longer tells how. Look at the result before you send the statement again"));
         logged.ddl().awaitAll(logged.timeout(context));
+        UnaryOperator<String> readable = text -> JobErrors.areShownTo(context.principal(), job, Optional.of(end),
+                logged.catalog().catalog()) ? text : context.principal().withheldReason("jobs");
         if (end.outcome() == Job.Outcome.FAILED) {
-            throw new UserException(DdlService.codeOf(end.errorCode()), undone() + ". " + end.error());
+            throw new UserException(DdlService.codeOf(end.errorCode()), undone() + ". " + readable.apply(end.error()));
         }
         if (end.outcome() == Job.Outcome.CANCELLED) {
             throw new UserException(ErrorCode.QUERY_WAS_CANCELLED,
-                    undone() + ". Its job was cancelled" + (end.error().isEmpty() ? "" : ". " + end.error()));
+                    undone() + ". Its job was cancelled"
+                            + (end.error().isEmpty() ? "" : ". " + readable.apply(end.error())));
         }
         if (!end.warning().isEmpty()) {
-            context.notice(end.warning());
+            context.notice(readable.apply(end.warning()));
         }
         Catalog catalog = logged.catalog().catalog();
         catalog.attached(job.fullName())

@@ -7,6 +7,7 @@ import io.millrace.catalog.definition.EngineName;
 import io.millrace.catalog.definition.FillingViews;
 import io.millrace.catalog.definition.ForwardingTables;
 import io.millrace.catalog.definition.NameQualifier;
+import io.millrace.catalog.definition.StandInNames;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
@@ -133,7 +134,7 @@ record PopulateByJob(JobServices shared, LoggedDdl logged, Consumer<UUID> join,
                 Job.Terms.of(context.principal(), settings, shared.nowMs(), catalog()), Job.Progress.NONE,
                 Optional.empty());
         QualifiedName first = ((Job.Populate) job.subject().work()).replaces().isEmpty() ? name
-                : QualifiedName.of(job.subject().database(), "_tmp_replace_" + id);
+                : StandInNames.of(name, id);
         JobLetters letters = new JobLetters(shared, name, proposal.source(), _ -> true);
         shared.reach(JobFailpoints.BEFORE_START);
         logged.runAs(named(written, name, id, true),

@@ -3,6 +3,7 @@ package io.millrace.database.refresh;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.database.statement.StatementTask;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.SystemAction;
@@ -120,7 +121,11 @@ public final class RefreshCommands {
         until(task, context, () -> !task.obstacle().isEmpty() || isOver(task, endedBefore));
         String error = task.obstacle().isEmpty() ? task.read().state().attempt().error() : task.obstacle();
         if (!error.isEmpty()) {
-            throw new UserException(ErrorCode.REFRESH_FAILED, "Refresh failed: " + error);
+            Principal waiting = context.principal();
+            throw new UserException(ErrorCode.REFRESH_FAILED,
+                    waiting.seesErrorsOf(task.entry().database(), task.entry().name().name())
+                            ? "Refresh failed: " + error
+                            : "Refresh failed. " + waiting.withheldReason("view_refreshes"));
         }
         shared.tables().catchUp(shared.catalog().applied().get().require(task.entry().target().orElseThrow()));
     }

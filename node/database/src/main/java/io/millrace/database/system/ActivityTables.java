@@ -94,7 +94,7 @@ public final class ActivityTables {
 
     /** @param events those that a viewer gets */
     public static RowTable queryLog(NodeFacts node, Function<Principal, List<QueryEvent>> events) {
-        return new RowTable("query_log", Disclosure.OPEN, """
+        return new RowTable("query_log", Disclosure.OPEN.quotingAnything("exception"), """
                 hostname LowCardinality(String)
                 type Enum8('QueryStart' = 1, 'QueryFinish' = 2, 'ExceptionBeforeStart' = 3, 'ExceptionWhileProcessing' = 4)
                 event_date Date
@@ -235,7 +235,8 @@ public final class ActivityTables {
                 sink.row(node.nodeName(), scan.dayOf(queued.time()), queued.time(), queued.time(), sent.query(),
                         String.valueOf(sent.table().database()), sent.table().name(), sent.format(), sent.queryId(),
                         sent.sizeBytes(), sent.rowCount(),
-                        flushed.error(), flushed.error().isEmpty() ? 0 : 2, flushed.time(), flushed.time(),
+                        Disclosure.mayReadErrorOf(sent.user(), scan.viewer()) ? flushed.error() : "",
+                        flushed.error().isEmpty() ? 0 : 2, flushed.time(), flushed.time(),
                         queued.batch().toString(), queued.timeoutMs());
             }
         });
@@ -252,7 +253,8 @@ public final class ActivityTables {
                 query_id String
                 """, (sink, scan) -> {
             for (Activity.ErrorCount e : activity.errors(scan.viewer())) {
-                sink.row(e.code().name(), e.code().number(), e.count(), e.time(), e.message(), false, e.queryId());
+                sink.row(e.code().name(), e.code().number(), e.count(), e.time(),
+                        Disclosure.mayReadErrorOf(e.user(), scan.viewer()) ? e.message() : "", false, e.queryId());
             }
         });
     }

@@ -3,6 +3,7 @@ package io.millrace.database.system;
 import io.millrace.database.audit.AuditEvent;
 import io.millrace.database.audit.AuditTrail;
 import io.millrace.sql.access.Need;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.Privilege;
 import java.util.List;
 import java.util.stream.Stream;
@@ -32,7 +33,7 @@ public final class AuditTables {
                 failure_reason String
                 """, (sink, scan) -> trail.readSessions(
                 event -> sink.row(row(nodeName, event, scan, event.action(), event.reason())))),
-                new RowTable("audit_log", DISCLOSURE, SHARED_COLUMNS + """
+                new RowTable("audit_log", DISCLOSURE.withholding("reason", AuditTables::mayReadReason), SHARED_COLUMNS + """
                         type Enum8('Denial' = 0, 'Change' = 1, 'ChangeFailure' = 2)
                         query_id String
                         current_database String
@@ -41,6 +42,11 @@ public final class AuditTables {
                         """, (sink, scan) -> trail.readActs(event -> sink.row(
                         row(nodeName, event, scan, event.queryId(), event.database(), event.action(),
                                 event.reason())))));
+    }
+
+    /** A denial names only a grant, but the failure of a change can quote any table. */
+    private static boolean mayReadReason(Principal viewer, Disclosure.Row row) {
+        return row.text("type").equals("Denial") || Disclosure.mayReadErrorOf(row.text("user"), viewer);
     }
 
     private static Object[] row(String nodeName, AuditEvent event, RowTable.Scan scan, Object... more) {

@@ -1,8 +1,6 @@
 package io.millrace.database.system;
 
 import io.millrace.coordination.loop.Loops;
-import io.millrace.sql.access.Need;
-import io.millrace.sql.syntax.Privilege;
 import java.time.Instant;
 
 /** {@code system.background_tasks}: the loops of this node. */
@@ -20,7 +18,7 @@ public final class BackgroundTaskTable {
             """;
     /** Names and errors may mention any table. */
     private static final Disclosure SHOWN = Disclosure.GRANTED.withholding("last_exception",
-            (viewer, _) -> viewer.may(Need.global(Privilege.SELECT)));
+            (viewer, _) -> viewer.seesEverything());
 
     private BackgroundTaskTable() {}
 

@@ -15,7 +15,8 @@ final class ClusterQueueTable {
     private ClusterQueueTable() {}
 
     static RowTable of(NodeFacts node) {
-        return new RowTable("distributed_ddl_queue", Disclosure.OPEN.ownRowsUnlessGranted("user"), """
+        return new RowTable("distributed_ddl_queue",
+                Disclosure.OPEN.ownRowsUnlessGranted("user").quotingAnything("exception_text"), """
                 entry String
                 initiator_host String
                 user String
@@ -29,8 +30,9 @@ final class ClusterQueueTable {
                 cluster String
                 port UInt16
                 """, (sink, _) -> node.orders()
-                .ifPresent(orders -> orders.numbers()
-                        .forEach(number -> orders.read(number).ifPresent(logged -> rows(orders, logged, node, sink)))));
+                        .ifPresent(orders -> orders.numbers()
+                                .forEach(number -> orders.read(number)
+                                        .ifPresent(logged -> rows(orders, logged, node, sink)))));
     }
 
     /** {@code system.distribution_queue}. It is always empty, because a Distributed table writes to its shards before it answers. */

@@ -2,8 +2,10 @@ package io.millrace.database.system;
 
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.ColdPlace;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.storage.tier.MoveBacklog;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The rows of {@code system.warnings} about cold disks and the parts on them. */
@@ -16,7 +18,7 @@ record ColdWarnings(NodeFacts node, StorageFacts storage) {
     private static final String NOT_IN_POLICY = "Table {} has parts on disk {}, which its storage policy lacks. Keep the"
             + " disk in the configuration, or move them with ALTER TABLE MOVE PARTITION";
 
-    void addTo(RowSink sink) {
+    void addTo(RowSink sink, Principal viewer) {
         for (String disk : node.tiers().policies().coldDisks()) {
             storage.coldDisk(disk).absence().ifPresent(why -> add(sink, AWAY, SqlText.string(disk), why));
             storage.sweeps().warningOf(disk).ifPresent(why -> add(sink, NOT_SWEPT, SqlText.string(disk), why));
@@ -25,6 +27,7 @@ record ColdWarnings(NodeFacts node, StorageFacts storage) {
             node.tiers()
                     .backlogOf(table.uuid())
                     .flatMap(MoveBacklog::failure)
+                    .map(why -> viewer.seesAllOf(List.of(table.name())) ? why : viewer.withheldReason("warnings"))
                     .ifPresent(why -> add(sink, NOT_MOVED, table.name(), why));
             coldDisksOf(table).forEach(disk -> {
                 if (!node.tiers().policies().coldDisks().contains(disk)) {

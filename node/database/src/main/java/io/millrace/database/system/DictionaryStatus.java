@@ -24,7 +24,8 @@ public record DictionaryStatus(String type, List<Field> keys, List<Field> attrib
                     new Need(Privilege.SHOW_DICTIONARIES, GrantTarget.table(row.text("database"), row.text("name")))))
             .withholding("bytes_allocated element_count",
                     (viewer, row) -> viewer.rowFilter(row.text("database"), row.text("name")).isEmpty())
-            .withholding("last_exception", (viewer, row) -> viewer.seesWhole(row.text("database"), row.text("name")));
+            .withholding("last_exception",
+                    (viewer, row) -> viewer.seesErrorsOf(row.text("database"), row.text("name")));
 
     public DictionaryStatus {
         keys = List.copyOf(keys);

@@ -66,9 +66,23 @@ public final class Disclosure {
         return withholding(columns, (viewer, row) -> viewer.seesWhole(row.text("database"), row.text("table")));
     }
 
-    /** The error of a Kafka table's consumer may quote a message. */
+    /** For the errors of statements, which can quote any table: they are for the user in the column {@code user}, and who may read all. */
+    public Disclosure quotingAnything(String columns) {
+        return withholding(columns, (viewer, row) -> mayReadErrorOf(row.text("user"), viewer));
+    }
+
+    static boolean mayReadErrorOf(String user, Principal viewer) {
+        return user.equals(viewer.user()) || viewer.seesEverything();
+    }
+
+    /** Whether the viewer may read what the work on the table that the row is about can quote, also of other tables. */
+    public static boolean seesErrors(Principal viewer, Row row) {
+        return viewer.seesErrorsOf(row.text("database"), row.text("table"));
+    }
+
+    /** The error of a Kafka table's consumer may quote a message, or what a view reads. */
     public static boolean mayReadConsumerErrors(Principal viewer, Row row) {
-        return viewer.seesWhole(row.text("database"), row.text("table")) || viewer
+        return seesErrors(viewer, row) || viewer
                 .may(new Need(Privilege.READ_DEAD_LETTERS, GrantTarget.table(row.text("database"), row.text("table"))));
     }
 

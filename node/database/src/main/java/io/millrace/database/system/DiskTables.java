@@ -6,6 +6,7 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.database.activity.IdleLimits;
 import io.millrace.sql.access.Need;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.analysis.scope.InnerSettings;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.storage.cold.ColdDisk;
@@ -141,21 +142,24 @@ final class DiskTables {
     }
 
     static RowTable warnings(NodeFacts node, StorageFacts storage, IdleLimits limits,
-            Supplier<List<ShardWarning>> others) {
+            Supplier<List<ShardWarning>> others, Supplier<List<ShardWarning>> ofAccess) {
         return new RowTable("warnings", WARNINGS, """
                 message String
                 message_format_string LowCardinality(String)
-                """, (sink, _) -> {
+                """, (sink, scan) -> {
             node.rescueMessage().ifPresent(message -> sink.row(message, "This node is in rescue mode, because {}"));
             copiedDirectories(node).forEach(nodes -> sink.row(COPIED.replace("{}", nodes), COPIED));
             names(node).flatMap(names -> names.warning().stream())
                     .forEach(message -> sink.row(message, StorageNames.WARNING));
-            missingParts(node).forEach(message -> sink.row(message, MISSING_PARTS));
-            new ColdWarnings(node, storage).addTo(sink);
+            missingParts(node, scan.viewer()).forEach(message -> sink.row(message, MISSING_PARTS));
+            new ColdWarnings(node, storage).addTo(sink, scan.viewer());
             node.shardWarnings().forEach(warning -> sink.row(warning.message(), warning.format()));
             others.get().forEach(warning -> sink.row(warning.message(), warning.format()));
             limits.warnings().forEach(message -> sink.row(message, IdleLimits.FORMAT));
             ignoredSettings(node).forEach(warning -> sink.row(warning.message(), warning.format()));
+            if (Stream.of(Privilege.SHOW_USERS, Privilege.SHOW_ROLES).map(Need::global).allMatch(scan.viewer()::may)) {
+                ofAccess.get().forEach(warning -> sink.row(warning.message(), warning.format()));
+            }
         });
     }
 
@@ -168,7 +172,7 @@ final class DiskTables {
                         .map(name -> ShardWarning.of(IGNORED_SETTING, table.name(), name)));
     }
 
-    private static Stream<String> missingParts(NodeFacts node) {
+    private static Stream<String> missingParts(NodeFacts node, Principal viewer) {
         return node.catalog()
                 .tables()
                 .flatMap(table -> node.replica(table.uuid())
@@ -178,6 +182,8 @@ final class DiskTables {
                                 .filter(part -> !part.isCold())
                                 .findFirst()
                                 .map(replica.changes()::whyAbsent))
+                        // The name of a part has the value of its partition.
+                        .map(why -> viewer.seesAllOf(List.of(table.name())) ? why : "this node lacks a part")
                         .map(why -> MISSING_PARTS.replace("{}", "%s").formatted(table.name(), why))
                         .stream());
     }

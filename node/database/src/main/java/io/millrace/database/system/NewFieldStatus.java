@@ -14,7 +14,8 @@ import java.util.Objects;
 public record NewFieldStatus(QualifiedName table, UnknownField field, String type, State state, String reason) {
     /** Field names come from the producers' messages, so they are guarded like values. */
     private static final Disclosure DISCLOSURE = Disclosure.GRANTED.rowsOfUnfilteredTables()
-            .quoting("field example inferred_type reason");
+            .quoting("field inferred_type")
+            .withholding("example reason", Disclosure::seesErrors);
 
     public enum State {
         COUNTED, KEPT, NO_TYPE, ADDING, ADDED, OVER_LIMIT, REFUSED;

@@ -13,8 +13,9 @@ public record RefreshStatus(TableEntry view, Phase phase, long successStartMs, l
         String attemptNode, long nextMs, String error, long failures, Counts counts) {
     private static final Disclosure SHOWN = Disclosure.GRANTED
             .where((viewer, row) -> viewer.maySee(row.text("database"), row.text("view")))
-            .withholding("exception read_rows read_bytes total_rows written_rows written_bytes",
-                    (viewer, row) -> viewer.seesWhole(row.text("database"), row.text("view")));
+            .withholding("read_rows read_bytes total_rows written_rows written_bytes",
+                    (viewer, row) -> viewer.seesWhole(row.text("database"), row.text("view")))
+            .withholding("exception", (viewer, row) -> viewer.seesErrorsOf(row.text("database"), row.text("view")));
 
     public enum Phase {
         SCHEDULING("Scheduling"), SCHEDULED("Scheduled"), DISABLED("Disabled"), RUNNING("Running"),

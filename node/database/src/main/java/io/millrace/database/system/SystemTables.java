@@ -29,10 +29,11 @@ public final class SystemTables {
      * Those that every node has.
      *
      * @param warnings further rows of {@code system.warnings}
+     * @param accessWarnings those of its rows that name users and roles
      */
     public static List<TableSource> builtIn(NodeFacts node, MeterList meters, StorageFacts storage, Ticker ticker,
             Supplier<Map<String, NamedCollection>> collections, Activity activity, MeterHistory history,
-            Supplier<List<ShardWarning>> warnings) {
+            Supplier<List<ShardWarning>> warnings, Supplier<List<ShardWarning>> accessWarnings) {
         List<TableSource> tables = new ArrayList<>(MeterTables.of(meters));
         tables.addAll(
                 List.of(CatalogTables.databases(node), CatalogTables.tables(node), CatalogTables.droppedTables(node),
@@ -55,7 +56,7 @@ public final class SystemTables {
                         ServerTables.macros(node), CollectionTable.of(collections),
                         ServerTables.buildOptions(node), ServerTables.tableEngines(), ServerTables.one(),
                         DiskTables.disks(node, storage), DiskTables.storagePolicies(node),
-                        DiskTables.warnings(node, storage, activity.idleLimits(), warnings),
+                        DiskTables.warnings(node, storage, activity.idleLimits(), warnings, accessWarnings),
                         ServerTables.mergeTreeSettings("merge_tree_settings", node),
                         ServerTables.mergeTreeSettings("replicated_merge_tree_settings", node)));
         tables.addAll(ActivityTables.of(node, activity, history));

@@ -47,8 +47,7 @@ public record CreateMirroredDatabase(Mirrors mirrors) implements StatementTask<D
             statements.run(listing);
             requireBrokers(node, QualifiedName.of(create.name(), MirrorTables.TOPICS));
             statements.run("CREATE VIEW " + database + "." + MirrorTables.STATUS
-                    + " DEFINER = CURRENT_USER SQL SECURITY DEFINER AS SELECT * FROM system.mirrors WHERE database = "
-                    + SqlText.string(create.name()));
+                    + " DEFINER = CURRENT_USER SQL SECURITY DEFINER AS " + MirrorTables.statusQuery(create.name()));
         } catch (UserException e) {
             try {
                 new DefinerStatements(node.statements(), Principal.NODE, create.name()).runIf(

@@ -146,14 +146,10 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
                 : types.isEmpty() ? List.of() : List.of(rebuild);
     }
 
-    private QualifiedName spare(String ending) {
-        return QualifiedName.of(mirror.local().database(), "_cdc_" + mirror.queue().uuid() + ending);
-    }
-
     /** They fill a second table, which gets this UUID. Nothing is written meanwhile. */
     List<String> copy(UUID id) {
-        QualifiedName copy = spare("_copy");
-        QualifiedName into = mirror.isSharded() ? spare("_all") : copy;
+        QualifiedName copy = spares().getLast();
+        QualifiedName into = mirror.isSharded() ? spares().getFirst() : copy;
         List<String> statements = new ArrayList<>(dropSpares());
         statements.add(createCopy(copy, id));
         if (mirror.isSharded()) {
@@ -174,7 +170,7 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
     }
 
     String exchange() {
-        return "EXCHANGE TABLES " + local() + " AND " + SqlText.name(spare("_copy"));
+        return "EXCHANGE TABLES " + local() + " AND " + SqlText.name(spares().getLast());
     }
 
     /** The format's columns, and those that the user has added to the table. */
@@ -209,7 +205,7 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
     }
 
     List<QualifiedName> spares() {
-        return List.of(spare("_all"), spare("_copy"));
+        return mirror.spares();
     }
 
     List<String> dropSpares() {

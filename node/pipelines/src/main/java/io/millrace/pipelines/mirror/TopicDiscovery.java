@@ -143,7 +143,8 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
     private MirrorDesign.Names namesOf(String table) {
         Function<String, QualifiedName> named = name -> QualifiedName.of(topics.database(), name);
         boolean isOneShard = node.services().storage().topologies().current().isOneShard();
-        return new MirrorDesign.Names(named.apply(isOneShard ? table : "_" + table + "_local"), named.apply(table),
+        return new MirrorDesign.Names(named.apply(isOneShard ? table : MirrorTables.localNameOf(table)),
+                named.apply(table),
                 named.apply("_" + table + QUEUE), named.apply("_" + table + "_mv"));
     }
 

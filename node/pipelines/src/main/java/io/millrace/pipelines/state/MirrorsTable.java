@@ -25,6 +25,9 @@ record MirrorsTable(ClusterPipelines pipelines) {
     /** An error may quote a message. A table without rows shows a topic, to those who may read the Kafka table that lists it. */
     private static final Disclosure SHOWN = Disclosure.OPEN.rowsOfTables()
             .quoting("error")
+            .withholding("error", (viewer, row) -> viewer.seesAllOf(viewer.rights()
+                    .ownership()
+                    .quotedBy(QualifiedName.of(row.text("database"), row.text("kafka_table")))))
             .withholding("lag_messages missing_rows", Disclosure::isUnfiltered);
 
     RowTable table() {

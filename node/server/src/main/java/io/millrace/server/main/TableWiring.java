@@ -67,6 +67,8 @@ import io.millrace.database.table.distributed.ReplicaSearch;
 import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.database.table.distributed.SweptCatalog;
 import io.millrace.database.table.engine.TableEngines;
+import io.millrace.database.table.owner.PresentOwners;
+import io.millrace.database.table.owner.RevealingViews;
 import io.millrace.database.table.remote.FragmentService;
 import io.millrace.database.table.ttl.Retention;
 import io.millrace.ingest.budget.CommitBudget;
@@ -176,8 +178,9 @@ final class TableWiring {
                 new SweptCatalog(current, new ShardPaths(cluster.znodes, macros)), config.cold().grace(), meters);
         access = start.inForce().get().access();
         start.inForce().follow(next -> () -> access = next.access());
+        PresentOwners owners = new PresentOwners(catalog::catalog);
         Principals principals = new Principals(() -> catalog.catalog().directory(), () -> access,
-                () -> position.knowsAllItCan() || cluster.rescue.isOn(), Ticker.SYSTEM, InstantSource.system());
+                () -> position.knowsAllItCan() || cluster.rescue.isOn(), Ticker.SYSTEM, InstantSource.system(), owners);
         SystemTables systemTables = new SystemTables();
         registry = new FeatureRegistry(systemTables, start::keep, action -> start.inForce().follow(_ -> action));
         TableEngines engines = new TableEngines(features.stream()
@@ -216,7 +219,8 @@ final class TableWiring {
         systemTables.add(SystemTables.builtIn(running, meters,
                 new StorageFacts(start.store(), storage.merges().history(), sweeps, cluster.inspector,
                         services.contexts()),
-                Ticker.SYSTEM, live::collections, activity, history, registry::warnings));
+                Ticker.SYSTEM, live::collections, activity, history, registry::warnings,
+                new RevealingViews(owners, principals)::warnings));
         systemTables.add(AuditTables.of(config.nodeName(), start.audit()));
         systemTables.add(AccessTables.of(listing));
         systemTables.add(LimitTables.of(principals, activity));

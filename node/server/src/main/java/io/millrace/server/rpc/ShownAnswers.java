@@ -81,7 +81,7 @@ final class ShownAnswers {
 
     /** Errors may quote messages. */
     private static Consumer shown(Consumer consumer, Principal caller) {
-        return caller.seesWhole(consumer.getDatabase(), consumer.getTable()) || caller.may(
+        return caller.seesErrorsOf(consumer.getDatabase(), consumer.getTable()) || caller.may(
                 new Need(Privilege.READ_DEAD_LETTERS, GrantTarget.table(consumer.getDatabase(), consumer.getTable())))
                         ? consumer
                         : consumer.toBuilder().clearExceptions().clearStateReason().build();

@@ -9,9 +9,10 @@ import java.util.Set;
  * @param currentRoles those in force, by default or by choice
  * @param enabledRoles those and all that they contain
  * @param adminRoles   those that it may grant
+ * @param ownership    follows the present catalog, so that an object that is newer than the rights has its owners too
  */
 public record Rights(Grants grants, RowFilters rowFilters, Set<String> currentRoles, Set<String> enabledRoles,
-        Set<String> defaultRoles, Set<String> adminRoles, Profile profile) {
+        Set<String> defaultRoles, Set<String> adminRoles, Profile profile, Ownership ownership) {
     public static final Rights NONE = of(Grants.NONE, RowFilters.NONE);
     public static final Rights ALL = of(Grants.ALL, RowFilters.NONE);
 
@@ -24,11 +25,11 @@ public record Rights(Grants grants, RowFilters rowFilters, Set<String> currentRo
     }
 
     public Rights with(Profile other) {
-        return new Rights(grants, rowFilters, currentRoles, enabledRoles, defaultRoles, adminRoles, other);
+        return new Rights(grants, rowFilters, currentRoles, enabledRoles, defaultRoles, adminRoles, other, ownership);
     }
 
     /** Without roles. */
     public static Rights of(Grants grants, RowFilters rowFilters) {
-        return new Rights(grants, rowFilters, Set.of(), Set.of(), Set.of(), Set.of(), Profile.NONE);
+        return new Rights(grants, rowFilters, Set.of(), Set.of(), Set.of(), Set.of(), Profile.NONE, Ownership.NONE);
     }
 }

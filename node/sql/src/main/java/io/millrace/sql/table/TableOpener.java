@@ -21,7 +21,9 @@ public record TableOpener(TableResolver resolver, Principal principal) {
      */
     public Optional<TableSource> open(QualifiedName name) {
         if (!mayOpen(name)) {
-            throw principal.denial(new Need(Privilege.SELECT, GrantTarget.table(name)).text());
+            boolean isOfOwner = principal.rights().grants().hasAnyIn(Privilege.SELECT, GrantTarget.table(name));
+            throw principal.denial(new Need(Privilege.SELECT, GrantTarget.table(name)).text()
+                    + (isOfOwner ? ", and the right to read the tables whose values it has" : ""));
         }
         return find(name);
     }
@@ -34,7 +36,7 @@ public record TableOpener(TableResolver resolver, Principal principal) {
 
     /** Whether it may read some column. */
     public boolean mayOpen(QualifiedName name) {
-        return principal.rights().grants().hasAnyIn(Privilege.SELECT, GrantTarget.table(name)) || isOpenToAll(name);
+        return principal.mayAnyIn(Privilege.SELECT, GrantTarget.table(name)) || isOpenToAll(name);
     }
 
     /** Whether it may read every column and every row. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.sql.access.Grants;
 import io.millrace.sql.access.Identity;
+import io.millrace.sql.access.Ownership;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.access.Rights;
 import io.millrace.sql.access.RowFilter;
@@ -90,7 +91,7 @@ class RestrictedReadingTest {
         RowFilter filter = RowFilter.of(SqlParser.parseExpression(policy), Principal.NODE);
         return QueryContext.builder(Principal.of(new Identity.Stored(new UUID(0, 1), "alice"))
                 .with(new Rights(grants, (_, table) -> Optional.of(filter).filter(_ -> table.equals("t")),
-                        Set.of("lead"), Set.of("lead", "bob"), Set.of(), Set.of(), Profile.NONE)));
+                        Set.of("lead"), Set.of("lead", "bob"), Set.of(), Set.of(), Profile.NONE, Ownership.NONE)));
     }
 
     private List<String> rows(String sql) {

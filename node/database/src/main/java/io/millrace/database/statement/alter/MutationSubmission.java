@@ -113,7 +113,25 @@ final class MutationSubmission {
                             + e.getMessage(),
                     e);
         }
-        merges.mutations().await(id, sync);
+        try {
+            merges.mutations().await(id, sync);
+        } catch (UserException e) {
+            throw mayQuoteHidden(id)
+                    ? new UserException(e.code(), "The mutation is logged, but it or an earlier one has not finished. "
+                            + context.principal().withheldReason("mutations"))
+                    : e;
+        }
+    }
+
+    /** Whether an error can come from an earlier mutation, which may read columns and rows that are hidden from this author. */
+    private boolean mayQuoteHidden(long beforeId) {
+        return !context.principal().seesWhole(table.database(), table.name().name()) && source.replica()
+                .storage()
+                .index()
+                .mutations()
+                .unfinished()
+                .stream()
+                .anyMatch(earlier -> earlier.id() < beforeId);
     }
 
     /** A DELETE FROM is applied on read, so a failing one would fail every query of the table. */
@@ -122,8 +140,9 @@ final class MutationSubmission {
             source.mutator().tryOut(command, source.replica().storage(), context.allowance());
         } catch (UserException e) {
             throw new UserException(e.code(),
-                    "Nothing was deleted: the condition, or an unfinished mutation before it, fails. Cause: "
-                            + e.getMessage(),
+                    "Nothing was deleted: the condition, or an unfinished mutation before it, fails. "
+                            + (mayQuoteHidden(Long.MAX_VALUE) ? context.principal().withheldReason("mutations")
+                                    : "Cause: " + e.getMessage()),
                     e);
         }
     }

@@ -1,12 +1,12 @@
 package io.millrace.database.statement.define;
 
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.StandInNames;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.values.error.UserException;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -41,8 +41,7 @@ public record TableReplacement(DdlStatement.CreateTable create) {
     void run(String database, UnaryOperator<DdlStatement> ddl, Consumer<DdlStatement> tidy,
             Consumer<QualifiedName> fill) {
         QualifiedName name = create.name().inDatabase(database);
-        QualifiedName scratch = QualifiedName.of(Objects.requireNonNull(name.database()),
-                "_tmp_replace_" + UUID.randomUUID());
+        QualifiedName scratch = StandInNames.of(name, UUID.randomUUID());
         var _ = ddl.apply(new DdlStatement.CreateTable(create.mode(), create.temporary(), false, scratch, null,
                 create.cluster(), create.definition(), create.storage(), create.as(), create.comment()));
         dropOnFailure(scratch, tidy, () -> {

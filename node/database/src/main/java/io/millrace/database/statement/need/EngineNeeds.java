@@ -188,7 +188,7 @@ public final class EngineNeeds {
     }
 
     private static void requireAny(GrantTarget target, RequestScope scope, Privilege... privileges) {
-        if (Stream.of(privileges).noneMatch(each -> scope.principal().rights().grants().hasAnyIn(each, target))) {
+        if (Stream.of(privileges).noneMatch(each -> scope.principal().mayAnyIn(each, target))) {
             scope.require(target, privileges[0]);
         }
     }

@@ -17,6 +17,7 @@ import io.millrace.storage.replica.TableReplica;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
+import java.util.List;
 
 /** SYSTEM SYNC REPLICA: waits until all that the table's log has now is applied and here. */
 public record SyncReplica(CatalogHolder catalog, Replicas replicas,
@@ -56,7 +57,9 @@ public record SyncReplica(CatalogHolder catalog, Replicas replicas,
         if (!Retry.every(SYNC_PAUSE)
                 .await(deadline, () -> replica.storage().hasAllUpTo(lastBlock), context::checkRunning)) {
             throw timeout(table,
-                    replica.view().queueSize() + " parts are still to be fetched: " + replica.view().lastError());
+                    replica.view().queueSize() + " parts are still to be fetched: "
+                            + (context.principal().seesAllOf(List.of(table.name())) ? replica.view().lastError()
+                                    : context.principal().withheldReason("replicas")));
         }
         return call.done();
     }

@@ -54,7 +54,7 @@ final class FetchedDictionary extends DictionaryRows {
     /** Not only the rows in the cache: a JOIN would miss the others. */
     @Override
     Block rows(QueryContext context) {
-        Block rows = reader.read(context.allowance(),
+        Block rows = reader.read(context.principal(), context.allowance(),
                 reading -> index(reader.source().open(reading), context.allowance()).block());
         readAt = Optional.of(reader.now());
         return rows;
@@ -62,7 +62,7 @@ final class FetchedDictionary extends DictionaryRows {
 
     @Override
     public KeySearch search(QueryContext context) {
-        return new Search(meaning.layout() == DictionaryLayout.CACHE ? cache : emptyCache(), context.allowance());
+        return new Search(meaning.layout() == DictionaryLayout.CACHE ? cache : emptyCache(), context);
     }
 
     @Override
@@ -79,13 +79,13 @@ final class FetchedDictionary extends DictionaryRows {
 
     private final class Search implements KeySearch {
         private final KeyCache known;
-        private final Allowance statement;
+        private final QueryContext caller;
         /** One time for the query, so that a key does not expire between two calls on a block. */
         private final Instant startedAt = reader.now();
 
-        Search(KeyCache known, Allowance statement) {
+        Search(KeyCache known, QueryContext caller) {
             this.known = known;
-            this.statement = statement;
+            this.caller = caller;
         }
 
         @Override
@@ -142,8 +142,8 @@ final class FetchedDictionary extends DictionaryRows {
             Block wanted = keys.gather(missing.values().stream().mapToInt(row -> row).toArray(), missing.size());
             KeyedRows rows;
             // A separate allowance, since a long query fetches repeatedly and keeps none of that memory.
-            try (Allowance allowance = statement.forTask(MemoryBudget.ofHeap())) {
-                rows = reader.read(allowance,
+            try (Allowance allowance = caller.allowance().forTask(MemoryBudget.ofHeap())) {
+                rows = reader.read(caller.principal(), allowance,
                         reading -> (KeyedRows) index(((DictionaryQuery) reader.source()).open(wanted, reading),
                                 allowance));
             }

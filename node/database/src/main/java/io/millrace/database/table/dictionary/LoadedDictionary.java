@@ -66,7 +66,7 @@ final class LoadedDictionary extends DictionaryRows {
     /** @param old stays if the source says that it has not changed */
     private KeySearch.InMemory load(QueryContext caller, @Nullable Loaded old) {
         long number = loadCount.incrementAndGet();
-        Loaded next = reader.read(caller.allowance(), reading -> {
+        Loaded next = reader.read(caller.principal(), caller.allowance(), reading -> {
             // Taken first, so that a change during the read is seen next time.
             Optional<Object> version = reader.source().version(reading);
             return old != null && version.isPresent() && old.version().equals(version) ? old

@@ -1,11 +1,13 @@
 package io.millrace.database.table.dictionary;
 
+import io.millrace.catalog.definer.Definers;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.database.session.UserErrors;
 import io.millrace.database.system.DictionaryStatus;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.values.allowance.Allowance;
@@ -49,8 +51,12 @@ final class SourceReader {
         return storage.context().clock().instant();
     }
 
-    /** Works with the server's settings, and within these limits of memory and time. */
-    <T> T read(Allowance allowance, Function<DictionarySource.Reading, T> work) {
+    /**
+     * Works with the server's settings, and within these limits of memory and time.
+     *
+     * @param caller gets the text of an error only if it may read all of the source, since the error can quote more than the dictionary has
+     */
+    <T> T read(Principal caller, Allowance allowance, Function<DictionarySource.Reading, T> work) {
         if (!readers.add(Thread.currentThread())) {
             throw new UserException(ErrorCode.INFINITE_LOOP,
                     "The source of dictionary " + meaning.table().fullName() + " uses that dictionary");
@@ -71,13 +77,19 @@ final class SourceReader {
         } catch (UserException | RetriableException | UnknownOutcomeException e) {
             lastError = String.valueOf(e.getMessage());
             throw e instanceof UserException refusal
-                    ? DictionaryLoadException.around(refusal, meaning.table().fullName(), source)
+                    ? DictionaryLoadException.around(shownTo(caller, refusal), meaning.table().fullName(), source)
                     : e;
         } catch (RuntimeException | StackOverflowError e) {
-            throw DictionaryLoadException.around(UserErrors.of(e), meaning.table().fullName(), source);
+            throw DictionaryLoadException.around(shownTo(caller, UserErrors.of(e)), meaning.table().fullName(), source);
         } finally {
             readers.remove(Thread.currentThread());
         }
+    }
+
+    private UserException shownTo(Principal caller, UserException e) {
+        return Definers.isRefusal(e) || caller.seesAllOf(caller.rights().ownership().quotedBy(meaning.entry().name()))
+                ? e
+                : new UserException(e.code(), caller.withheldReason("dictionaries"));
     }
 
     DictionaryStatus status(long rowCount, long sizeBytes, Optional<Instant> readAt) {

@@ -8,6 +8,7 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.SmallRows;
+import io.millrace.database.table.mirror.MirrorTables;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.syntax.Expression;
@@ -99,7 +100,8 @@ record ViewEngine(TableEntry entry, ServerDefaults server, TableResolver resolve
 
             @Override
             public Optional<Definer> definer() {
-                return entry.runsAsReader() ? Optional.empty()
+                // The definer of a mirror's status view is there to create tables. Each reader gets what system.mirrors shows to it.
+                return entry.runsAsReader() || MirrorTables.isStatusView(entry) ? Optional.empty()
                         : Optional.of(new Definer(server.definers().of(entry), server.contexts().get().settings(),
                                 server.zone(), entry.database()));
             }

@@ -4,9 +4,11 @@ import io.millrace.coordination.log.Mutation;
 import io.millrace.coordination.log.MutationList;
 import io.millrace.coordination.log.PartId;
 import io.millrace.database.table.mutation.CompiledMutation;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
+import io.millrace.sql.table.TableDefinition;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.VisiblePart;
@@ -23,10 +25,14 @@ import java.util.Optional;
  */
 final class PendingDeletes {
     private final MergeTreeMutator mutator;
+    private final Principal reader;
+    private final TableDefinition definition;
     private final Map<PartId, List<CompiledMutation>> programs = new HashMap<>();
 
     PendingDeletes(MergeTreeSource table, PartSnapshot snapshot, QueryContext context) {
         this.mutator = table.mutator();
+        this.reader = context.principal();
+        this.definition = table.definition();
         MutationList mutations = snapshot.mutations();
         boolean appliesAll = context.settings().get(QuerySettings.APPLY_MUTATIONS_ON_FLY);
         for (VisiblePart part : snapshot.parts()) {
@@ -75,6 +81,10 @@ final class PendingDeletes {
             return pending == null ? GranuleSlice.of(block, granule, fromRow)
                     : mutator.mutate(block, part, granule, fromRow, pending);
         } catch (UserException e) {
+            if (!reader.seesWhole(definition.database(), definition.name())) {
+                throw new UserException(e.code(), "An unfinished mutation of table " + definition.fullName()
+                        + " cannot be applied. " + reader.withheldReason("mutations"));
+            }
             throw e.withDetail(": while applying unfinished mutations to part "
                     + part.name() + "; see system.mutations");
         }

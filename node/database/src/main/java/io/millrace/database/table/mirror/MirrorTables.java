@@ -5,15 +5,20 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
 import io.millrace.coordination.shard.Topology;
+import io.millrace.database.system.TextRows;
 import io.millrace.formats.debezium.SettingJson;
 import io.millrace.formats.debezium.SourceHistory;
 import io.millrace.ingest.settings.DebeziumSettings;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.AllRows;
 import io.millrace.sql.settings.Settings;
+import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -64,6 +69,31 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
         return topics.kind() != TableKind.KAFKA || !topics.name().name().equals(TOPICS) ? Optional.empty()
                 : catalog.entry(QualifiedName.of(topics.database(), STATUS))
                         .filter(view -> view.kind() == TableKind.VIEW && view.hasOwnRights());
+    }
+
+    /** The query of the view {@link #STATUS}. */
+    public static String statusQuery(String database) {
+        return "SELECT * FROM system.mirrors WHERE database = " + SqlText.string(database);
+    }
+
+    /** Whether it is a view {@link #STATUS} with the query that it was made with. A restored one may name another database. */
+    public static boolean isStatusView(TableEntry view) {
+        return view.name().name().equals(STATUS) && view.query()
+                .filter(query -> SyntaxTrees.any(query, node -> node instanceof Literal.StringLiteral database
+                        && SqlText.format(query).equals(SqlText.format(TextRows.parse(statusQuery(database.value()))))))
+                .isPresent();
+    }
+
+    /** The names under which the table is copied when its key changes: the Distributed table of the copy, and the copy. */
+    public List<QualifiedName> spares() {
+        return Stream.of("_all", "_copy")
+                .map(ending -> QualifiedName.of(local.database(), "_cdc_" + queue.uuid() + ending))
+                .toList();
+    }
+
+    /** The name that a mirrored database gives the table behind a Distributed one. */
+    public static String localNameOf(String table) {
+        return "_" + table + "_local";
     }
 
     /** Of the table's own SETTINGS. */

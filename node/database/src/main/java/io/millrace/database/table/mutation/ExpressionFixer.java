@@ -116,8 +116,12 @@ record ExpressionFixer(TableEntry table, QueryContext context, TableResolver tab
 
     private Expression.Identifier unqualified(Expression.Identifier name) {
         List<String> parts = name.parts();
-        for (List<String> qualifier : List.of(List.of(table.database(), table.name().name()),
-                List.of(table.name().name()))) {
+        // The row policies of a view hold for its inner table, and their conditions may name the view.
+        List<List<String>> qualifiers = Stream
+                .concat(Stream.of(table.name()), context.rights().ownership().of(table.name()).alike().stream())
+                .flatMap(each -> Stream.of(List.of(table.database(), each.name()), List.of(each.name())))
+                .toList();
+        for (List<String> qualifier : qualifiers) {
             if (!isColumn(name) && parts.size() > qualifier.size()
                     && parts.subList(0, qualifier.size()).equals(qualifier)) {
                 return new Expression.Identifier(parts.subList(qualifier.size(), parts.size()));

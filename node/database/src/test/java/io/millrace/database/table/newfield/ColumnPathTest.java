@@ -82,7 +82,7 @@ final class ColumnPathTest {
         Principal ann = Principal.of("ann")
                 .with(new Rights(grants, none.rowFilters(), none.currentRoles(), none.enabledRoles(),
                         none.defaultRoles(),
-                        none.adminRoles(), none.profile()));
+                        none.adminRoles(), none.profile(), none.ownership()));
         assertThatThrownBy(() -> ColumnAdder.requireOpen(way, _ -> ann))
                 .hasMessageContaining("ann needs the grant ALTER ADD COLUMN ON default.u");
     }

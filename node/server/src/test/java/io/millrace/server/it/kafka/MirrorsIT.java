@@ -173,6 +173,14 @@ final class MirrorsIT {
         assertThat(node().ask("SELECT kind FROM system.jobs WHERE table = '_a_local' AND status = 'done'"))
                 .isEqualTo("rebuild");
         node().await("SELECT count() FROM system.tables WHERE startsWith(name, '_cdc')", "0");
+
+        // The table behind the Distributed one belongs to it.
+        node().run("CREATE USER cleo", "GRANT SELECT ON shop.* TO cleo", "REVOKE SELECT(y) ON shop.a FROM cleo",
+                "CREATE ROW POLICY few ON shop.a USING id < 2 TO cleo",
+                "CREATE ROW POLICY others ON shop.a USING 1 TO ALL EXCEPT cleo");
+        assertThat(node().ask("user=cleo", "SELECT y FROM shop._a_local")).contains("Code: 497");
+        assertThat(node().ask("user=cleo", "SELECT count() FROM shop._a_local WHERE id > 1")).isEqualTo("0");
+        assertThat(node().ask("user=cleo", "SELECT sum(id), count() FROM shop._a_mv")).isEqualTo("1\t2");
     }
 
     @Test

@@ -127,7 +127,8 @@ public final class FromAnalyzer {
         TableGuard guard = new TableGuard(analyzer, name);
         FromClause rows = guard.filtered(
                 source.target().isPresent() && !seesWholeBehind(source) ? ofTarget(t, name, source, qualifiers)
-                        : read(t, source, qualifiers));
+                        : read(t, source, qualifiers),
+                owner -> openTables.contains(owner.toString()) || source.target().equals(Optional.of(owner)));
         if (isGranted || source.isOpenToAll()) {
             return rows;
         }

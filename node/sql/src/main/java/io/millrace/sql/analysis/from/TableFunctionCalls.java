@@ -148,7 +148,7 @@ record TableFunctionCalls(SelectScope scope, ExpressionBinder binder, FromAnalyz
         TableGuard guard = new TableGuard(scope.analyzer(), name);
         return guard.granted(
                 guard.filtered(from.subquery(planned, f.alias(),
-                        FromAnalyzer.qualifiers(f.alias(), database, f.call().name()))),
+                        FromAnalyzer.qualifiers(f.alias(), database, f.call().name())), _ -> false),
                 _ -> false);
     }
 

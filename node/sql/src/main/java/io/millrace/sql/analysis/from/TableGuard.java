@@ -28,6 +28,7 @@ import io.millrace.sql.table.TableSpread;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -51,18 +52,28 @@ record TableGuard(Analyzer analyzer, QualifiedName name) {
         return Objects.requireNonNull(name.database());
     }
 
-    /** Only the rows that the policies leave. */
-    FromClause filtered(FromClause rows) {
-        RowFilter policies = reader().rowFilter(database(), name.name()).orElse(null);
-        if (policies == null) {
-            return rows;
+    /**
+     * Only the rows that the policies leave, also those of the tables that this one belongs to.
+     *
+     * @param isOnTheWay whether the rows pass through this owner too, whose own guard then applies its policies
+     */
+    FromClause filtered(FromClause rows, Predicate<QualifiedName> isOnTheWay) {
+        FromClause left = rows;
+        for (Map.Entry<QualifiedName, RowFilter> each : reader().rowFilters(name).entrySet()) {
+            if (each.getKey().equals(name) || !isOnTheWay.test(each.getKey())) {
+                left = filtered(left, each.getKey(), each.getValue());
+            }
         }
+        return left;
+    }
+
+    private FromClause filtered(FromClause rows, QualifiedName owner, RowFilter policies) {
         if (analyzer.context().isOfPolicy()) {
             // Over filtered rows, a policy's condition would silently mean something else. So policies never nest either.
             reader().requireUnfiltered(database(), name.name());
         }
         ScopeTable table = rows.tables().getFirst();
-        Bound visible = PolicyCondition.bind(analyzer, name, policies, table.columns());
+        Bound visible = PolicyCondition.bind(analyzer, owner, policies, table.columns());
         ExpressionBinder binder = ExpressionBinder.apart(analyzer);
         return FromClause.of(table, (filter, _) -> {
             // Indexes evaluate the conditions that they get on the values of hidden rows too.
