@@ -48,7 +48,7 @@ class ArgumentFormsTest {
     private static final List<String> VALUES = GROUPS.stream().flatMap(List::stream).toList();
     /** They tell of the type or the form of their arguments, or take their own type from the first that cannot be NULL. */
     private static final String OF_FORMS = "toTypeName|toColumnTypeName|isConstant|isNullable|defaultValueOfArgumentType"
-            + "|coalesce|ifNull";
+            + "|byteSize|coalesce|ifNull";
 
     private final Random random = new Random(SEED);
     private final List<String> faults = new ArrayList<>();
