@@ -55,7 +55,6 @@ public final class TableWriter implements InsertWriter {
     private static final Logger LOG = LoggerFactory.getLogger(TableWriter.class);
     private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
     private static final Duration LAST_PAUSE = Duration.ofSeconds(2);
-    private static final String BEFORE_CONTENT = "~";
 
     private final Replanning plans;
     /** Other threads read it, and the thread of a batch may replace it. */
@@ -138,7 +137,7 @@ public final class TableWriter implements InsertWriter {
         }
         String source = options.token().isEmpty() ? ContentHash.of(block).toString() : "token:" + options.token();
         contentEnding = options.token().isEmpty() || !options.deduplicate() || !tokenEnding.isEmpty() ? ""
-                : contentEndingOf(block);
+                : RepeatNotices.contentEndingOf(block);
         long number = options.token().isEmpty() ? 0 : blockNumber;
         BiFunction<String, Boolean, Optional<BlockHash>> hashes = (viewPath, isDeduplicating) -> hash(viewPath,
                 isDeduplicating, source, number);
@@ -274,8 +273,7 @@ public final class TableWriter implements InsertWriter {
             if (hasMetOtherRows) {
                 return Optional.empty();
             }
-            warnOfOtherContent(outcome);
-            warnOfDroppedRows(outcome);
+            RepeatNotices.of(outcome, definition.fullName(), contentEnding, plan).forEach(this::warn);
             insert.prepareDropped(outcome).ifPresent(dropped -> {
                 try (dropped) {
                     dropped.awaitSent(commit(dropped));
@@ -304,57 +302,6 @@ public final class TableWriter implements InsertWriter {
                             + e.getMessage(),
                     e);
         }
-    }
-
-    /** A hash of the columns' names and types, and one of the rows. */
-    private static String contentEndingOf(Block block) {
-        List<String> columns = block.schema()
-                .fields()
-                .stream()
-                .map(field -> field.name() + " " + field.type().text())
-                .toList();
-        return BEFORE_CONTENT + Integer.toHexString(columns.hashCode()) + BEFORE_CONTENT
-                + Long.toHexString(ContentHash.of(block).high());
-    }
-
-    /**
-     * The content of the earlier block is not known if it was stored in a batch of asynchronous inserts, or by release 0.4. It cannot be
-     * compared if the block had other columns, as before a change of a type.
-     */
-    private void warnOfOtherContent(CommitOutcome outcome) {
-        String ofColumns = contentEnding.substring(0, contentEnding.lastIndexOf(BEFORE_CONTENT) + 1);
-        if (outcome.targets()
-                .stream()
-                .anyMatch(result -> result instanceof TargetResult.AlreadyThere there
-                        && there.existingToken().contains(ofColumns)
-                        && !there.existingToken().endsWith(contentEnding))) {
-            warn("A block for " + definition.fullName() + " was dropped, although it has other rows than the block that"
-                    + " was inserted with the same insert_deduplication_token. A token counts for the whole table,"
-                    + " not for each partition. To store these rows, insert them with another token.");
-        }
-    }
-
-    private void warnOfDroppedRows(CommitOutcome outcome) {
-        List<String> dropped = outcome.targets()
-                .stream()
-                .flatMap(
-                        result -> result instanceof TargetResult.AlreadyThere there ? there.droppedPartitions().stream()
-                                : Stream.empty())
-                .toList();
-        if (dropped.contains(BlockRecord.OF_FORMER_KEY)) {
-            warnOfDroppedRows(
-                    "They are not inserted again, because REBUILD has changed the partition key. If they are still missing, insert them without the others.");
-        }
-        // RepeatedBlocks cannot tell whether the job has read the dropped rows.
-        if (!BlockRecord.isWholeRepeat(dropped) && outcome instanceof CommitOutcome.Committed && plan.hasFilledView()) {
-            warnOfDroppedRows(
-                    "A view that POPULATE has filled has got all of it again. REPROCESS VIEW mends that view.");
-        }
-    }
-
-    private void warnOfDroppedRows(String consequence) {
-        warn("A block was inserted into " + definition.fullName() + " before, and some of its rows were dropped since. "
-                + consequence);
     }
 
     private void warn(String text) {
