@@ -29,6 +29,7 @@ import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -36,7 +37,6 @@ import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
@@ -162,7 +162,7 @@ public final class InsertPlanner {
     private Optional<InsertPlan.View> triggered(TableEntry view) {
         QualifiedName name = ViewSources.of(view).orElseThrow();
         if (name.equals(ViewSources.QUERY_LOG)) {
-            return resolver.table(Objects.requireNonNull(name.database()), name.name())
+            return new TableOpener(resolver, Principal.NODE).find(name)
                     .map(log -> view(view, log.definition(), 0));
         }
         return Optional.of(catalog.require(name))
