@@ -36,7 +36,7 @@ jobs:
           STEP: ${{ matrix.step }}
       - name: Show the reports on the run's page
         if: always()
-        run: find cluster-tests/target/reports -name '*.md' -exec sed -s '$G' {} + >>"$GITHUB_STEP_SUMMARY" || true
+        run: find cluster-tests/target/reports -name '*.md' -exec cat {} \; -exec echo \; >>"$GITHUB_STEP_SUMMARY" || true
       - if: always()
         uses: actions/upload-artifact@v6
         with:
