@@ -170,6 +170,19 @@ final class ActivityIT {
     }
 
     @Test
+    void aNodeThatStopsGivesTheViewsOfTheQueryLogTheirWaitingRows(@TempDir Path own) throws Exception {
+        try (TestNode stopping = TestNode.alone(own.resolve("data"), "")) {
+            stopping.run("CREATE MATERIALIZED VIEW kept ORDER BY query_id AS SELECT query_id FROM system.query_log"
+                    + " WHERE type = 'QueryFinish' AND query_id = 'last'");
+            assertThat(stopping.ask("query_id=last", "SELECT 1")).isEqualTo("1");
+            stopping.await("SELECT count() FROM system.query_log WHERE query_id = 'last'", "2");
+        }
+        try (TestNode restarted = TestNode.alone(own.resolve("data"), "")) {
+            assertThat(restarted.ask("SELECT * FROM kept")).isEqualTo("last");
+        }
+    }
+
+    @Test
     void samplesMeters() {
         await("SELECT sum(ProfileEvent_Query) > 0, max(CurrentMetric_MemoryTracking) > 0 FROM merge('system', '^metric_log')",
                 "1\t1");

@@ -65,17 +65,35 @@ public final class QueryLogViews implements AutoCloseable {
         this.resources = resources;
         this.loop = loops.create(
                 LoopSpec.of("query-log-views", "feeding the views of system.query_log", OnFailure.RETRY, INTERVAL),
-                this::step);
+                new Rounds());
     }
 
     public void start() {
         loop.start();
     }
 
-    private void step(Loop running) {
-        // An error may quote any user's statement, so only the node's log gets its text.
-        flush().ifPresent(e -> running.report(
-                "A view of system.query_log fails with code " + e.code().number() + ". The node's log has the error"));
+    private final class Rounds implements Loop.Step {
+        @Override
+        public void run(Loop running) {
+            // An error may quote any user's statement, so only the node's log gets its text.
+            flush().ifPresent(e -> running.report(
+                    "A view of system.query_log fails with code " + e.code().number()
+                            + ". The node's log has the error"));
+        }
+
+        /** The log does not outlast the node. This round runs on the loop's thread, so a stop waits for it only for a limited time. */
+        @Override
+        public void end() {
+            try {
+                flush().ifPresent(QueryLogViews::reportLoss);
+            } catch (RuntimeException e) {
+                reportLoss(e);
+            }
+        }
+    }
+
+    private static void reportLoss(RuntimeException cause) {
+        LOG.error("The node stops before the views of system.query_log have all its rows: {}", cause.toString());
     }
 
     /** For SYSTEM FLUSH LOGS. @throws UserException with the code of a view that has failed, after the others have got their rows */
