@@ -1,5 +1,6 @@
 package io.millrace.clustertests.backup;
 
+import io.millrace.clustertests.process.Setup;
 import io.millrace.clustertests.series.Series;
 import io.millrace.clustertests.series.SeriesCell;
 import org.junit.jupiter.api.Tag;
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 /** The command {@code cluster-tests/backups}, and its short form. */
 @Tag("slow")
 final class BackupCellsIT {
-    private static final Series SERIES = new Series("backups", "W1");
+    private static final Series SERIES = new Series("backups", "W1", Setup.LEAN);
 
     @Test
     @Timeout(3 * 3_600)

@@ -1,6 +1,7 @@
 package io.millrace.clustertests.cold;
 
 import io.millrace.clustertests.process.Cluster;
+import io.millrace.clustertests.process.Setup;
 import io.millrace.clustertests.series.Series;
 import io.millrace.storage.s3.SeaweedFs;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 /** The command {@code cluster-tests/cold}, and its short form. */
 @Tag("slow")
 final class ColdCellsIT {
-    private static final Series SERIES = new Series("cold", "I2.commit,T1.pieces");
+    private static final Series SERIES = new Series("cold", "I2.commit,T1.pieces", Setup.LEAN);
 
     @Test
     @Timeout(3 * 3_600)

@@ -26,14 +26,19 @@ public enum Setup {
      * the seed, so runs with consecutive seeds give each cell both setups.
      */
     public static List<Setup> ofRun(long seed, boolean isShortForm) {
-        return ofRun(System.getProperty(PROPERTY, ""), seed, isShortForm);
+        return ofRun(seed, isShortForm, SHIPPED);
     }
 
-    static List<Setup> ofRun(String named, long seed, boolean isShortForm) {
+    /** The same for a series that chooses the setup of its short form. */
+    public static List<Setup> ofRun(long seed, boolean isShortForm, Setup ofShortForm) {
+        return ofRun(System.getProperty(PROPERTY, ""), seed, isShortForm, ofShortForm);
+    }
+
+    static List<Setup> ofRun(String named, long seed, boolean isShortForm, Setup ofShortForm) {
         if (!named.isEmpty()) {
             return List.of(valueOf(named.toUpperCase(Locale.ROOT)));
         }
-        return isShortForm ? List.of(SHIPPED) : seed % 2 == 0 ? List.of(LEAN, SHIPPED) : List.of(SHIPPED, LEAN);
+        return isShortForm ? List.of(ofShortForm) : seed % 2 == 0 ? List.of(LEAN, SHIPPED) : List.of(SHIPPED, LEAN);
     }
 
     /** For a test with one cluster, which is lean unless the property says otherwise. */

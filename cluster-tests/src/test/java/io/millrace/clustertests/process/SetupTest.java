@@ -14,17 +14,18 @@ final class SetupTest {
 
     @Test
     void theHalvesSwapWithTheSeed() {
-        assertThat(Setup.deal(CELLS, Setup.ofRun("", 7, false)))
+        assertThat(Setup.deal(CELLS, Setup.ofRun("", 7, false, SHIPPED)))
                 .isEqualTo(Map.of(SHIPPED, List.of("a", "c"), LEAN, List.of("b")));
-        assertThat(Setup.deal(CELLS, Setup.ofRun("", 8, false)))
+        assertThat(Setup.deal(CELLS, Setup.ofRun("", 8, false, SHIPPED)))
                 .isEqualTo(Map.of(LEAN, List.of("a", "c"), SHIPPED, List.of("b")));
     }
 
     @Test
-    void aShortFormIsShippedUnlessASetupIsNamed() {
-        assertThat(Setup.ofRun("", 8, true)).containsExactly(SHIPPED);
-        assertThat(Setup.ofRun("lean", 7, true)).containsExactly(LEAN);
-        assertThatThrownBy(() -> Setup.ofRun("large", 7, true)).isInstanceOf(IllegalArgumentException.class);
+    void aShortFormHasItsOwnSetupUnlessOneIsNamed() {
+        assertThat(Setup.ofRun("", 8, true, SHIPPED)).containsExactly(SHIPPED);
+        assertThat(Setup.ofRun("", 7, true, LEAN)).containsExactly(LEAN);
+        assertThat(Setup.ofRun("lean", 7, true, SHIPPED)).containsExactly(LEAN);
+        assertThatThrownBy(() -> Setup.ofRun("large", 7, true, SHIPPED)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test

@@ -16,8 +16,9 @@ import java.util.function.Function;
  * The first cell that fails ends the run, since the data is then wrong.
  *
  * @param command also the prefix of its system properties
+ * @param shortForm the cells that run if none are chosen
  */
-public record Series(String command, String shortForm) {
+public record Series(String command, String shortForm, Setup shortFormSetup) {
     /** Puts a cluster that is laid out under load, and hands the rig to the cells. */
     public interface Stage<R> {
         void play(Cluster cluster, SeriesCell.Fault<R> cells) throws Exception;
@@ -42,7 +43,7 @@ public record Series(String command, String shortForm) {
         }
         Report report = new Report(command + "-seed-" + seed());
         for (Map.Entry<Setup, List<String>> share : Setup
-                .deal(chosen.stream().map(SeriesCell::name).toList(), Setup.ofRun(seed(), only == null))
+                .deal(chosen.stream().map(SeriesCell::name).toList(), Setup.ofRun(seed(), only == null, shortFormSetup))
                 .entrySet()) {
             ClusterFixture.run(spec.in(share.getKey()), cluster -> stage.play(cluster, rig -> {
                 for (SeriesCell<R> cell : among.apply(String.join(",", share.getValue()))) {

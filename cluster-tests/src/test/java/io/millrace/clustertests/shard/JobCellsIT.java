@@ -2,6 +2,7 @@ package io.millrace.clustertests.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.clustertests.process.Setup;
 import io.millrace.clustertests.series.Series;
 import io.millrace.clustertests.series.SeriesCell;
 import org.junit.jupiter.api.Tag;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 /** The command {@code cluster-tests/jobs}, and its short form. */
 @Tag("slow")
 final class JobCellsIT {
-    private static final Series SERIES = new Series("jobs", "J3.kill.job.5.before,J4.kill.job.5.before");
+    private static final Series SERIES = new Series("jobs", "J3.kill.job.5.before,J4.kill.job.5.before", Setup.SHIPPED);
 
     @Test
     @Timeout(2 * 3_600)

@@ -1,5 +1,6 @@
 package io.millrace.clustertests.shard;
 
+import io.millrace.clustertests.process.Setup;
 import io.millrace.clustertests.series.Series;
 import io.millrace.clustertests.series.SeriesCell;
 import java.util.List;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 /** The command {@code cluster-tests/repeats}, and its short form. */
 @Tag("slow")
 final class RepeatCellsIT {
-    private static final Series SERIES = new Series("repeats", "E1.commit.3.before,E2.commit.3.after");
+    private static final Series SERIES = new Series("repeats", "E1.commit.3.before,E2.commit.3.after", Setup.SHIPPED);
 
     @Test
     @Timeout(3_600)

@@ -1,6 +1,7 @@
 package io.millrace.clustertests.shard;
 
 import io.millrace.clustertests.process.Distribution;
+import io.millrace.clustertests.process.Setup;
 import io.millrace.clustertests.series.Series;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 /** The command {@code cluster-tests/shards}, and its short form. */
 @Tag("slow")
 final class ShardCellsIT {
-    private static final Series SERIES = new Series("shards", "S2.hold.3.after");
+    private static final Series SERIES = new Series("shards", "S2.hold.3.after", Setup.SHIPPED);
 
     /** The distribution of an earlier release, under which the cluster begins. */
     private static final Optional<Distribution> OLDER = Optional.ofNullable(System.getProperty("shards.older"))
