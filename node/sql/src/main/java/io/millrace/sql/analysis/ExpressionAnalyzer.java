@@ -7,6 +7,7 @@ import io.millrace.sql.analysis.scope.QueryLine;
 import io.millrace.sql.analysis.scope.ScopeTable;
 import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.rule.ParseJsonOnce;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
@@ -94,6 +95,11 @@ public final class ExpressionAnalyzer {
     /** By CAST. */
     public Bound cast(Bound value, DataType type) {
         return analyzer.cast(value, type);
+    }
+
+    /** The same expressions, in which the JSON functions of one text share a pass over it. */
+    public List<Bound> parseJsonOnce(List<Bound> expressions) {
+        return ParseJsonOnce.apply(expressions, analyzer.context());
     }
 
     /** Whether a bound expression has read the clock, and so is valid for this query only. */

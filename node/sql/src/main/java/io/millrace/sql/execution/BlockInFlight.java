@@ -1,20 +1,25 @@
 package io.millrace.sql.execution;
 
 import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.ParsedTexts;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** A view's source table, standing for nothing but one block, which may be in pieces. */
-final class BlockInFlight implements TableSource {
+final class BlockInFlight implements TableSource, ParsedTexts {
     private final TableDefinition definition;
     private final List<Block> pieces;
     private final Set<String> read = ConcurrentHashMap.newKeySet();
+    private final Map<String, List<List<String>>> jsonPaths = new ConcurrentHashMap<>();
 
     BlockInFlight(TableDefinition definition, Block block) {
         this(definition, List.of(block));
@@ -29,6 +34,17 @@ final class BlockInFlight implements TableSource {
     /** Names of the columns that were asked for. */
     Set<String> read() {
         return read;
+    }
+
+    /** By column: the paths of JSON for which {@link #spansOf} was asked. */
+    Map<String, List<List<String>>> jsonPaths() {
+        return jsonPaths;
+    }
+
+    @Override
+    public Optional<Field> spansOf(String column, List<List<String>> paths) {
+        jsonPaths.putIfAbsent(column, paths);
+        return SharedSpans.find(pieces.getFirst().schema(), column);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.millrace.sql.expression.ChangedCalls;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.expression.Parts;
+import io.millrace.sql.function.json.JsonSpans;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
@@ -36,7 +37,8 @@ public final class CompiledExpressions {
     private final boolean perQuery;
     private final Program program;
 
-    private record Program(Layout layout, List<Bound> bound, boolean perQuery) {}
+    /** @param evaluated what is run for the bound expressions: the same, but each JSON text is parsed once */
+    private record Program(Layout layout, List<Bound> bound, List<Bound> evaluated, boolean perQuery) {}
 
     private CompiledExpressions(List<Expression> expressions, @Nullable List<DataType> wanted,
             Supplier<ExpressionAnalyzer> analyzers, boolean isOnce) {
@@ -91,7 +93,7 @@ public final class CompiledExpressions {
             Bound one = analyzer.bind(expressions.get(i));
             bound.add(wanted == null ? one : analyzer.cast(one, wanted.get(i)));
         }
-        return new Program(new Layout(analyzer.slots()), bound, analyzer.isPerQuery());
+        return new Program(new Layout(analyzer.slots()), bound, analyzer.parseJsonOnce(bound), analyzer.isPerQuery());
     }
 
     /** Names (as ClickHouse writes them) and types of the results, in order. */
@@ -113,6 +115,14 @@ public final class CompiledExpressions {
                 .map(part -> ((Bound.Call) part).function().name());
     }
 
+    /** Whether they parse JSON, and give the same values when they are compiled together with others, which then parses each text once. */
+    public boolean gainsFromOthers() {
+        return program.bound().stream().noneMatch(Bound::isVolatile) && program.bound()
+                .stream()
+                .anyMatch(each -> Parts.any(each,
+                        part -> part instanceof Bound.Call call && JsonSpans.serves(call.function())));
+    }
+
     /** Names of the schema's columns that the expressions read. */
     public Set<String> requiredColumns() {
         Set<String> names = new LinkedHashSet<>();
@@ -124,7 +134,7 @@ public final class CompiledExpressions {
     public List<Column> apply(Block block) {
         Program now = perQuery ? compile() : program;
         Evaluator evaluator = evaluator(now, block);
-        return now.bound().stream().map(b -> Columns.full(evaluator.evaluate(b))).toList();
+        return now.evaluated().stream().map(b -> Columns.full(evaluator.evaluate(b))).toList();
     }
 
     /** The same, but a column whose value is found to be one for all rows may be constant. */

@@ -47,6 +47,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -87,6 +88,7 @@ public final class CompiledView {
     /** Whether the query over a block is the query over its slices, one after another. */
     private final boolean isRowByRow;
     private final boolean takesPieces;
+    private final Map<String, List<List<String>>> jsonPaths;
 
     private CompiledView(Query query, TableDefinition source, TableResolver resolver, Supplier<QueryContext> contexts) {
         this.query = query;
@@ -95,7 +97,10 @@ public final class CompiledView {
         this.contexts = contexts;
         BlockInFlight empty = new BlockInFlight(source, emptyBlock(source));
         Set<String> others = new HashSet<>();
-        PlannedQuery planned = analyzer(contexts.get(), empty, others::add).planMaterializedView(query);
+        Analyzer analyzer = analyzer(contexts.get(), empty, others::add);
+        PlannedQuery planned = analyzer.planMaterializedView(query);
+        PlanNode _ = analyzer.parseJsonOnce(planned.node());
+        this.jsonPaths = Map.copyOf(empty.jsonPaths());
         this.looksAside = !others.isEmpty() || !empty.read().isEmpty();
         this.schema = ResultColumns.ofTable(planned).schema();
         Set<String> names = new LinkedHashSet<>(empty.read());
@@ -126,6 +131,7 @@ public final class CompiledView {
         this.picked = compiled.picked;
         this.isRowByRow = compiled.isRowByRow;
         this.takesPieces = compiled.takesPieces;
+        this.jsonPaths = compiled.jsonPaths;
     }
 
     /**
@@ -152,6 +158,11 @@ public final class CompiledView {
     /** Names of the source's columns, virtual ones included, that the query reads. */
     public Set<String> requiredSourceColumns() {
         return required;
+    }
+
+    /** By column of the source: the paths that its JSON functions read. */
+    Map<String, List<List<String>>> jsonPaths() {
+        return jsonPaths;
     }
 
     /**
@@ -205,6 +216,19 @@ public final class CompiledView {
         return ScopedValue.where(POOL, pool).call(work::get);
     }
 
+    /** The results for the slices of a block, on the threads of {@link #sharing}. Without them, the block is one slice. */
+    static <T> List<T> mapSlices(Block block, Function<Block, T> work) {
+        int sliceCount = Math.min(MOST_SLICES, block.rowCount() / LEAST_SLICE_ROWS);
+        return sliceCount > 1 && POOL.isBound()
+                ? POOL.get().map(sliceCount, slice -> work.apply(sliceOf(block, slice, sliceCount)))
+                : List.of(work.apply(block));
+    }
+
+    private static Block sliceOf(Block block, int slice, int sliceCount) {
+        long rowCount = block.rowCount();
+        return block.slice((int) (rowCount * slice / sliceCount), (int) (rowCount * (slice + 1) / sliceCount));
+    }
+
     /** All rows of the query over one block; perhaps none. Columns of the block may be shared by the result. */
     public Block apply(Block block) {
         if (picked.size() == schema.size()) {
@@ -214,7 +238,18 @@ public final class CompiledView {
         LongConsumer growth = GROWTH.orElse(_ -> {});
         int sliceCount = Math.min(MOST_SLICES, block.rowCount() / LEAST_SLICE_ROWS);
         return isRowByRow && sliceCount > 1 && POOL.isBound() ? applyInSlices(block, sliceCount, POOL.get(), growth)
-                : run(List.of(block), contexts.get(), growth);
+                : run(cachedSlices(block), contexts.get(), growth);
+    }
+
+    /**
+     * Each JSON function goes over all texts for its own value. That takes half the time if they are still in the processor's cache. Other
+     * views do not gain what it costs to join their results.
+     */
+    private List<Block> cachedSlices(Block block) {
+        int sliceCount = block.rowCount() / LEAST_SLICE_ROWS;
+        return isRowByRow && !jsonPaths.isEmpty() && sliceCount > 1
+                ? IntStream.range(0, sliceCount).mapToObj(slice -> sliceOf(block, slice, sliceCount)).toList()
+                : List.of(block);
     }
 
     /** Whether the query aggregates, and cannot tell a block from its pieces. */
@@ -249,9 +284,8 @@ public final class CompiledView {
         // Made on this thread, which knows the time of the block.
         List<QueryContext> ofSlices = Stream.generate(contexts).limit(sliceCount).toList();
         long[] sizeBytes = new long[sliceCount];
-        int rowsEach = Math.ceilDiv(block.rowCount(), sliceCount);
         List<Block> results = pool.map(sliceCount, slice -> {
-            Block rows = block.slice(slice * rowsEach, Math.min(block.rowCount(), (slice + 1) * rowsEach));
+            Block rows = sliceOf(block, slice, sliceCount);
             try (Allowance heap = Allowance.unlimited()) {
                 return heap.during(() -> run(List.of(rows), ofSlices.get(slice), bytes -> {
                     synchronized (sizeBytes) {
@@ -270,7 +304,7 @@ public final class CompiledView {
         Analyzer analyzer = analyzer(context, new BlockInFlight(source, pieces), _ -> {});
         PlannedQuery planned = analyzer.planMaterializedView(query);
         // Optimizer rules pay off where tables are read. A view that reads only its block is planned too often for them.
-        PlanNode node = looksAside ? analyzer.optimize(planned.node()).plan() : planned.node();
+        PlanNode node = looksAside ? analyzer.optimize(planned.node()).plan() : analyzer.parseJsonOnce(planned.node());
         ResultColumns result = ResultColumns.ofTable(planned);
         List<Block> blocks = new ArrayList<>();
         long sizeBytes = 0;

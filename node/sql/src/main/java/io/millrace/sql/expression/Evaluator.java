@@ -108,6 +108,7 @@ public final class Evaluator {
         Column found = known.get(expression);
         if (found == null) {
             found = expression instanceof Bound.Slot ? null : earlier.apply(expression);
+            found = found == null ? ofOuter(expression) : found;
             found = found == null ? compute(expression) : found;
             known.put(expression, found);
         }
@@ -119,6 +120,16 @@ public final class Evaluator {
     Column ifComputed(Bound expression) {
         Column found = known.get(expression);
         return found == null ? earlier.apply(expression) : found;
+    }
+
+    /** A branch or a lambda takes its rows from a call that was computed for all rows. Null if there is none. */
+    private @Nullable Column ofOuter(Bound expression) {
+        if (outer == null || outerRows == null || !(expression instanceof Bound.Call)) {
+            return null;
+        }
+        Column all = outer.ifComputed(expression);
+        all = all == null ? outer.ofOuter(expression) : all;
+        return all == null || Parts.readsOuterParameter(expression) ? null : all.gather(outerRows, outerRows.length);
     }
 
     private Column compute(Bound expression) {

@@ -7,15 +7,14 @@ import io.millrace.values.column.TupleColumnBuilder;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.JsonKind;
-import io.millrace.values.text.JsonScan;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.ValueText;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.tuple.TupleType;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Puts a JSON value into a builder as JSONExtract does: what does not fit becomes the default. This class walks the structure, and the
@@ -25,8 +24,8 @@ public final class JsonReader {
     private final boolean isNullable;
     private final List<JsonReader> inner;
     private final boolean isMap;
-    /** Of the elements of a named tuple, in UTF-8. */
-    private final List<byte[]> names;
+    /** Of the elements of a named tuple; null for anything else. */
+    private final @Nullable MemberNames names;
     private final ValueText values;
     private final ByteSink text = new ByteSink(64);
     private int nextPlace;
@@ -37,9 +36,9 @@ public final class JsonReader {
         this.isNullable = type.isNullable();
         this.inner = plain.innerTypes().stream().map(t -> new JsonReader(t, settings)).toList();
         this.isMap = plain instanceof MapType;
-        this.names = plain instanceof TupleType tuple
-                ? tuple.names().stream().map(n -> n.getBytes(StandardCharsets.UTF_8)).toList()
-                : List.of();
+        this.names = plain instanceof TupleType tuple && !tuple.names().isEmpty()
+                ? new MemberNames(tuple.names().stream().map(n -> n.getBytes(StandardCharsets.UTF_8)).toList())
+                : null;
         this.values = new ValueText(plain, settings, true);
     }
 
@@ -83,8 +82,7 @@ public final class JsonReader {
             return values.tryExtract(kind, cursor.bytes(), cursor.valueFrom(), cursor.valueEnd(), out);
         }
         int last = cursor.valueEnd() - 1;
-        if (kind == JsonKind.STRING
-                && JsonScan.quoteOrBackslash(cursor.bytes(), cursor.valueFrom() + 1, last + 1) == last) {
+        if (kind == JsonKind.STRING && !cursor.hasEscape(cursor.valueFrom() + 1, last)) {
             return values.tryExtract(kind, cursor.bytes(), cursor.valueFrom() + 1, last, out);
         }
         text.clear();
@@ -116,8 +114,9 @@ public final class JsonReader {
         nextPlace = 0;
         anyElementFits = false;
         cursor.forEach((nameFrom, nameEnd, start, stop) -> {
-            int place = nameFrom < 0 || names.isEmpty() ? nextPlace++ : placeOf(cursor, nameFrom, nameEnd);
-            if (place < elements.size() && elements.get(place).rowCount() == out.rowCount()) {
+            int place = nameFrom < 0 || names == null ? nextPlace++ : cursor.find(names, nameFrom, nameEnd);
+            if (place != MemberNames.NONE && place < elements.size()
+                    && elements.get(place).rowCount() == out.rowCount()) {
                 cursor.enter(start, stop);
                 anyElementFits |= inner.get(place).tryRead(cursor, elements.get(place));
             }
@@ -132,18 +131,6 @@ public final class JsonReader {
         }
         out.endRow();
         return true;
-    }
-
-    /** The number of elements if none has the name. */
-    private int placeOf(JsonCursor cursor, int nameFrom, int nameEnd) {
-        text.clear();
-        cursor.unescape(nameFrom, nameEnd, text);
-        int place = 0;
-        while (place < names.size()
-                && !Arrays.equals(names.get(place), 0, names.get(place).length, text.array(), 0, text.length())) {
-            place++;
-        }
-        return place;
     }
 
     private boolean array(JsonCursor cursor, ArrayColumnBuilder out) {

@@ -1,10 +1,13 @@
 package io.millrace.sql.operator;
 
 import io.millrace.sql.expression.Batch;
+import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
+import io.millrace.sql.expression.RowSieve;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.function.logic.Truths;
 import io.millrace.sql.plan.FilterNode;
+import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
@@ -36,11 +39,29 @@ final class BatchOperator implements Operator {
         };
     }
 
+    /** What a {@link #projection} takes its batches from. It runs a filter directly below it by itself. */
+    static PlanNode sourceOf(ProjectNode node) {
+        return node.input() instanceof FilterNode filter && !filter.condition().isVolatile() && !hasVolatile(node)
+                ? filter.input()
+                : node.input();
+    }
+
+    private static boolean hasVolatile(ProjectNode node) {
+        return node.expressions().stream().anyMatch(Bound::isVolatile);
+    }
+
+    /** Together with a filter, it copies only the columns that it needs, and does not compute again what the condition has. */
+    @SuppressWarnings("ReferenceEquality") // equals would walk all that is below
     static UnaryOperator<Batch> projection(ProjectNode node) {
+        Bound condition = sourceOf(node) == node.input() ? null : ((FilterNode) node.input()).condition();
         return batch -> {
-            Evaluator evaluator = new Evaluator(batch);
+            Evaluator all = new Evaluator(batch);
+            Evaluator evaluator = condition == null ? all : RowSieve.where(all, condition);
+            if (evaluator.rowCount() == 0) {
+                return batch.slice(0, 0);
+            }
             List<Column> columns = node.expressions().stream().map(evaluator::evaluate).toList();
-            return new Batch(node.layout(), columns, batch.rowCount());
+            return new Batch(node.layout(), columns, evaluator.rowCount());
         };
     }
 

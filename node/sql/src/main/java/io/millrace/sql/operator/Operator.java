@@ -45,7 +45,8 @@ public interface Operator extends AutoCloseable {
             case LimitNode node -> new LimitOperator(node, run);
             case ProjectNode node ->
                 GranuleOperator.open(node, run)
-                        .orElseGet(() -> new BatchOperator(open(node.input(), run), BatchOperator.projection(node)));
+                        .orElseGet(() -> new BatchOperator(open(BatchOperator.sourceOf(node), run),
+                                BatchOperator.projection(node)));
             case ExchangeNode node -> ExchangeOperator.open(node, run);
             case ScanNode node when node.table().spread().isPresent() ->
                 open(new ExchangeNode(node.table(), node), run);

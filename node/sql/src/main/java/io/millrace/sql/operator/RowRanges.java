@@ -53,7 +53,7 @@ interface RowRanges extends AutoCloseable {
             case FilterNode node when !node.condition().isVolatile() ->
                 open(node.input(), cut.withoutCodes(), run).map(BatchOperator.filter(node));
             case ProjectNode node when node.expressions().stream().noneMatch(Bound::isVolatile) ->
-                open(node.input(), cut.withoutCodes(), run).map(BatchOperator.projection(node));
+                open(BatchOperator.sourceOf(node), cut.withoutCodes(), run).map(BatchOperator.projection(node));
             case BarrierNode node -> open(node.input(), cut, run);
             case JoinNode node -> {
                 Operator join = run.join(node);

@@ -60,7 +60,8 @@ public final class Rules {
             }
         }
         UseProjections.requireForced(current, rewrite.context());
-        return new Outcome(new ShardCut().apply(current, rewrite), fired);
+        PlanNode cut = new ShardCut().apply(current, rewrite);
+        return new Outcome(ParseJsonOnce.apply(cut, rewrite), fired);
     }
 
     private static PlanNode walk(Rule rule, PlanNode node, Rewrite rewrite) {

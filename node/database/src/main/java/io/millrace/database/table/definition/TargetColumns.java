@@ -3,6 +3,7 @@ package io.millrace.database.table.definition;
 import io.millrace.formats.input.OmittedMask;
 import io.millrace.sql.execution.BlockCast;
 import io.millrace.sql.execution.CompiledExpressions;
+import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
@@ -19,13 +20,17 @@ import io.millrace.values.type.dynamic.MixedType;
 import io.millrace.values.type.nothing.NothingType;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,10 +68,25 @@ public final class TargetColumns {
     private record Shape(Schema given, boolean hasOmitted) {}
 
     /** What to do with blocks of one shape. */
-    private record Program(BlockCast cast, List<Computed> computed) {}
+    private record Program(BlockCast cast, List<Computed> computed, Optional<FromJson> fromJson) {}
+
+    /** The computed columns that parse JSON and read only given columns. They are computed together, so that each text is parsed once. */
+    private record FromJson(List<String> names, CompiledExpressions expressions) {
+        void addTo(Map<String, Column> columns, Block rows) {
+            List<Column> values;
+            try {
+                values = expressions.apply(rows);
+            } catch (UserException e) {
+                return; // They are then computed one by one, which fails in the same way and names the column.
+            }
+            for (int i = 0; i < names.size(); i++) {
+                columns.put(names.get(i), values.get(i));
+            }
+        }
+    }
 
     /** A column with an expression, which reads only columns that are complete before it. */
-    private record Computed(String name, DataType type, CompiledExpressions expression) {
+    private record Computed(String name, DataType type, Expression written, CompiledExpressions expression) {
         Column apply(Block rows) {
             return named(() -> expression.apply(rows).getFirst());
         }
@@ -104,11 +124,14 @@ public final class TargetColumns {
             columns.put(cast.schema().field(i).name(), cast.column(i));
         }
         nested.fill(columns);
+        Map<String, Column> early = new HashMap<>();
+        program.fromJson().ifPresent(together -> together.addTo(early, cast));
         for (Computed c : program.computed()) {
             Column kept = columns.get(c.name());
             int at = given.schema().indexOf(c.name());
             if (kept == null || omitted != null && omitted.hasOmitted(at)) {
-                Column computed = c.apply(block(columns, given.rowCount()));
+                Column computed = early.containsKey(c.name()) ? early.get(c.name())
+                        : c.apply(block(columns, given.rowCount()));
                 columns.put(c.name(), kept == null || omitted == null ? computed
                         : merged(c.type(), kept, computed, omitted, at));
             }
@@ -181,7 +204,23 @@ public final class TargetColumns {
     }
 
     private Program compile(Shape shape) {
-        return new Program(castOf(shape.given()), order(taken(shape.given()), shape.hasOmitted()));
+        Schema taken = taken(shape.given());
+        List<Computed> computed = order(taken, shape.hasOmitted());
+        return new Program(castOf(shape.given()), computed, fromJson(taken, computed));
+    }
+
+    private Optional<FromJson> fromJson(Schema taken, List<Computed> computed) {
+        // A given column that is also computed has omitted cells, so its values are not final yet.
+        Set<String> whole = taken.fields().stream().map(Field::name).collect(Collectors.toCollection(HashSet::new));
+        computed.forEach(c -> whole.remove(c.name()));
+        List<Computed> chosen = computed.stream()
+                .filter(c -> taken.indexOf(c.name()) < 0 && c.expression().gainsFromOthers()
+                        && whole.containsAll(c.expression().requiredColumns()))
+                .toList();
+        return chosen.size() < 2 ? Optional.empty()
+                : Optional.of(new FromJson(chosen.stream().map(Computed::name).toList(),
+                        CompiledExpressions.compileWithDictionaries(chosen.stream().map(Computed::written).toList(),
+                                chosen.stream().map(Computed::type).toList(), taken, contexts)));
     }
 
     private BlockCast castOf(Schema given) {
@@ -223,7 +262,7 @@ public final class TargetColumns {
             for (ColumnDefinition c : List.copyOf(waiting)) {
                 CompiledExpressions expression = expression(c, available, waiting.size() > 1);
                 if (expression != null) {
-                    ordered.add(new Computed(c.name(), c.type(), expression));
+                    ordered.add(new Computed(c.name(), c.type(), Objects.requireNonNull(c.expression()), expression));
                     available.put(c.name(), new Field(c.name(), c.type()));
                     waiting.remove(c);
                     isMoving = true;

@@ -5,6 +5,7 @@ import io.millrace.database.table.insert.InsertPlan.Routed;
 import io.millrace.database.table.insert.InsertPlan.View;
 import io.millrace.formats.input.OmittedMask;
 import io.millrace.sql.execution.CompiledView;
+import io.millrace.sql.execution.SharedSpans;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import java.util.ArrayList;
@@ -85,11 +86,13 @@ record ChainRun(OwnRows ownRows, Consumer<Routed> out, @Nullable List<ViewFailur
     }
 
     private void pass(InsertPlan plan, List<Piece> pieces, Way way) {
+        List<CompiledView> programs = plan.views().stream().map(View::program).toList();
+        List<Block> parsed = pieces.stream().map(piece -> SharedSpans.addTo(piece.rows(), programs)).toList();
         for (View view : plan.views()) {
             if (view.former().isPresent()) {
                 pieces.forEach(piece -> copy(view, piece, way.through(view)));
             } else {
-                run(view, pieces, way.through(view));
+                run(view, pieces, parsed, way.through(view));
             }
         }
     }
@@ -101,13 +104,14 @@ record ChainRun(OwnRows ownRows, Consumer<Routed> out, @Nullable List<ViewFailur
                         List.of(new Piece(piece.route(), view.program().apply(piece.rows()))), way), out);
     }
 
-    private void run(View view, List<Piece> pieces, Way way) {
+    /** @param parsed the rows of each piece, with what the table's views share of their JSON texts */
+    private void run(View view, List<Piece> pieces, List<Block> parsed, Way way) {
         Block input = pieces.getFirst().rows();
         try {
             List<Piece> results = new ArrayList<>();
-            for (Piece piece : pieces) {
-                input = piece.rows();
-                view.split(input, piece.route())
+            for (int i = 0; i < pieces.size(); i++) {
+                input = pieces.get(i).rows();
+                view.split(parsed.get(i), pieces.get(i).route())
                         .forEach((route, rows) -> results
                                 .add(new Piece(route, programOf(view, way, route).apply(rows))));
             }

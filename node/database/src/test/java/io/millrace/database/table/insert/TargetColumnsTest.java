@@ -60,6 +60,17 @@ final class TargetColumnsTest {
     }
 
     @Test
+    void columnsThatParseOneTextAreComputedTogetherAndAFailureStillNamesItsColumn() {
+        String columns = "a UInt64, after UInt64 MATERIALIZED JSONExtractUInt(toString(first + 1)),"
+                + " first UInt64 MATERIALIZED JSONExtractUInt('[' || toString(a) || ',7]', 1),"
+                + " second UInt64 DEFAULT intDiv(JSONExtractUInt('[' || toString(a) || ',7]', 2), a)";
+        assertThat(completed(columns, Map.of("a", 2L))).isEqualTo("a=2 after=3 first=2 second=3");
+        assertThat(completed(columns, Map.of("a", 2L, "second", 9L))).isEqualTo("a=2 after=3 first=2 second=9");
+        assertThatThrownBy(() -> completed(columns, Map.of("a", 0L)))
+                .hasMessageContaining("while computing column second");
+    }
+
+    @Test
     void whatIsOmittedInOneRowIsComputedBeforeWhatReadsIt() {
         TargetColumns target = target("m UInt64 MATERIALIZED b * 2, b UInt64 DEFAULT a + 1, a UInt64 DEFAULT 10");
         Block given = TableFixture.row(Map.of("a", 0L, "b", 0L));

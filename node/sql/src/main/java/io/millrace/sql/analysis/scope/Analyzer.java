@@ -10,6 +10,7 @@ import io.millrace.sql.operator.Run;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.SettingsNode;
 import io.millrace.sql.rule.ExpressionFactory;
+import io.millrace.sql.rule.ParseJsonOnce;
 import io.millrace.sql.rule.Rewrite;
 import io.millrace.sql.rule.Rules;
 import io.millrace.sql.settings.QuerySettings;
@@ -98,6 +99,11 @@ public final class Analyzer {
     /** Applies the rules to a plan that is about to run. */
     public Rules.Outcome optimize(PlanNode plan) {
         return Rules.apply(plan, new Rewrite(context, planner.expressions(this)));
+    }
+
+    /** The one improvement that also pays for a plan that is made anew for each block. */
+    public PlanNode parseJsonOnce(PlanNode plan) {
+        return ParseJsonOnce.apply(plan, new Rewrite(context, planner.expressions(this)));
     }
 
     /** As {@link #plan}, but FINAL is ignored for a table that has none. Stored views may have it, and must not stop ingestion. */

@@ -11,6 +11,7 @@ import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.ScalarFunction;
 import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Takes;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.json.JsonCursor;
 import io.millrace.sql.json.JsonReader;
@@ -30,6 +31,7 @@ import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.Integers;
 import io.millrace.values.text.JsonKind;
+import io.millrace.values.text.JsonScan;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.TypeTraits;
@@ -42,8 +44,11 @@ import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -57,6 +62,9 @@ public final class JsonFunctions implements FunctionFamily {
                             "Int64", 105),
                     new EnumType.Entry("UInt64", 117), new EnumType.Entry("Object", 123)));
 
+    /** Every integer of so many characters is an Int64. */
+    private static final int SMALL_INTEGER_LENGTH = 18;
+
     @Override
     public void register(FunctionRegistry.Registration registration) {
         Plain r = new Plain(registration);
@@ -65,15 +73,15 @@ public final class JsonFunctions implements FunctionFamily {
         typed(r, "JSONExtractUInt", NumberType.UINT64);
         typed(r, "JSONExtractFloat", NumberType.FLOAT64);
         r.add("JSONExtractBool", (a, c) -> extract("JSONExtractBool", a, NumberType.UINT8, () -> truthReader(c)));
-        r.add("JSONExtract", (a, c) -> {
+        r.addTyped("JSONExtract", (a, c) -> {
             DataType type = namedType("JSONExtract", a);
             return extract("JSONExtract", a.subList(0, a.size() - 1), type, true, c);
-        }, Trait.CONVERTS);
-        r.add("JSONExtractKeysAndValues", (a, c) -> {
+        });
+        r.addTyped("JSONExtractKeysAndValues", (a, c) -> {
             DataType type = namedType("JSONExtractKeysAndValues", a);
             return members("JSONExtractKeysAndValues", a.subList(0, a.size() - 1), type,
                     () -> newReader(type, c)::tryRead);
-        }, Trait.CONVERTS);
+        });
         r.add("JSONExtractKeysAndValuesRaw",
                 (a, c) -> members("JSONExtractKeysAndValuesRaw", a, StringType.STRING, JsonFunctions::rawReader));
         r.add("JSONExtractRaw", (a, c) -> raw("JSONExtractRaw", a));
@@ -83,20 +91,41 @@ public final class JsonFunctions implements FunctionFamily {
         r.add("JSONLength", (a, c) -> answer("JSONLength", a, NumberType.UINT64, at -> Math.max(0, at.count())));
         r.add("JSONKey", (a, c) -> key(a, c));
         r.add("JSONType", (a, c) -> answer("JSONType", a, KINDS, JsonFunctions::kind));
-        r.add("isValidJSON",
-                (a, c) -> Kernels.measureString("isValidJSON", a, NumberType.UINT8, (b, from, end) -> new JsonCursor()
-                        .open(b, from, end) ? 1 : 0));
+        r.add("isValidJSON", (a, c) -> {
+            Takes.takes(Takes.TEXT).check("isValidJSON", a);
+            return answer("isValidJSON", a, NumberType.UINT8, cursor -> 1);
+        });
         registration.add("toJSONString", (a, c) -> toJson(a, c), Trait.PLAIN_RESULT, Trait.KEEPS_NULLS,
                 Trait.WRITES_JSON);
     }
 
     /** None of these is LowCardinality when its argument is. They see a JSON column as its text. */
     record Plain(FunctionRegistry.Registration registration) {
-        void add(String name, ScalarFunction function, Trait... more) {
-            registration.add(name, ArgumentCasts.casting(t -> t instanceof JsonType ? StringType.STRING : t, function),
+        /** For a function whose other arguments are keys and places. */
+        void add(String name, ScalarFunction function) {
+            add(name, function, JsonFunctions::constantKeys);
+        }
+
+        /** The same, but the last argument names a type. */
+        void addTyped(String name, ScalarFunction function) {
+            add(name, function, a -> constantKeys(a.subList(0, a.size() - 1)), Trait.CONVERTS);
+        }
+
+        void add(String name, ScalarFunction function, Function<List<Argument>, List<String>> names, Trait... more) {
+            ScalarFunction ofText = ArgumentCasts.casting(t -> t instanceof JsonType ? StringType.STRING : t, function);
+            registration.add(name, new JsonFunction(ofText, names),
                     Stream.concat(Stream.of(Trait.PLAIN_RESULT, Trait.KEEPS_NULLS), Stream.of(more))
                             .toArray(Trait[]::new));
         }
+    }
+
+    /** The keys after the text, up to the first argument that is no constant key. */
+    private static List<String> constantKeys(List<Argument> a) {
+        return a.stream()
+                .skip(1)
+                .takeWhile(key -> key.isConstant() && StringType.isStringLike(TypeTraits.plain(key.type())))
+                .map(Argument::string)
+                .toList();
     }
 
     private static void typed(Plain r, String name, DataType type) {
@@ -105,16 +134,21 @@ public final class JsonFunctions implements FunctionFamily {
 
     /** The documents of the first argument, and in each the value that the other arguments lead to: keys and places. */
     private static final class Path {
-        final JsonCursor cursor = new JsonCursor();
-        private final StringInput json;
+        final JsonCursor cursor;
+        private final JsonLocator locator;
+        /** The locator goes the first steps, whose keys are constant. This is the first argument after them. */
+        private final int firstStep;
         private final StringInput[] keys;
         private final LongInput[] places;
 
         Path(List<Argument> a, Column[] columns) {
-            json = StringInput.of(columns[0]);
+            List<String> names = constantKeys(a);
+            locator = new JsonLocator(columns[0], names);
+            cursor = locator.cursor();
+            firstStep = 1 + names.size();
             keys = new StringInput[a.size()];
             places = new LongInput[a.size()];
-            for (int i = 1; i < a.size(); i++) {
+            for (int i = firstStep; i < a.size(); i++) {
                 if (StringType.isStringLike(a.get(i).type())) {
                     keys[i] = StringInput.of(columns[i]);
                 } else {
@@ -125,8 +159,8 @@ public final class JsonFunctions implements FunctionFamily {
 
         /** Puts the cursor on the row's value, and returns whether there is one. */
         boolean find(int row) {
-            boolean isThere = cursor.open(json.bytes(), json.start(row), json.end(row));
-            for (int i = 1; isThere && i < keys.length; i++) {
+            boolean isThere = locator.find(row);
+            for (int i = firstStep; isThere && i < keys.length; i++) {
                 StringInput key = keys[i];
                 isThere = key != null
                         ? cursor.member(key.bytes(), key.start(row), key.end(row))
@@ -244,7 +278,7 @@ public final class JsonFunctions implements FunctionFamily {
         checkPath(name, a);
         return new Resolved(StringType.STRING, (columns, n) -> {
             Path path = new Path(a, columns);
-            return Kernels.strings(n, (row, out) -> {
+            return Kernels.joinedStrings(n, (row, out) -> {
                 if (path.find(row)) {
                     path.cursor.raw(out);
                 }
@@ -268,13 +302,19 @@ public final class JsonFunctions implements FunctionFamily {
             case '{' -> 123;
             case 't', 'f' -> 98;
             case 'n' -> 0;
-            default -> {
-                String text = new String(cursor.bytes(), cursor.valueFrom(), cursor.valueEnd() - cursor.valueFrom(),
-                        java.nio.charset.StandardCharsets.ISO_8859_1);
-                boolean whole = text.matches("-?[0-9]+");
-                yield !whole ? 100 : new java.math.BigInteger(text).bitLength() > 63 ? 117 : 105;
-            }
+            default -> numberKind(cursor.bytes(), cursor.valueFrom(), cursor.valueEnd());
         };
+    }
+
+    private static long numberKind(byte[] b, int from, int end) {
+        for (int i = from + 1; i < end; i++) {
+            if (!JsonScan.isDigit(b[i])) {
+                return 100;
+            }
+        }
+        boolean isSmall = end - from <= SMALL_INTEGER_LENGTH
+                || new BigInteger(new String(b, from, end - from, StandardCharsets.ISO_8859_1)).bitLength() < Long.SIZE;
+        return isSmall ? 105 : 117;
     }
 
     /** The elements of an array as JSON, or the names in an object. */

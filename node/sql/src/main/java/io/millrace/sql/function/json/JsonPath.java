@@ -34,6 +34,7 @@ final class JsonPath {
     private record Range(int from, int endExclusive) {}
 
     private final List<Step> steps = new ArrayList<>();
+    private final List<String> firstNames;
 
     /** @throws UserException BAD_ARGUMENTS (36) */
     JsonPath(String function, String path) {
@@ -59,6 +60,16 @@ final class JsonPath {
                                     .toList())
                             : new Member(ByteText.encode(step.group(group))));
         }
+        this.firstNames = steps.stream()
+                .takeWhile(Member.class::isInstance)
+                .map(first -> ((Member) first).name())
+                .map(name -> ByteText.decode(name, 0, name.length))
+                .toList();
+    }
+
+    /** The names of the members with which the path begins. */
+    List<String> firstNames() {
+        return firstNames;
     }
 
     private static Optional<Range> range(String text) {
@@ -71,9 +82,13 @@ final class JsonPath {
         return from < end ? Optional.of(new Range(from, end)) : Optional.empty();
     }
 
-    /** Puts the cursor on each value that the path leads to, until {@code isEnough} says so. Returns whether it did. */
+    /**
+     * Puts the cursor on each value that the path leads to, until {@code isEnough} says so. Returns whether it did.
+     *
+     * @param cursor on the value that the {@link #firstNames} lead to
+     */
     boolean visit(JsonCursor cursor, BiPredicate<JsonCursor, ByteSink> isEnough, ByteSink out) {
-        return visit(0, cursor, isEnough, out);
+        return visit(firstNames.size(), cursor, isEnough, out);
     }
 
     private boolean visit(int depth, JsonCursor cursor, BiPredicate<JsonCursor, ByteSink> isEnough, ByteSink out) {

@@ -24,13 +24,19 @@ public final class JsonPathFunctions implements FunctionFamily {
     @Override
     public void register(FunctionRegistry.Registration registration) {
         JsonFunctions.Plain r = new JsonFunctions.Plain(registration);
-        r.add("JSON_VALUE", JsonPathFunctions::value);
-        r.add("JSON_QUERY", (a, c) -> texts("JSON_QUERY", a, JsonPathFunctions::addToArray));
+        r.add("JSON_VALUE", JsonPathFunctions::value, JsonPathFunctions::firstNames);
+        r.add("JSON_QUERY", (a, c) -> texts("JSON_QUERY", a, JsonPathFunctions::addToArray),
+                JsonPathFunctions::firstNames);
         r.add("JSON_EXISTS", (a, c) -> {
             Resolved found = texts("JSON_EXISTS", a, (cursor, out) -> { out.put('1'); return true; });
             return new Resolved(NumberType.UINT8, (columns, n) -> Kernels.longs(NumberType.UINT8, n,
                     StringInput.of(found.kernel().apply(columns, n))::length));
-        });
+        }, JsonPathFunctions::firstNames);
+    }
+
+    /** The call has been resolved, so its path is a valid one. */
+    private static List<String> firstNames(List<Argument> a) {
+        return new JsonPath("JSON_VALUE", a.get(1).string()).firstNames();
     }
 
     private static Resolved value(List<Argument> a, FunctionContext c) {
@@ -41,12 +47,11 @@ public final class JsonPathFunctions implements FunctionFamily {
         }
         JsonPath path = path("JSON_VALUE", a);
         return new Resolved(new NullableType(StringType.STRING), (columns, n) -> {
-            StringInput json = StringInput.of(columns[0]);
-            JsonCursor cursor = new JsonCursor();
+            JsonLocator locator = new JsonLocator(columns[0], path.firstNames());
             byte[] nulls = new byte[n];
             Column values = Kernels.strings(n,
-                    (row, out) -> nulls[row] = (byte) (cursor.open(json.bytes(), json.start(row), json.end(row))
-                            && path.visit(cursor, put, out) ? 0 : 1));
+                    (row, out) -> nulls[row] = (byte) (locator.find(row) && path.visit(locator.cursor(), put, out) ? 0
+                            : 1));
             return ColumnShapes.withMask(values, nulls);
         });
     }
@@ -84,11 +89,10 @@ public final class JsonPathFunctions implements FunctionFamily {
     private static Resolved texts(String name, List<Argument> a, BiPredicate<JsonCursor, ByteSink> isEnough) {
         JsonPath path = path(name, a);
         return new Resolved(StringType.STRING, (columns, n) -> {
-            StringInput json = StringInput.of(columns[0]);
-            JsonCursor cursor = new JsonCursor();
+            JsonLocator locator = new JsonLocator(columns[0], path.firstNames());
             return Kernels.strings(n, (row, out) -> {
-                if (cursor.open(json.bytes(), json.start(row), json.end(row))) {
-                    path.visit(cursor, isEnough, out);
+                if (locator.find(row)) {
+                    path.visit(locator.cursor(), isEnough, out);
                 }
             });
         });

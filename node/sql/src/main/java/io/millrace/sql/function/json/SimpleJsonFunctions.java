@@ -23,9 +23,8 @@ import io.millrace.values.type.ValueText;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.time.ZoneOffset;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The simpleJSON functions, also known as visitParam. They parse nothing but look for {@code "name":} anywhere in the text, and
@@ -40,8 +39,14 @@ public final class SimpleJsonFunctions implements FunctionFamily {
         values(r, "ExtractInt", NumberType.INT64);
         values(r, "ExtractUInt", NumberType.UINT64);
         values(r, "ExtractFloat", NumberType.FLOAT64);
-        texts(r, "ExtractString", SimpleJsonFunctions::string);
-        texts(r, "ExtractRaw", SimpleJsonFunctions::raw);
+        texts(r, "ExtractString", () -> {
+            JsonCursor cursor = new JsonCursor();
+            return (b, from, end, out) -> string(cursor, b, from, end, out);
+        });
+        texts(r, "ExtractRaw", () -> {
+            ByteSink open = new ByteSink(16);
+            return (b, from, end, out) -> raw(open, b, from, end, out);
+        });
     }
 
     private interface Extraction {
@@ -71,13 +76,17 @@ public final class SimpleJsonFunctions implements FunctionFamily {
         }));
     }
 
-    private static void texts(FunctionRegistry.Registration r, String suffix, Kernels.StringToString value) {
-        add(r, suffix, StringType.STRING, (in, key, n) -> Kernels.strings(n, (row, out) -> {
-            int at = after(in, row, key);
-            if (at >= 0) {
-                value.apply(in.bytes(), at, in.end(row), out);
-            }
-        }));
+    /** @param values gives a reader for one column, which may keep buffers */
+    private static void texts(FunctionRegistry.Registration r, String suffix, Supplier<Kernels.StringToString> values) {
+        add(r, suffix, StringType.STRING, (in, key, n) -> {
+            Kernels.StringToString value = values.get();
+            return Kernels.joinedStrings(n, (row, out) -> {
+                int at = after(in, row, key);
+                if (at >= 0) {
+                    value.apply(in.bytes(), at, in.end(row), out);
+                }
+            });
+        });
     }
 
     /** Numbers may stand in quotes. */
@@ -101,32 +110,35 @@ public final class SimpleJsonFunctions implements FunctionFamily {
         });
     }
 
-    private static void string(byte[] b, int from, int end, ByteSink out) {
+    private static void string(JsonCursor cursor, byte[] b, int from, int end, ByteSink out) {
         int stop = from + 1;
         while (stop < end && b[stop] != '"') {
             stop += b[stop] == '\\' ? 2 : 1;
         }
-        JsonCursor cursor = new JsonCursor();
         if (from < end && b[from] == '"' && stop < end && cursor.open(b, from, stop + 1)) {
             cursor.string(out);
         }
     }
 
-    /** Up to the comma or brace that closes it; nothing when there is none. */
-    private static void raw(byte[] b, int from, int end, ByteSink out) {
-        Deque<Character> open = new ArrayDeque<>();
+    /**
+     * Up to the comma or brace that closes it; nothing when there is none.
+     *
+     * @param open a stack for the closing brackets and quotes that are still expected
+     */
+    private static void raw(ByteSink open, byte[] b, int from, int end, ByteSink out) {
+        open.clear();
         for (int at = from; at < end; at++) {
-            if (!open.isEmpty() && b[at] == open.peek()) {
-                open.pop();
+            if (open.length() > 0 && b[at] == open.array()[open.length() - 1]) {
+                open.truncate(open.length() - 1);
                 continue;
             }
             switch (b[at]) {
-                case '[' -> open.push(']');
-                case '{' -> open.push('}');
-                case '"' -> open.push('"');
+                case '[' -> open.put(']');
+                case '{' -> open.put('}');
+                case '"' -> open.put('"');
                 case '\\' -> at += at + 1 < end && b[at + 1] == '"' ? 1 : 0;
                 case ',', '}' -> {
-                    if (open.isEmpty()) {
+                    if (open.length() == 0) {
                         out.put(b, from, at - from);
                         return;
                     }
