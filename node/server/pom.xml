@@ -13,6 +13,11 @@
   <artifactId>millrace-server</artifactId>
   <name>Millrace: server</name>
 
+  <properties>
+    <!-- With three classes at a time, a fifth of two cores stays idle while these tests wait. -->
+    <it.forks>4</it.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
