@@ -7,6 +7,8 @@ import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.ViewSources;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.meter.Counter;
+import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.database.table.deduplication.Deduplicator;
@@ -28,6 +30,7 @@ import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.ingest.settings.DeduplicationSettings;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.table.SubplanCache;
 import io.millrace.storage.partrepair.BlockReplay;
 import io.millrace.storage.shardcommit.ParticipantCall;
 import io.millrace.values.allowance.Allowance;
@@ -49,6 +52,7 @@ public final class InsertPlans {
     private final TableServices services;
     private final ShardWrites shards;
     private final StreamIndexes keyIndexes;
+    private final SubplanCache subplans;
     /** Of the present catalog, made when first wanted. */
     private volatile Map<Purpose, Planned> plans = new ConcurrentHashMap<>();
     /** For each table that a rebuild has swapped out, the one in its place. Running INSERTs know only the first. */
@@ -67,9 +71,16 @@ public final class InsertPlans {
         this.shards = new ShardWrites(services.storage(), services.contexts());
         this.keyIndexes = new StreamIndexes(services.kafka().setup().keyIndexBytes(), services.kafka().meters(),
                 services.storage().ticker());
+        Meters meters = services.kafka().meters();
+        Counter builds = meters.counter("millrace_view_cache_builds_total",
+                "Join tables and sets that materialized views have built because the cache did not have them.");
+        this.subplans = new SubplanCache(services.storage().merging().merges().memory(), builds::increment);
+        meters.gauge("millrace_view_cache_bytes",
+                "Memory of the join tables and sets that materialized views keep between blocks.", subplans::sizeBytes);
     }
 
     void forget() {
+        subplans.clear();
         plans = new ConcurrentHashMap<>();
         shards.forget();
     }
@@ -175,7 +186,7 @@ public final class InsertPlans {
 
     private InsertPlanner planner(Catalog catalog, Definers definers) {
         return new InsertPlanner(catalog, this::writable, tables, services.server().zone(), services.contexts(),
-                definers).telling(shards::giveUpFormer);
+                definers).telling(shards::giveUpFormer).keepingIn(subplans);
     }
 
     public InsertPlanner planner() {
@@ -256,6 +267,12 @@ public final class InsertPlans {
                     kafka -> deduplicatorOf(kafka, catalog), keys, OwnRows.committed(services.storage()))
                     .run(ranges, committedAt, taker, hasAllViews);
         };
+    }
+
+    /** Gives back the memory that no block has needed for a while. */
+    void freeIdle() {
+        keyIndexes.freeIdle();
+        subplans.freeIdle();
     }
 
     StreamIndexes keyIndexes() {

@@ -84,7 +84,7 @@ public final class KeyExpiry {
 
     /** One round. */
     public void doWork(Instant now) {
-        tables.inserts().keyIndexes().freeIdle();
+        tables.inserts().freeIdle();
         Catalog applied = catalog.applied().get();
         List<TableEntry> all = applied.tables().filter(table -> KafkaKeyTables.isKeyTable(table.name())).toList();
         Set<UUID> ids = all.stream().map(TableEntry::uuid).collect(Collectors.toSet());

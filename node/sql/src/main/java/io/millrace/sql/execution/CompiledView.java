@@ -25,6 +25,7 @@ import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ReadLimits;
 import io.millrace.sql.table.SizeLimit;
+import io.millrace.sql.table.SubplanCache;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.values.allowance.Allowance;
@@ -54,6 +55,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A materialized view's query over blocks of its source table. Wherever the query names the source table, also in a subquery or
@@ -89,12 +91,15 @@ public final class CompiledView {
     private final boolean isRowByRow;
     private final boolean takesPieces;
     private final Map<String, List<List<String>>> jsonPaths;
+    /** Gives the view's use of the cache for a block; null if nothing is kept between blocks. */
+    private final @Nullable Supplier<SubplanCache.Use> subplans;
 
     private CompiledView(Query query, TableDefinition source, TableResolver resolver, Supplier<QueryContext> contexts) {
         this.query = query;
         this.source = source;
         this.resolver = resolver;
         this.contexts = contexts;
+        this.subplans = null;
         BlockInFlight empty = new BlockInFlight(source, emptyBlock(source));
         Set<String> others = new HashSet<>();
         Analyzer analyzer = analyzer(contexts.get(), empty, others::add);
@@ -120,7 +125,8 @@ public final class CompiledView {
                         node -> node instanceof Expression.FunctionCall call && call.name().equals("randConstant"));
     }
 
-    private CompiledView(CompiledView compiled, TableResolver resolver) {
+    private CompiledView(CompiledView compiled, TableResolver resolver, @Nullable Supplier<SubplanCache.Use> subplans) {
+        this.subplans = subplans;
         this.query = compiled.query;
         this.source = compiled.source;
         this.resolver = resolver;
@@ -147,7 +153,13 @@ public final class CompiledView {
 
     /** The same query over other rows of the tables beside its block. The change must leave their columns as they are. */
     public CompiledView reading(UnaryOperator<TableResolver> change) {
-        return looksAside ? new CompiledView(this, change.apply(resolver)) : this;
+        return looksAside ? new CompiledView(this, change.apply(resolver), subplans) : this;
+    }
+
+    /** The same query, which keeps what it builds from other tables for as long as these do not change. Each block is still planned anew. */
+    public CompiledView keepingIn(SubplanCache cache) {
+        Object view = new Object();
+        return looksAside ? new CompiledView(this, resolver, () -> cache.forBlock(view)) : this;
     }
 
     /** Names and types of what {@link #apply} gives. */
@@ -301,6 +313,9 @@ public final class CompiledView {
     }
 
     private Block run(List<Block> pieces, QueryContext context, LongConsumer growth) {
+        if (subplans != null) {
+            context.useSubplans(subplans.get());
+        }
         Analyzer analyzer = analyzer(context, new BlockInFlight(source, pieces), _ -> {});
         PlannedQuery planned = analyzer.planMaterializedView(query);
         // Optimizer rules pay off where tables are read. A view that reads only its block is planned too often for them.
@@ -316,6 +331,7 @@ public final class CompiledView {
                 growth.accept(blocks.size() == 1 ? sizeBytes : 2 * sizeBytes); // several are joined in a copy
             }
         }
+        context.subplans().ifPresent(SubplanCache.Use::finish);
         return concatenated(blocks);
     }
 

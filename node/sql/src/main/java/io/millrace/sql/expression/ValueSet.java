@@ -4,6 +4,7 @@ import io.millrace.sql.bulk.FewNumbers;
 import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.values.column.Column;
 import io.millrace.values.type.DataType;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,10 @@ public final class ValueSet {
     /** The members as they were given, perhaps repeated. */
     public Column values(int position) {
         return values[position];
+    }
+
+    public long sizeBytes() {
+        return index.sizeBytes() + Arrays.stream(values).mapToLong(Column::sizeBytes).sum();
     }
 
     /** 1 where the row is in the set. Columns are of {@link #types()}. */

@@ -7,6 +7,7 @@ import io.millrace.sql.spill.Room;
 import io.millrace.sql.spill.SpillFile;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.SizeLimit;
+import io.millrace.sql.table.SubplanCache;
 import io.millrace.sql.table.Workers;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +56,25 @@ public final class BuildSide implements AutoCloseable {
 
     /** Once. Reads until all is in a table, or until the rest has to be spilled. */
     public void load(boolean maySpill) {
+        read(maySpill).ifPresent(this::hold);
+    }
+
+    /** As {@link #load}, but reads nothing if an earlier run has kept the rows under this key. Rows that spill are not kept. */
+    public void loadOrReuse(boolean maySpill, SubplanCache.Use cache, Object key) {
+        cache.find(key, IndexedRows.class).or(() -> {
+            Optional<IndexedRows> read = read(maySpill);
+            read.ifPresent(rows -> cache.keep(key, rows, rows.sizeBytes()));
+            return read;
+        }).ifPresent(this::hold);
+    }
+
+    private void hold(IndexedRows rows) {
+        table = Allowance.leaving(_ -> 0, () -> new JoinTable(shape, rows, context.workers()));
+        room.hold(table.sizeBytes());
+    }
+
+    /** Empty if the rest has to be spilled. */
+    private Optional<IndexedRows> read(boolean maySpill) {
         long loadedBytes = 0;
         for (Batch batch = nextOfSource(); batch != null; batch = nextOfSource()) {
             loaded.add(batch);
@@ -61,12 +82,11 @@ public final class BuildSide implements AutoCloseable {
             if (!maySpill || !room.canSpill()) {
                 room.hold(loadedBytes);
             } else if (!room.tryHold(JoinTable.estimatedBytes(rowCount, loadedBytes) * shape.memoryFactor())) {
-                return;
+                return Optional.empty();
             }
         }
         room.hold(loadedBytes); // building the table requests the rest of its memory itself
-        table = Allowance.leaving(_ -> 0, () -> new JoinTable(shape, loaded, context.workers()));
-        room.hold(table.sizeBytes());
+        return Optional.of(Allowance.leaving(_ -> 0, () -> IndexedRows.of(shape, loaded, context.workers())));
     }
 
     private @Nullable Batch nextOfSource() {

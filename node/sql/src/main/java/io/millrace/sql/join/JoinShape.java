@@ -57,6 +57,12 @@ public final class JoinShape {
         return held;
     }
 
+    /** What decides, besides the plan of the {@link #held} side, how its rows are indexed. */
+    public List<Object> buildTerms() {
+        AsofCondition asof = node.asof();
+        return List.of(kind(), held.keyPositions(), held.asofPosition(), asof != null && asof.looksBack());
+    }
+
     JoinNode.Kind kind() {
         return node.kind().fromStream();
     }

@@ -62,6 +62,15 @@ public final class JoinSide {
         return layout().slots().get(position).type();
     }
 
+    List<Integer> keyPositions() {
+        return keyPositions;
+    }
+
+    /** -1 unless the join is ASOF. */
+    int asofPosition() {
+        return asofPosition;
+    }
+
     List<DataType> keyTypes() {
         return keyPositions.stream().map(this::type).toList();
     }

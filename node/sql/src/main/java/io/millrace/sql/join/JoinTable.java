@@ -2,7 +2,6 @@ package io.millrace.sql.join;
 
 import io.millrace.sql.bulk.Buckets;
 import io.millrace.sql.expression.Batch;
-import io.millrace.sql.order.RowWeight;
 import io.millrace.sql.plan.AsofCondition;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.table.Workers;
@@ -22,51 +21,18 @@ final class JoinTable {
     private static final int FEW_ROWS = 8;
 
     private final JoinShape shape;
-    /** If the join has rows without a match, one more row with the defaults for them. */
-    private final Batch rows;
-    private final int rowCount;
-    private final long rowsBytes;
-    private final long bytesPerRow;
-    private final JoinKeys keys;
-    /** Null if the number of a key is also its only row and place. */
-    private final @Nullable Buckets byKey;
+    private final IndexedRows held;
     /** By row for FULL, where threads only set them. By place for INNER_ANY, where the query's thread owns them. */
     private final boolean[] used;
-    private final int maxRowsOfKey;
     private final @Nullable Alternatives alternatives;
 
-    /** Empties the list. */
-    JoinTable(JoinShape shape, List<Batch> batches, Workers workers) {
+    JoinTable(JoinShape shape, IndexedRows held, Workers workers) {
         this.shape = shape;
-        boolean hasDefaults = shape.kind().keepsUnmatched();
-        if (hasDefaults) {
-            batches.add(shape.held().defaults());
-        }
-        rows = shape.held().concat(batches);
-        rowCount = rows.rowCount() - (hasDefaults ? 1 : 0);
-        rowsBytes = JoinSide.sizeBytes(rows.columns());
-        bytesPerRow = RowWeight.of(rows) / Math.max(1, rows.rowCount());
-        int indexCount = JoinKeys.indexCountFor(rowCount, workers);
-        keys = new JoinKeys(shape.held().keyTypes(), indexCount);
-        int[] numbers = keys.add(shape.held().keys(rows), rowCount, workers);
-        AsofCondition asof = shape.asof();
-        if (asof != null) {
-            Column values = shape.held().asofValues(rows);
-            for (int row = 0; row < rowCount; row++) {
-                numbers[row] = Cells.isNullOrNan(values, row) ? -1 : numbers[row];
-            }
-        }
-        Buckets buckets = asof == null && indexCount == 1 && keys.count() == rowCount ? null
-                : new Buckets(numbers, keys.count());
-        if (asof != null && buckets != null) {
-            ClosestRows.sort(asof, shape.held().asofValues(rows), buckets, keys.count(), workers);
-        }
-        byKey = buckets;
-        maxRowsOfKey = buckets == null ? 1 : buckets.maxSize();
-        alternatives = maxRowsOfKey <= FEW_ROWS || shape.alternatives().isEmpty() ? null
-                : Alternatives.of(shape, rows.slice(0, rowCount), workers);
+        this.held = held;
+        alternatives = held.maxRowsOfKey() <= FEW_ROWS || shape.alternatives().isEmpty() ? null
+                : Alternatives.of(shape, rows().slice(0, held.rowCount()), workers);
         used = new boolean[Allowance.arrayLength(
-                shape.kind() == JoinNode.Kind.FULL || shape.kind() == JoinNode.Kind.INNER_ANY ? rows.rowCount() : 0,
+                shape.kind() == JoinNode.Kind.FULL || shape.kind() == JoinNode.Kind.INNER_ANY ? rows().rowCount() : 0,
                 1)];
     }
 
@@ -76,7 +42,7 @@ final class JoinTable {
     }
 
     long sizeBytes() {
-        return rowsBytes + keys.sizeBytes() + (byKey == null ? 0 : byKey.sizeBytes()) + used.length
+        return held.sizeBytes() + used.length
                 + (alternatives == null ? 0 : alternatives.sizeBytes());
     }
 
@@ -85,29 +51,30 @@ final class JoinTable {
     }
 
     Batch rows() {
-        return rows;
+        return held.rows();
     }
 
     long bytesPerRow() {
-        return bytesPerRow;
+        return held.bytesPerRow();
     }
 
     int maxRowsOfKey() {
-        return maxRowsOfKey;
+        return held.maxRowsOfKey();
     }
 
     int defaultsRow() {
-        return rowCount;
+        return held.rowCount();
     }
 
     int rowAt(int place) {
+        Buckets byKey = held.byKey();
         return byKey == null ? place : byKey.rows()[place];
     }
 
     /** Returns for each row of the stream its first place, and writes how many it has. */
     int[] find(Batch batch, int[] counts) {
-        int[] places = keys.find(shape.stream().keys(batch), batch.rowCount());
-        Buckets buckets = byKey;
+        int[] places = held.keys().find(shape.stream().keys(batch), batch.rowCount());
+        Buckets buckets = held.byKey();
         for (int row = 0; row < places.length; row++) {
             int key = places[row];
             if (key >= 0) {
@@ -118,7 +85,7 @@ final class JoinTable {
         AsofCondition asof = shape.asof();
         if (asof != null && buckets != null) {
             Column wanted = shape.stream().asofValues(batch);
-            RowComparator order = ClosestRows.order(asof, shape.held().asofValues(rows), wanted);
+            RowComparator order = ClosestRows.order(asof, shape.held().asofValues(rows()), wanted);
             for (int row = 0; row < places.length; row++) {
                 int before = Cells.isNullOrNan(wanted, row) ? 0
                         : ClosestRows.countBefore(buckets.rows(), places[row], counts[row], order, row,
@@ -151,6 +118,7 @@ final class JoinTable {
 
     /** For FULL, when all probes have ended: the rows without a match, some for each task. */
     List<Piece> unmatched() {
+        int rowCount = held.rowCount();
         int step = Piece.mostRows(bytesPerRow());
         return IntStream.range(0, Math.ceilDiv(rowCount, step))
                 .<Piece> mapToObj(i -> () -> unmatched(i * step, (int) Math.min(rowCount, (i + 1L) * step)))
@@ -160,9 +128,10 @@ final class JoinTable {
     private Batch unmatched(int fromRow, int endRowExclusive) {
         int[] picked = IntStream.range(fromRow, endRowExclusive).filter(row -> !used[row]).toArray();
         int[] zeros = new int[picked.length];
-        Column[] heldKeys = shape.held().keys(rows);
-        return shape.output(shape.columns(shape.stream().defaults(), column -> column.gather(zeros, zeros.length), rows,
-                column -> column.gather(picked, picked.length), k -> heldKeys[k].gather(picked, picked.length)),
+        Column[] heldKeys = shape.held().keys(rows());
+        return shape.output(
+                shape.columns(shape.stream().defaults(), column -> column.gather(zeros, zeros.length), rows(),
+                        column -> column.gather(picked, picked.length), k -> heldKeys[k].gather(picked, picked.length)),
                 picked.length);
     }
 }

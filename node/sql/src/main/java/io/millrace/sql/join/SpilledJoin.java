@@ -148,7 +148,8 @@ final class SpilledJoin implements Workers.Results<Batch> {
 
     private Supplier<Built> building(Planned next) {
         return Workers.PureTask.of(next.held().tableBytes(),
-                () -> new Built(new JoinTable(shape, next.held().read(), workers), next));
+                () -> new Built(new JoinTable(shape, IndexedRows.of(shape, next.held().read(), workers), workers),
+                        next));
     }
 
     private Supplier<List<Probe>> probing(Built built, StreamRun run) {

@@ -28,7 +28,7 @@ record ConditionKey(String text, List<Integer> columns) {
     private static final long MOST_VALUE_BYTES = 64 << 10;
 
     /** Within a quarter of an hour, the date changes in no zone. */
-    private static final int DATE_HOLDS_SECONDS = 900;
+    static final int DATE_HOLDS_SECONDS = 900;
 
     /** Empty if the outcome may depend on more than the row, as with a dictionary. */
     static Optional<ConditionKey> of(Bound condition, Layout scanned, QueryContext context) {
@@ -52,7 +52,7 @@ record ConditionKey(String text, List<Integer> columns) {
     }
 
     /** A time that is written without its year gets one from today's date. So whatever makes more than a truth or a text of a text counts. */
-    private static boolean mayParseTime(Bound part) {
+    static boolean mayParseTime(Bound part) {
         DataType result = TypeTraits.plain(part.type());
         return part instanceof Bound.Call call && result != NumberType.UINT8 && !StringType.isStringLike(result)
                 && call.arguments()

@@ -6,7 +6,9 @@ import io.millrace.sql.join.BatchReader;
 import io.millrace.sql.join.BuildSide;
 import io.millrace.sql.join.JoinShape;
 import io.millrace.sql.plan.JoinNode;
+import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.Workers;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a {@link JoinNode}. Owned by the thread that runs the query. */
@@ -30,12 +32,26 @@ final class HashJoin implements Operator {
 
     private BuildSide held() {
         if (held == null) {
-            heldRanges = RowRanges.open(shape.held().plan(), run);
-            heldBatches = new BatchReader(heldRanges::next, run.context().workers());
-            held = new BuildSide(shape, heldBatches::next, this::closeHeldInput, run.context());
-            held.load(maySpill);
+            QueryContext context = run.context();
+            Optional<Object> key = context.subplans()
+                    .flatMap(_ -> SubplanKey.of(shape.held().plan(), shape.buildTerms(), context));
+            held = new BuildSide(shape, this::nextHeld, this::closeHeldInput, context);
+            if (key.isPresent()) {
+                held.loadOrReuse(maySpill, context.subplans().orElseThrow(), key.get());
+            } else {
+                held.load(maySpill);
+            }
         }
         return held;
+    }
+
+    /** The held side is opened only when its rows are needed. */
+    private @Nullable Batch nextHeld() {
+        if (heldBatches == null) {
+            heldRanges = RowRanges.open(shape.held().plan(), run);
+            heldBatches = new BatchReader(heldRanges::next, run.context().workers());
+        }
+        return heldBatches.next();
     }
 
     @Override

@@ -195,6 +195,16 @@ public final class QueryContext implements FunctionContext {
         return this;
     }
 
+    /** What a materialized view has kept of its earlier blocks. Empty for other queries. */
+    public Optional<SubplanCache.Use> subplans() {
+        return Optional.ofNullable(made.subplans);
+    }
+
+    /** For a context that nobody has used yet. */
+    public void useSubplans(SubplanCache.Use kept) {
+        made.subplans = kept;
+    }
+
     /** As many as {@code max_threads} allows. Ask when the query runs, not while it is planned. */
     public Workers workers() {
         long most = made.isOnOneThread ? 1 : settings.get(QuerySettings.MAX_THREADS).orElse(0);
@@ -415,6 +425,7 @@ public final class QueryContext implements FunctionContext {
         private boolean showsRowsBeforeLimit;
         private @Nullable TemporaryFiles temporaryFiles;
         private @Nullable TableResolver dictionaries;
+        private SubplanCache.@Nullable Use subplans;
 
         private Builder(Principal principal) {
             this.principal = principal;

@@ -36,6 +36,14 @@ public interface TableSource {
         return Optional.empty();
     }
 
+    /**
+     * An object that stands for the rows that such a scan would give now, and is compared with {@code equals}. Once the rows may have
+     * changed, the table never gives an equal one again. Empty if the table cannot tell.
+     */
+    default Optional<Object> version(ScanRequest request, QueryContext context) {
+        return Optional.empty();
+    }
+
     /** What a scan would read; empty for a table without parts. */
     default Optional<ScanEstimate> estimate(ScanRequest request, QueryContext context) {
         return Optional.empty();

@@ -28,6 +28,7 @@ final class PartSet {
     /** How many parts at the beginning are those of the earlier bounds. New parts mostly come last. */
     private final int keptCount;
     private final AtomicInteger references = new AtomicInteger(1);
+    private final Object identity = new Object();
 
     /** The caller must hold references to all parts. */
     PartSet(Collection<VisiblePart> parts) {
@@ -53,6 +54,11 @@ final class PartSet {
 
     KnownBounds knownBounds() {
         return boundsByColumn.isEmpty() ? KnownBounds.NONE : new KnownBounds(parts, boundsByColumn);
+    }
+
+    /** Stands for this set, and does not keep it from being collected. */
+    Object identity() {
+        return identity;
     }
 
     List<VisiblePart> parts() {

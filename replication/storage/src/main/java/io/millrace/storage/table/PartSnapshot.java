@@ -39,6 +39,11 @@ public final class PartSnapshot implements AutoCloseable {
         return mutations;
     }
 
+    /** Equal for two snapshots of a table only if neither its parts nor its mutations have changed in between. It keeps no part readable. */
+    public Object version() {
+        return List.of(set.identity(), mutations);
+    }
+
     /** Another snapshot of these parts; close it too. */
     PartSnapshot with(MutationList later) {
         set.retain();

@@ -1,7 +1,9 @@
 package io.millrace.values.allowance;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,7 @@ public final class MemoryBudget {
     private final long limitBytes;
     private final AtomicLong takenBytes;
     private final Map<String, AtomicLong> takenByUser = new ConcurrentHashMap<>();
+    private final List<Runnable> reliefs = new CopyOnWriteArrayList<>();
 
     public MemoryBudget(long limitBytes) {
         this(null, limitBytes, new AtomicLong());
@@ -54,6 +57,10 @@ public final class MemoryBudget {
     @Nullable
     Shortage take(long bytes) {
         long taken = takenBytes.addAndGet(bytes);
+        if (taken > limitBytes && !reliefs.isEmpty()) {
+            reliefs.forEach(Runnable::run);
+            taken = takenBytes.get();
+        }
         Shortage shortage = taken > limitBytes
                 ? new Shortage((whole == null ? "(total)" : "User") + " memory limit exceeded", taken, limitBytes)
                 : whole == null ? null : whole.take(bytes);
@@ -61,6 +68,11 @@ public final class MemoryBudget {
             takenBytes.addAndGet(-bytes);
         }
         return shortage;
+    }
+
+    /** Adds a callback with which a cache returns what it was {@linkplain #lend lent}, before this budget refuses memory. It must not wait. */
+    public void onShortage(Runnable relief) {
+        reliefs.add(relief);
     }
 
     /** Counts what another budget uses of this one; negative when it is returned. The borrower looks first whether so much is left. */

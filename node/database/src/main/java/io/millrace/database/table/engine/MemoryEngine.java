@@ -41,15 +41,18 @@ public final class MemoryEngine implements TableEngine {
     /** The blocks inserted so far, an immutable list replaced by each insert. For any thread. */
     private static final class Rows {
         private volatile List<Inserted> blocks = List.of();
+        /** Replaced after each change of the blocks. */
+        private volatile Object version = new Object();
 
         synchronized void add(Block block, TableEntry table) {
             if (block.rowCount() > 0) {
-                blocks = Stream.concat(blocks.stream(), Stream.of(new Inserted(block, table))).toList();
+                replace(Stream.concat(blocks.stream(), Stream.of(new Inserted(block, table))).toList());
             }
         }
 
         synchronized void replace(List<Inserted> next) {
             blocks = next;
+            version = new Object();
         }
 
         List<Inserted> blocks() {
@@ -112,6 +115,15 @@ public final class MemoryEngine implements TableEngine {
                         .toList();
                 picked.forEach(block -> context.addRead(block.rowCount(), block.sizeBytes()));
                 return BlockStream.of(definition.schemaOf(request.columns()), picked);
+            }
+
+            // Not with blocks from before an ALTER, whose missing values may be computed anew for each scan.
+            @Override
+            public Optional<Object> version(ScanRequest request, QueryContext context) {
+                Object version = kept.version;
+                return kept.blocks().stream().allMatch(each -> each.table().schemaVersion() == entry.schemaVersion())
+                        ? Optional.of(version)
+                        : Optional.empty();
             }
 
             @Override

@@ -28,6 +28,7 @@ import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.SubplanCache;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.table.TableResolver;
@@ -42,6 +43,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Makes insert plans of one catalog and the tables that are live under it. Used by one thread at a time. */
 public final class InsertPlanner {
@@ -57,6 +59,7 @@ public final class InsertPlanner {
     private boolean isForChecks;
     private SettingValues viewSettings = SettingValues.DEFAULTS;
     private FormerTables formerTables = (_, _, _) -> {};
+    private @Nullable SubplanCache subplans;
 
     /** Is told of a former table that goes without rows. */
     @FunctionalInterface
@@ -86,6 +89,12 @@ public final class InsertPlanner {
     /** For plans whose rows are committed. Returns this. */
     public InsertPlanner telling(FormerTables others) {
         formerTables = others;
+        return this;
+    }
+
+    /** For plans that take many blocks: their views keep there what they build from other tables. Returns this. */
+    public InsertPlanner keepingIn(SubplanCache cache) {
+        subplans = cache;
         return this;
     }
 
@@ -300,7 +309,8 @@ public final class InsertPlanner {
         if (!SyntaxTrees.any(view.query().orElseThrow(), InsertPlanner::selectsByPattern)) {
             requireColumns(view, program.schema(), target);
         }
-        return new InsertPlan.View(view.name().toString(), view.uuid().toString(), view.schemaVersion(), program,
+        return new InsertPlan.View(view.name().toString(), view.uuid().toString(), view.schemaVersion(),
+                subplans == null ? program : program.keepingIn(subplans),
                 target, view.query().flatMap(ViewErrorMode::of), Optional.empty(), Splitter.NONE,
                 view.history() == TableEntry.History.FILLED, Optional.empty());
     }

@@ -239,6 +239,20 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         }
     }
 
+    /** Not where a default is computed while reading, since it may be random or come from a dictionary. */
+    @Override
+    public Optional<Object> version(ScanRequest request, QueryContext context) {
+        ScanRequest stored = new ScannedPaths(this, request).stored();
+        try (PartSnapshot snapshot = FillGate.snapshot(this, stored, context)) {
+            // A pending mutation may read any column.
+            List<String> read = snapshot.mutations().unfinished().isEmpty() ? stored.columns()
+                    : meaning.layout().schema().names();
+            // Each definition of the table has an AddedColumns of its own.
+            return added.computesAny(read, snapshot.parts()) ? Optional.empty()
+                    : Optional.of(List.of(added, snapshot.version()));
+        }
+    }
+
     @Override
     public List<TableProjection> projections(QueryContext context) {
         List<TableProjection> valid = new ArrayList<>();

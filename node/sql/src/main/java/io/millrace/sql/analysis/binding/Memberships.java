@@ -7,6 +7,7 @@ import io.millrace.sql.analysis.scope.SpreadSelect;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Literals;
 import io.millrace.sql.expression.ValueSet;
+import io.millrace.sql.operator.SubplanKey;
 import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Expression.FunctionCall;
@@ -14,6 +15,8 @@ import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.SubplanCache;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.cast.Supertype;
 import io.millrace.values.column.ArrayColumn;
@@ -226,7 +229,7 @@ final class Memberships {
         List<Bound> values = IntStream.range(0, given.size())
                 .mapToObj(i -> sought(written.get(i), given.get(i)))
                 .toList();
-        Supplier<Bound> here = () -> membership(written, values, subquerySet(values, planned, null), negated,
+        Supplier<Bound> here = () -> membership(written, values, keptOrNewSet(values, planned), negated,
                 resultType(written));
         SpreadSelect.Paired paired = scope.pairing("IN", isGlobal, ownValuesBefore).of(planned.node()).orElse(null);
         if (paired == null) {
@@ -280,6 +283,25 @@ final class Memberships {
         }
         given.forEach(Memberships::requireOneType);
         return given;
+    }
+
+    /** A materialized view keeps the set for its next blocks, for as long as the subquery would give the same rows. */
+    private ValueSet keptOrNewSet(List<Bound> values, PlannedQuery planned) {
+        QueryContext context = analyzer.context();
+        Optional<Object> key = context.subplans()
+                .flatMap(_ -> SubplanKey.of(planned.node(),
+                        List.of(planned.outputs(), values.stream().map(value -> value.type().text()).toList()),
+                        context));
+        if (key.isEmpty()) {
+            return subquerySet(values, planned, null);
+        }
+        analyzer.notePerQuery();
+        SubplanCache.Use cache = context.subplans().orElseThrow();
+        return cache.find(key.get(), ValueSet.class).orElseGet(() -> {
+            ValueSet set = subquerySet(values, planned, null);
+            cache.keep(key.get(), set, set.sizeBytes());
+            return set;
+        });
     }
 
     /** @param paired if not null, the members are those of each shard, with its number as their last value */
