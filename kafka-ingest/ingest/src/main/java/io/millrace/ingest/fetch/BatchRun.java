@@ -17,7 +17,6 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.AbstractLegacyRecordBatch;
-import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -330,8 +329,11 @@ final class BatchRun implements BatchSlice {
             record.open(buffer.array(), from, end);
             return true;
         }
-        boolean isUnpacked = current.compressionType() == CompressionType.LZ4
-                && unpacked().tryUnpackLz4(buffer.array(), from, end);
+        boolean isUnpacked = switch (current.compressionType()) {
+            case LZ4 -> unpacked().tryUnpackLz4(buffer.array(), from, end);
+            case ZSTD -> unpacked().tryUnpackZstd(buffer.array(), from, end);
+            default -> false;
+        };
         if (isUnpacked) {
             record.open(unpacked().bytes(), 0, unpacked().length());
         }

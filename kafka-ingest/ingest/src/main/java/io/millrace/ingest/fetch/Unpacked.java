@@ -1,11 +1,15 @@
 package io.millrace.ingest.fetch;
 
+import com.github.luben.zstd.ZstdDecompressCtx;
+import com.github.luben.zstd.ZstdException;
 import io.millrace.ingest.connection.AnswerLimit;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongConsumer;
 import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4Factory;
@@ -32,6 +36,11 @@ final class Unpacked {
     /** How producers begin a frame of LZ4: its blocks are independent, have no checksums, and unpack to at most 64 KiB. */
     private static final byte[] USUAL_LZ4 = HexFormat.of().parseHex("04224d18604082");
     private static final int LZ4_BLOCK_BYTES = 1 << 16;
+    /**
+     * Contexts that no thread is using. Making one takes longer than unpacking a batch of 16 KiB. There are as many as have ever been in
+     * use at once, each with less than 200 KiB outside the heap.
+     */
+    private static final Queue<ZstdDecompressCtx> IDLE_ZSTD = new ConcurrentLinkedQueue<>();
 
     private final BufferSupplier windows = BufferSupplier.create();
     /** Called before this many bytes are allocated; throws if they are not available. */
@@ -114,6 +123,23 @@ final class Unpacked {
             at += size;
         }
         return false;
+    }
+
+    /** As {@link #tryUnpackLz4}, for ZSTD. */
+    boolean tryUnpackZstd(byte[] source, int from, int end) {
+        if (bytes.length > MAX_KEPT_BYTES || bytes.length == 0) {
+            return false;
+        }
+        ZstdDecompressCtx idle = IDLE_ZSTD.poll();
+        ZstdDecompressCtx context = idle == null ? new ZstdDecompressCtx() : idle;
+        try {
+            length = context.decompressByteArray(bytes, 0, bytes.length, source, from, end - from);
+            return true;
+        } catch (ZstdException _) {
+            return false; // the stream makes room, or tells what is wrong
+        } finally {
+            IDLE_ZSTD.add(context);
+        }
     }
 
     /** Loads its native library at the first batch that needs it. */

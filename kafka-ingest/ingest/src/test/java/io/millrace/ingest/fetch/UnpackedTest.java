@@ -52,6 +52,28 @@ final class UnpackedTest {
     }
 
     @Test
+    void theShortcutForZstdGivesWhatKafkasStreamGivesOrDeclines() throws IOException {
+        Random random = new Random(2);
+        for (int round = 0; round < 300; round++) {
+            byte[] value = new byte[1 + random.nextInt(200_000)];
+            random.ints(value.length / 20, 0, value.length).forEach(at -> value[at] = (byte) at);
+            MemoryRecords zstd = MemoryRecords.withRecords(Compression.zstd().build(), new SimpleRecord(value));
+            DefaultRecordBatch batch = (DefaultRecordBatch) zstd.firstBatch();
+            byte[] source = zstd.buffer().array();
+            int from = DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
+            if (unpacked.bytes().length < value.length) {
+                assertThat(unpacked.tryUnpackZstd(source, from, batch.sizeInBytes())).as("without room").isFalse();
+            }
+            assertThat(unpacked.unpack(batch)).isTrue();
+            byte[] expected = Arrays.copyOf(unpacked.bytes(), unpacked.length());
+            assertThat(unpacked.tryUnpackZstd(source, from, random.nextInt(from + 1, batch.sizeInBytes()))).isFalse();
+            Arrays.fill(unpacked.bytes(), (byte) 1);
+            assertThat(unpacked.tryUnpackZstd(source, from, batch.sizeInBytes())).isTrue();
+            assertThat(Arrays.copyOf(unpacked.bytes(), unpacked.length())).isEqualTo(expected);
+        }
+    }
+
+    @Test
     void theShortcutForLz4GivesWhatKafkasStreamGivesOrDeclines() throws IOException {
         Random random = new Random(1);
         for (int round = 0; round < 300; round++) {

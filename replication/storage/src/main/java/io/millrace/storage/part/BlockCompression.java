@@ -1,10 +1,13 @@
 package io.millrace.storage.part;
 
 import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdCompressCtx;
 import com.github.luben.zstd.util.Native;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import net.jpountz.lz4.LZ4Factory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +19,10 @@ public final class BlockCompression {
     /** High levels take many times the size of their input in native memory, so larger blocks get a moderate one. */
     private static final int LARGE_BYTES = 4 << 20;
     private static final int MODERATE_LEVEL = 9;
+    /** Up to this level a context of ZSTD takes less than 2 MiB. */
+    private static final int MAX_POOLED_LEVEL = 3;
+    /** Contexts that no thread is using. Making one takes a third as long as compressing 64 KiB. */
+    private static final Queue<ZstdCompressCtx> IDLE_ZSTD = new ConcurrentLinkedQueue<>();
 
     private BlockCompression() {}
 
@@ -67,11 +74,23 @@ public final class BlockCompression {
         try (Arena arena = Arena.ofConfined()) {
             ByteBuffer in = arena.allocate(length).asByteBuffer().put(0, source, from, length);
             ByteBuffer out = arena.allocate(room).asByteBuffer();
-            int size = isZstd(codec)
-                    ? Math.toIntExact(Zstd.compressDirectByteBuffer(out, 0, room, in, 0, length, level))
+            int size = isZstd(codec) ? compressZstd(in, out, level)
                     : LZ4.highCompressor(level).compress(in, 0, length, out, 0, room);
             out.get(0, target, at, size);
             return size;
+        }
+    }
+
+    private static int compressZstd(ByteBuffer in, ByteBuffer out, int level) {
+        if (level > MAX_POOLED_LEVEL) {
+            return Math.toIntExact(Zstd.compressDirectByteBuffer(out, 0, out.capacity(), in, 0, in.capacity(), level));
+        }
+        ZstdCompressCtx idle = IDLE_ZSTD.poll();
+        ZstdCompressCtx context = idle == null ? new ZstdCompressCtx() : idle;
+        try {
+            return context.setLevel(level).compressDirectByteBuffer(out, 0, out.capacity(), in, 0, in.capacity());
+        } finally {
+            IDLE_ZSTD.add(context);
         }
     }
 }
