@@ -21,6 +21,8 @@ final class FloatReader extends ValueReader {
         1e16, 1e17, 1e18, 1e19, 1e20, 1e21, 1e22};
     private static final long EXACT_MANTISSA = 1L << 53;
     private static final long EXACT_MANTISSA_32 = 1L << 24;
+    /** Below this, an unsigned long has room for one more digit. */
+    private static final long ROOM_FOR_A_DIGIT = 1_000_000_000_000_000_000L;
 
     private final NumberType type;
     private final boolean bools;
@@ -78,23 +80,23 @@ final class FloatReader extends ValueReader {
         long mantissa = 0;
         int digits = 0;
         int exponent = 0;
-        boolean exact = true;
+        boolean hasAllDigits = true;
         for (; q < end && JsonScan.isDigit(b[q]); q++) {
             digits++;
-            if (mantissa < EXACT_MANTISSA / 10) {
+            if (Long.compareUnsigned(mantissa, ROOM_FOR_A_DIGIT) < 0) {
                 mantissa = mantissa * 10 + (b[q] - '0');
             } else {
-                exact = false;
+                hasAllDigits = false;
             }
         }
         if (q < end && b[q] == '.') {
             for (q++; q < end && JsonScan.isDigit(b[q]); q++) {
                 digits++;
-                if (mantissa < EXACT_MANTISSA / 10) {
+                if (Long.compareUnsigned(mantissa, ROOM_FOR_A_DIGIT) < 0) {
                     mantissa = mantissa * 10 + (b[q] - '0');
                     exponent--;
                 } else {
-                    exact = false;
+                    hasAllDigits = false;
                 }
             }
         }
@@ -121,14 +123,10 @@ final class FloatReader extends ValueReader {
             exponent += negativeExponent ? -given : given;
             q = e;
         }
-        if (exact && exponent >= -22 && exponent <= 22) {
-            double value = exponent < 0 ? mantissa / POWERS[-exponent] : mantissa * POWERS[exponent];
-            // Rounding twice errs only where the double lies exactly between two floats.
-            if (type == NumberType.FLOAT64 || ((!context.isExact || value < EXACT_MANTISSA_32)
-                    && (Double.doubleToRawLongBits(value) & 0x1FFFFFFF) != 0x10000000)) {
-                append(negative ? -value : value);
-                return q;
-            }
+        double value = hasAllDigits ? nearestDouble(mantissa, exponent) : Double.NaN;
+        if (isFinal(value)) {
+            append(negative ? -value : value);
+            return q;
         }
         String text = new String(b, p, q - p, StandardCharsets.ISO_8859_1);
         double nearest = type == NumberType.FLOAT32 ? Float.parseFloat(text) : Double.parseDouble(text);
@@ -137,6 +135,25 @@ final class FloatReader extends ValueReader {
         }
         append(nearest);
         return q;
+    }
+
+    /** NaN if only the JDK's parser can tell. */
+    private static double nearestDouble(long mantissa, int exponent) {
+        if (mantissa < 0 || mantissa >= EXACT_MANTISSA || Math.abs(exponent) >= POWERS.length) {
+            return NearestDouble.of(mantissa, exponent);
+        }
+        return exponent < 0 ? mantissa / POWERS[-exponent] : mantissa * POWERS[exponent];
+    }
+
+    /** Whether the column may take this double, which is NaN or not negative, without another look at the text. */
+    private boolean isFinal(double value) {
+        if (type == NumberType.FLOAT64) {
+            return value < (context.isExact ? EXACT_MANTISSA : Double.POSITIVE_INFINITY);
+        }
+        // Rounding twice errs only where the double lies exactly between two floats. Below the normal floats, other bits show that.
+        return value < (context.isExact ? EXACT_MANTISSA_32 : Float.MAX_VALUE)
+                && (value >= Float.MIN_NORMAL || value == 0)
+                && (Double.doubleToRawLongBits(value) & 0x1FFFFFFF) != 0x10000000;
     }
 
     private boolean losesWholeDigits(double nearest, String text) {
