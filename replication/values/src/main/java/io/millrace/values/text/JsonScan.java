@@ -306,6 +306,36 @@ public final class JsonScan {
 
     /** Skips an object or array whose inside is not checked: only its own brackets are counted, strings apart. */
     public static int skipBalanced(char open, char close, byte[] b, int p, int end) {
+        // It stops only at brackets and backslashes. The number of quotes before one tells whether it is inside a string.
+        int balance = 0;
+        int quoteCount = 0;
+        for (int q = p; q < end && q <= b.length - Long.BYTES;) {
+            long word = (long) LONGS.get(b, q);
+            long stops = ((word ^ open * ONES) - ONES | (word ^ close * ONES) - ONES | (word ^ BACKSLASHES) - ONES)
+                    & ~word & HIGHS;
+            long differences = word ^ QUOTES;
+            long quotes = ~((differences & ~HIGHS) + ~HIGHS | differences) & HIGHS;
+            if (stops == 0) {
+                quoteCount += Long.bitCount(quotes);
+                q += Long.BYTES;
+                continue;
+            }
+            quoteCount += Long.bitCount(quotes & stops - 1 & ~stops);
+            q += Long.numberOfTrailingZeros(stops) >>> 3;
+            byte c = b[q++];
+            if (quoteCount % 2 != 0) {
+                q += c == '\\' ? 1 : 0;
+            } else if (c == open) {
+                balance++;
+            } else if (c == close && --balance == 0 && q <= end) {
+                return q;
+            }
+        }
+        return skipBalancedByBytes(open, close, b, p, end);
+    }
+
+    /** The same at the end of an array, and for text that is broken. */
+    static int skipBalancedByBytes(char open, char close, byte[] b, int p, int end) {
         int balance = 0;
         int q = p;
         while (q < end) {
