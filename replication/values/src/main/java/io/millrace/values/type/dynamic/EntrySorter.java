@@ -1,6 +1,7 @@
 package io.millrace.values.type.dynamic;
 
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.ShortBytes;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSetting;
@@ -10,11 +11,15 @@ import java.util.Arrays;
 
 /** Turns the entries of an object, written in any order, into the one packed form. Owned by one thread. */
 final class EntrySorter {
+    /** Up to so many entries, an insertion sort is quicker than merging. */
+    private static final int FEW_ENTRIES = 12;
+
     private final boolean skipsDuplicates;
     private final ByteSink sorted = new ByteSink(256);
     private final ByteSink zero = new ByteSink(16);
-    private int[] entries = new int[16];
-    private int[] spare = new int[16];
+    /** For each entry, the first four bytes of its path and then its position. Most comparisons need no more. */
+    private long[] entries = new long[16];
+    private long[] spare = new long[16];
 
     EntrySorter(FormatSettings settings) {
         this.skipsDuplicates = settings.isOn(FormatSetting.TYPE_JSON_SKIP_DUPLICATED_PATHS);
@@ -30,16 +35,16 @@ final class EntrySorter {
         int count = 0;
         for (int p = start; p < out.length(); p = Packing.end(b, Packing.end(b, p))) {
             if (count == entries.length) {
-                entries = Arrays.copyOf(entries, Allowance.grownLength(count, 0, 8));
-                spare = new int[entries.length];
+                entries = Arrays.copyOf(entries, Allowance.grownLength(count, 0, 16));
+                spare = new long[entries.length];
             }
-            entries[count++] = p;
+            entries[count++] = (long) head(b, Packing.start(b, p), Packing.end(b, p)) << Integer.SIZE | p;
         }
         sort(b, 0, count);
         sorted.clear();
         for (int i = 0; i < count; i++) {
-            int p = entries[i];
-            if (i == 0 || compare(b, entries[i - 1], p) != 0) {
+            int p = (int) entries[i];
+            if (i == 0 || compare(b, entries[i - 1], entries[i]) != 0) {
                 keepUnlessDefault(type, b, p);
             } else if (!skipsDuplicates) {
                 throw new ParseFailure(ErrorCode.INCORRECT_DATA,
@@ -58,18 +63,31 @@ final class EntrySorter {
         int valueFrom = Packing.start(b, pathEnd);
         int valueEnd = Packing.end(b, pathEnd);
         TypedPath typed = type.findTyped(b, Packing.start(b, entry), pathEnd);
+        if (valueEnd > valueFrom && (typed == null || !isDefault(typed, b, valueFrom, valueEnd))) {
+            ShortBytes.copy(b, entry, sorted.reserve(valueEnd - entry), sorted.length(), valueEnd - entry);
+            sorted.advance(valueEnd - entry);
+        }
+    }
+
+    private boolean isDefault(TypedPath typed, byte[] b, int from, int end) {
         zero.clear();
-        if (typed != null) {
-            Packing.putDefault(typed.shape, zero);
+        Packing.putDefault(typed.shape, zero);
+        return Arrays.equals(b, from, end, zero.array(), 0, zero.length());
+    }
+
+    /** The first four bytes, big-endian, with zeros after the end. */
+    private static int head(byte[] b, int from, int end) {
+        int head = 0;
+        for (int p = from; p < from + Integer.BYTES; p++) {
+            head = head << Byte.SIZE | (p < end ? b[p] & 0xFF : 0);
         }
-        if (valueEnd > valueFrom && !Arrays.equals(b, valueFrom, valueEnd, zero.array(), 0, zero.length())) {
-            sorted.put(b, entry, valueEnd - entry);
-        }
+        return head;
     }
 
     /** A stable merge sort that allocates nothing. */
     private void sort(byte[] b, int from, int end) {
-        if (end - from < 2) {
+        if (end - from <= FEW_ENTRIES) {
+            insertionSort(b, from, end);
             return;
         }
         int middle = (from + end) >>> 1;
@@ -84,7 +102,23 @@ final class EntrySorter {
         }
     }
 
-    private static int compare(byte[] b, int left, int right) {
+    private void insertionSort(byte[] b, int from, int end) {
+        for (int i = from + 1; i < end; i++) {
+            long entry = entries[i];
+            int at = i;
+            for (; at > from && compare(b, entries[at - 1], entry) > 0; at--) {
+                entries[at] = entries[at - 1];
+            }
+            entries[at] = entry;
+        }
+    }
+
+    private static int compare(byte[] b, long left, long right) {
+        return (left ^ right) >>> Integer.SIZE == 0 ? comparePaths(b, (int) left, (int) right)
+                : Long.compareUnsigned(left, right);
+    }
+
+    private static int comparePaths(byte[] b, int left, int right) {
         return Arrays.compareUnsigned(b, Packing.start(b, left), Packing.end(b, left), b, Packing.start(b, right),
                 Packing.end(b, right));
     }

@@ -27,6 +27,8 @@ final class JsonTape {
     private int nodeCount;
     private boolean isSql;
     private int limit;
+    /** Whether any string on the tape has an escape. If none has, strings need not be read a second time. */
+    private boolean hasEscapes;
     byte[] bytes = new byte[0];
     /** What {@link #load} found. */
     byte[] text = bytes;
@@ -48,6 +50,7 @@ final class JsonTape {
         limit = end;
         isSql = asSql;
         nodeCount = 0;
+        hasEscapes = false;
         return value(p, 0);
     }
 
@@ -80,7 +83,9 @@ final class JsonTape {
     /** Points {@link #text} at the characters of a string, or at any other node as it is written. */
     void load(int node) {
         int p = from(node);
-        if (bytes[p] == '"') {
+        if (bytes[p] == '"' && !hasEscapes) {
+            show(bytes, p + 1, end(node) - p - 2);
+        } else if (bytes[p] == '"') {
             context.json.read(bytes, p, limit);
             show(context.json.source, context.json.from, context.json.length);
         } else if (bytes[p] == '\'') {
@@ -176,6 +181,7 @@ final class JsonTape {
     private int string(int p) {
         int q = JsonScan.quoteOrBackslash(bytes, p + 1, limit);
         while (peek(q) == '\\') {
+            hasEscapes = true;
             q = JsonScan.quoteOrBackslash(bytes, escape(q + 1), limit);
         }
         return expect('"', q);

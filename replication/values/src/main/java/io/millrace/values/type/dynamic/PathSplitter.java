@@ -2,6 +2,7 @@ package io.millrace.values.type.dynamic;
 
 import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ShortBytes;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.DataType;
@@ -95,7 +96,7 @@ public final class PathSplitter {
     /** Most rows have their paths in the same order, so the one that followed last time is tried first. */
     private Path find(Path before, int from, int end) {
         Path expected = before.next;
-        if (expected != null && Arrays.equals(expected.bytes, expected.from, expected.end, bytes, from, end)) {
+        if (expected != null && expected.is(bytes, from, end)) {
             return expected;
         }
         probe.from = from;
@@ -149,7 +150,7 @@ public final class PathSplitter {
         int codeEnd = Packing.end(bytes, from);
         for (int i = 0; i < path.byType.size(); i++) {
             Values values = path.byType.get(i);
-            if (Arrays.equals(values.code, 0, values.code.length, bytes, codeFrom, codeEnd)) {
+            if (values.hasCode(bytes, codeFrom, codeEnd)) {
                 values.add(row, bytes, codeEnd, end);
                 return;
             }
@@ -199,6 +200,10 @@ public final class PathSplitter {
                     byType.stream().map(Values::build).toList());
         }
 
+        boolean is(byte[] name, int nameFrom, int nameEnd) {
+            return end - from == nameEnd - nameFrom && ShortBytes.equal(bytes, from, name, nameFrom, end - from);
+        }
+
         @Override
         public int compareTo(Path other) {
             return Arrays.compareUnsigned(bytes, from, end, other.bytes, other.from, other.end);
@@ -206,16 +211,12 @@ public final class PathSplitter {
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof Path that && Arrays.equals(bytes, from, end, that.bytes, that.from, that.end);
+            return other instanceof Path that && is(that.bytes, that.from, that.end);
         }
 
         @Override
         public int hashCode() {
-            int hash = 0;
-            for (int i = from; i < end; i++) {
-                hash = 31 * hash + bytes[i];
-            }
-            return hash;
+            return ShortBytes.hash(bytes, from, end - from);
         }
     }
 
@@ -230,6 +231,12 @@ public final class PathSplitter {
             this.code = code;
             this.unpacker = new Unpacker(PathValues.typeOf(code), expectedCount);
             this.rows = new int[expectedCount];
+        }
+
+        /** Most types have a code of one byte. */
+        boolean hasCode(byte[] bytes, int from, int end) {
+            return end - from == 1 ? code.length == 1 && code[0] == bytes[from]
+                    : Arrays.equals(code, 0, code.length, bytes, from, end);
         }
 
         void add(int row, byte[] bytes, int from, int end) {

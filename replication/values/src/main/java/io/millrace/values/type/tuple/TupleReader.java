@@ -1,6 +1,7 @@
 package io.millrace.values.type.tuple;
 
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.ShortBytes;
 import io.millrace.values.column.TupleColumnBuilder;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.FormatSetting;
@@ -23,6 +24,8 @@ final class TupleReader extends CompositeReader {
 
     private final ElementReader[] elements;
     private final byte[][] names;
+    /** Each name with a word of zeros after it, so that even a short one is compared as a word. */
+    private final byte[][] paddedNames;
     /** Which elements the current JSON object has had. */
     private final boolean[] seen;
     private final boolean readsObjects;
@@ -40,6 +43,9 @@ final class TupleReader extends CompositeReader {
         this.elements = new ElementReader[type.elements().size()];
         Arrays.setAll(elements, i -> new ElementReader(type.elements().get(i), context, to.elements().get(i)));
         this.names = type.names().stream().map(name -> name.getBytes(StandardCharsets.UTF_8)).toArray(byte[][]::new);
+        this.paddedNames = Arrays.stream(names)
+                .map(name -> Arrays.copyOf(name, name.length + Long.BYTES))
+                .toArray(byte[][]::new);
         this.seen = new boolean[names.length];
         this.readsObjects = type.hasNames() && settings.isOn(FormatSetting.INPUT_FORMAT_JSON_NAMED_TUPLES_AS_OBJECTS);
         this.skipsUnknown = settings.isOn(FormatSetting.INPUT_FORMAT_JSON_IGNORE_UNKNOWN_KEYS_IN_NAMED_TUPLE);
@@ -129,7 +135,8 @@ final class TupleReader extends CompositeReader {
         JsonText key = context.json;
         for (int i = likely; i < likely + names.length; i++) {
             int index = i < names.length ? i : i - names.length;
-            if (Arrays.equals(names[index], 0, names[index].length, key.source, key.from, key.from + key.length)) {
+            if (paddedNames[index].length - Long.BYTES == key.length
+                    && ShortBytes.equal(paddedNames[index], 0, key.source, key.from, key.length)) {
                 return index;
             }
         }
