@@ -323,7 +323,7 @@ public final class CompiledView {
         ResultColumns result = ResultColumns.ofTable(planned);
         List<Block> blocks = new ArrayList<>();
         long sizeBytes = 0;
-        try (Operator operator = Operator.open(node, new Run(context))) {
+        try (Operator operator = Operator.open(UnreadSlots.marked(node), new Run(context))) {
             Batch batch;
             while ((batch = operator.next()) != null) {
                 blocks.add(result.block(batch));

@@ -7,6 +7,7 @@ import io.millrace.sql.plan.AsofCondition;
 import io.millrace.sql.plan.Equality;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.values.column.Column;
+import io.millrace.values.type.Columns;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -112,6 +113,9 @@ public final class JoinShape {
     }
 
     Batch output(IntFunction<Column> columns, int rowCount) {
-        return new Batch(layout(), IntStream.range(0, layout().size()).mapToObj(columns).toList(), rowCount);
+        return new Batch(layout(), IntStream.range(0, layout().size()).mapToObj(position -> {
+            Bound.Slot slot = layout().slots().get(position);
+            return node.unread().contains(slot) ? Columns.defaults(slot.type(), rowCount) : columns.apply(position);
+        }).toList(), rowCount);
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.sql.operator;
 
 import io.millrace.sql.expression.Batch;
+import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.plan.ArrayJoinNode;
 import io.millrace.values.column.ArrayColumn;
@@ -9,6 +10,7 @@ import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
 import io.millrace.values.type.array.ArrayType;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -77,8 +79,10 @@ final class Unfolding {
 
     private Batch unfold(int[] rows, int[] elements, int count, boolean hasDefaults) {
         List<Column> out = new ArrayList<>();
-        for (Column column : batch.columns()) {
-            out.add(column.gather(rows, count));
+        for (int i = 0; i < batch.columns().size(); i++) {
+            Bound.Slot slot = node.layout().slots().get(i);
+            out.add(node.unread().contains(slot) ? Columns.defaults(slot.type(), count)
+                    : batch.columns().get(i).gather(rows, count));
         }
         for (int a = 0; a < arrays.size(); a++) {
             Column values = arrays.get(a).elements();

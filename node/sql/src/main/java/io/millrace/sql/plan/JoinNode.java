@@ -3,6 +3,7 @@ package io.millrace.sql.plan;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -13,9 +14,11 @@ import org.jspecify.annotations.Nullable;
  * @param pairCondition what two rows must fulfil besides equal keys, over both sides' slots; null when that is all
  * @param asof chooses the one match of LEFT_ANY (for ASOF LEFT JOIN) or LEFT_SEMI (for ASOF JOIN); null in other joins
  * @param layout slots of the left side, then of the right, then perhaps one per key (the joined value, as USING shows it)
+ * @param unread slots of the layout that no step above reads, and that may therefore have any values
  */
 public record JoinNode(PlanNode left, PlanNode right, List<Bound> leftKeys, List<Bound> rightKeys,
-        @Nullable Bound pairCondition, @Nullable AsofCondition asof, Kind kind, Layout layout) implements PlanNode {
+        @Nullable Bound pairCondition, @Nullable AsofCondition asof, Kind kind, Layout layout,
+        Set<Bound.Slot> unread) implements PlanNode {
 
     /** Which rows come out. ANY: at most one match per row; SEMI: rows with a match; ANTI: rows without one. */
     public enum Kind {
@@ -57,7 +60,13 @@ public record JoinNode(PlanNode left, PlanNode right, List<Bound> leftKeys, List
         }
     }
 
+    public JoinNode(PlanNode left, PlanNode right, List<Bound> leftKeys, List<Bound> rightKeys,
+            @Nullable Bound pairCondition, @Nullable AsofCondition asof, Kind kind, Layout layout) {
+        this(left, right, leftKeys, rightKeys, pairCondition, asof, kind, layout, Set.of());
+    }
+
     public JoinNode {
+        unread = Set.copyOf(unread);
         leftKeys = List.copyOf(leftKeys);
         rightKeys = List.copyOf(rightKeys);
         if (leftKeys.size() != rightKeys.size()) {

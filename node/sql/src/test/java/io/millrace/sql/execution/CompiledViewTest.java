@@ -24,11 +24,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CompiledViewTest {
-    private static final Block BLOCK = Blocks
-            .of("SELECT number AS id, toLowCardinality(['push', 'fork'][number % 2 + 1]) AS event,"
-                    + " [toString(number), 'x'] AS labels, '{\"a\":' || toString(number) || '}' AS raw, 'github' AS _topic FROM numbers(4)");
+    private static final String ROWS = "SELECT number AS id, toLowCardinality(['push', 'fork'][number % 2 + 1]) AS event,"
+            + " [toString(number), 'x'] AS labels, '{\"a\":' || toString(number) || '}' AS raw, 'github' AS _topic FROM numbers(4)";
+    private static final Block BLOCK = Blocks.of(ROWS);
     private static final TableDefinition QUEUE = new TableDefinition("default", "queue", new UUID(1, 1), "Kafka",
             BLOCK.schema()
                     .fields()
@@ -158,6 +159,24 @@ class CompiledViewTest {
     void unfoldsArrays() {
         Block out = view("SELECT id, label FROM queue ARRAY JOIN labels AS label WHERE id < 2").apply(BLOCK);
         assertThat(Blocks.text(out)).containsExactly("0|0", "0|x", "1|1", "1|x");
+    }
+
+    /** A SELECT copies all columns through its joins, and a view only those that are read. */
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT id, label FROM queue ARRAY JOIN labels AS label",
+        "SELECT labels, label FROM queue LEFT ARRAY JOIN arraySlice(labels, 1, id) AS label WHERE event = 'push'",
+        "SELECT label, arrayMap(x -> x || raw, [label]) FROM queue ARRAY JOIN labels AS label",
+        "SELECT a, b FROM queue ARRAY JOIN labels AS a ARRAY JOIN range(id) AS b WHERE raw != ''",
+        "SELECT label, max(raw) FROM queue ARRAY JOIN labels AS label GROUP BY label WITH ROLLUP",
+        "SELECT label FROM queue ARRAY JOIN labels AS label ORDER BY raw DESC, label LIMIT 1 BY event",
+        "SELECT label, row_number() OVER (PARTITION BY event ORDER BY id, label) FROM queue ARRAY JOIN labels AS label",
+        "SELECT DISTINCT * FROM (SELECT event, arrayJoin(labels) FROM queue UNION ALL SELECT event, raw FROM queue)",
+        "SELECT q.raw, r.event FROM queue AS q LEFT JOIN queue AS r ON q.id = r.id + 1 AND q.labels != r.labels",
+        "SELECT id, r.raw FROM queue ARRAY JOIN labels AS label FULL JOIN (SELECT id + 2 AS id, raw FROM queue) AS r USING id",
+        "SELECT count() FROM queue AS q JOIN queue AS r USING event WHERE q.id < r.id"})
+    void leavesOutOnlyColumnsThatNobodyReads(String sql) {
+        Block selected = Blocks.of("WITH queue AS (" + ROWS + ") SELECT * FROM (" + sql + ") ORDER BY ALL");
+        assertThat(Blocks.text(view(sql).apply(BLOCK))).containsExactlyInAnyOrderElementsOf(Blocks.text(selected));
     }
 
     @Test

@@ -58,7 +58,7 @@ public record StringColumn(byte[] bytes, int[] offsets, int offset, int rowCount
         for (int i = 0; i < count; i++) {
             int start = startAt(rows[i]);
             if (start - from != out[i] - copied && out[i + 1] > out[i]) {
-                System.arraycopy(bytes, from, copy, copied, out[i] - copied);
+                ShortBytes.copy(bytes, from, copy, copied, out[i] - copied);
                 from = start;
                 copied = out[i];
             }
