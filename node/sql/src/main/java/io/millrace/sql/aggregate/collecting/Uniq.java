@@ -153,7 +153,11 @@ final class Uniq extends DistinctCount {
         long count = in.varint();
         in.require(degree < Integer.SIZE && count <= maxSize, "the sample of hashes has an impossible size");
         raiseDegree(group, degree);
-        for (int left = in.count(count, 4); left > 0; left--) {
+        int left = in.count(count, 4);
+        if (2 * left > tables[group].length) {
+            rebuild(group, Integer.highestOneBit(4 * left - 1)); // at once, instead of doubling again and again
+        }
+        for (; left > 0; left--) {
             int hash = (int) in.signed(4);
             in.require(Integer.numberOfTrailingZeros(hash) >= degree, "a hash does not belong to the sample");
             insert(group, hash);
