@@ -49,27 +49,33 @@ abstract sealed class IndexChunks permits SummaryChunks, ProjectionChunks {
     }
 
     /** Writes all of them and the directory for the inserted rows {@code order[0, rowCount)}, or for the block as it is. */
-    static void write(PartSpec spec, Block block, int @Nullable [] order, int rowCount, ChunkSink sink,
-            Allowance pieceMemory) {
+    static void write(PartSpec spec, List<IndexChunks> indexes, Block block, int @Nullable [] order, int rowCount,
+            ChunkSink sink) {
         Map<Integer, Integer> counts = new HashMap<>();
         GranuleWriter.Chunks to = (id, bytes, length) -> sink
                 .put(PartLayout.key(spec.partId(), id, counts.merge(id, 1, Integer::sum) - 1), bytes, length);
         List<IndexDirectory.Listed> written = new ArrayList<>();
-        for (IndexChunks index : of(spec.layout().on(ProjectionRecipe.Occasion.INSERT), pieceMemory)) {
-            List<Field> fields = index.sources().stream().map(c -> new Field(c.name(), c.type())).toList();
-            Block needed = new Block(new Schema(fields), fields.stream().map(f -> block.column(f.name())).toList(),
-                    block.rowCount());
-            for (int from = 0; from < rowCount; from += PartLayout.GRANULE_ROWS) {
-                int start = from;
-                int end = Math.min(rowCount, from + PartLayout.GRANULE_ROWS);
-                index.add(order == null ? needed.slice(start, end)
-                        : Allowance.leaving(_ -> 0,
-                                () -> needed.gather(Arrays.copyOfRange(order, start, end), end - start)),
-                        to);
+        for (IndexChunks index : indexes) {
+            if (!(index instanceof SummaryChunks summaries && summaries.giveHeld(to))) {
+                index.addAll(block, order, rowCount, to);
             }
             written.add(index.finish(to));
         }
         writeDirectory(written, to);
+    }
+
+    private void addAll(Block block, int @Nullable [] order, int rowCount, GranuleWriter.Chunks to) {
+        List<Field> fields = sources().stream().map(c -> new Field(c.name(), c.type())).toList();
+        Block needed = new Block(new Schema(fields), fields.stream().map(f -> block.column(f.name())).toList(),
+                block.rowCount());
+        for (int from = 0; from < rowCount; from += PartLayout.GRANULE_ROWS) {
+            int start = from;
+            int end = Math.min(rowCount, from + PartLayout.GRANULE_ROWS);
+            add(order == null ? needed.slice(start, end)
+                    : Allowance.leaving(_ -> 0,
+                            () -> needed.gather(Arrays.copyOfRange(order, start, end), end - start)),
+                    to);
+        }
     }
 
     /** Gives the last chunks of each, and the directory. */

@@ -8,7 +8,7 @@ public interface IndexRecipe {
 
     /** Makes one summary. Owned by one thread. */
     interface Summarizer {
-        /** @param granule has at least the recipe's columns */
+        /** @param granule has at least the recipe's columns. Their memory may be used again after the call */
         void add(Block granule);
 
         /** At least one byte. */

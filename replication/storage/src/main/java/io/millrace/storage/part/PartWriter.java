@@ -51,12 +51,14 @@ public final class PartWriter {
     public static PartManifest write(PartSpec spec, Block block, SortKey key, int @Nullable [] rows, int rowCount,
             ChunkSink sink, PartScratch scratch, AllColumns all) {
         int[] order = order(key, rows, rowCount);
+        List<IndexChunks> indexes = IndexChunks.of(spec.layout().on(ProjectionRecipe.Occasion.INSERT),
+                scratch.pieceMemory());
         Map<Integer, ManifestColumn> written = new HashMap<>();
         all.write(spec.layout().columns().stream().sorted(Comparator.comparingInt(TableColumn::id)).toList(),
-                (column, to, memory) -> writeColumn(spec, values(spec, block, column), column, order, rowCount, to,
-                        memory))
+                (column, to, memory) -> writeColumn(spec, values(spec, block, column), column, order, rowCount,
+                        SummaryChunks.following(column, indexes), to, memory))
                 .forEach(column -> written.put(column.id(), column));
-        IndexChunks.write(spec, block, order, rowCount, sink, scratch.pieceMemory());
+        IndexChunks.write(spec, indexes, block, order, rowCount, sink);
         List<ManifestColumn> columns = spec.layout()
                 .columns()
                 .stream()
@@ -66,12 +68,13 @@ public final class PartWriter {
     }
 
     private static ManifestColumn writeColumn(PartSpec spec, Column values, TableColumn column, int @Nullable [] order,
-            int rowCount, ChunkSink sink, PartScratch scratch) {
+            int rowCount, List<SummaryChunks> followers, ChunkSink sink, PartScratch scratch) {
         ColumnChunks chunks = new ColumnChunks(spec.layout(), column, PartLayout.granuleCount(rowCount));
         for (int from = 0; from < rowCount; from += PartLayout.GRANULE_ROWS) {
             int count = Math.min(PartLayout.GRANULE_ROWS, rowCount - from);
             Column granule = order == null ? GranuleRows.orConstant(values.slice(from, from + count))
                     : scratch.rows().gather(values, order, from, count);
+            followers.forEach(index -> index.follow(granule));
             int number = from / PartLayout.GRANULE_ROWS;
             chunks.encode(granule, scratch, (stream, bytes) -> sink
                     .put(PartLayout.key(spec.partId(), column.id(), number, stream), bytes.bytes(), bytes.length()));

@@ -3,10 +3,13 @@ package io.millrace.values.type;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.DictionaryColumnBuilder;
+import io.millrace.values.column.RecentStrings;
 import io.millrace.values.column.StringColumn;
 
 /** Plain columns into dictionary columns. Used by one thread. */
 public final class DictionaryEncoder {
+    private static final int FEW_STRINGS = 256;
+
     private final LowCardinalityType type;
 
     public DictionaryEncoder(LowCardinalityType type) {
@@ -19,7 +22,7 @@ public final class DictionaryEncoder {
         DictionaryColumnBuilder out = (DictionaryColumnBuilder) type.newBuilder(n);
         if (flat instanceof StringColumn s) {
             byte[] bytes = s.bytes();
-            for (int i = 0; i < n; i++) {
+            for (int i = appendWhileFew(s, out); i < n; i++) {
                 out.append(bytes, s.startAt(i), s.lengthAt(i));
             }
         } else {
@@ -28,6 +31,24 @@ public final class DictionaryEncoder {
             }
         }
         return out.build();
+    }
+
+    /** Appends strings for as long as they are few enough for a cache, as the keys of a map are. Returns the first row that is left. */
+    private static int appendWhileFew(StringColumn strings, DictionaryColumnBuilder out) {
+        RecentStrings recent = new RecentStrings(strings.rowCount());
+        byte[] bytes = strings.bytes();
+        for (int row = 0; row < strings.rowCount(); row++) {
+            int code = recent.find(bytes, strings.startAt(row), strings.lengthAt(row));
+            if (code == RecentStrings.ABSENT) {
+                code = out.code(bytes, strings.startAt(row), strings.lengthAt(row));
+                if (code >= FEW_STRINGS) {
+                    return row;
+                }
+                recent.number(code);
+            }
+            out.appendCode(code);
+        }
+        return strings.rowCount();
     }
 
     /**

@@ -3,6 +3,7 @@ package io.millrace.database.table.index;
 import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.storage.part.ByteReader;
 import io.millrace.storage.part.ByteWriter;
+import io.millrace.storage.part.PartLayout;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
@@ -10,6 +11,8 @@ import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.column.FloatColumn;
 import io.millrace.values.column.LongColumn;
+import io.millrace.values.column.LongColumnBuilder;
+import io.millrace.values.column.RecentStrings;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.hash.XxHash;
@@ -40,8 +43,8 @@ record BloomIndex(List<DataType> elementTypes, double rate) implements IndexType
             @Override
             public boolean add(List<Column> values) {
                 for (int i = 0; i < values.size(); i++) {
-                    long[] hashes = hashes(SummaryColumns.elements(values.get(i)));
-                    distinct.get(i).add(new Column[] {new LongColumn(hashes, 0, hashes.length)}, hashes.length);
+                    LongColumn hashes = fewerHashes(SummaryColumns.elements(values.get(i)));
+                    distinct.get(i).add(new Column[] {hashes}, hashes.rowCount());
                 }
                 return distinct.stream().allMatch(hashes -> hashes.size() <= MAX_DISTINCT);
             }
@@ -64,6 +67,26 @@ record BloomIndex(List<DataType> elementTypes, double rate) implements IndexType
         return filter;
     }
 
+    /** As {@link #hashes}, but most repetitions of short strings are left out. */
+    private static LongColumn fewerHashes(Column values) {
+        if (!(values instanceof StringColumn)) {
+            return new LongColumn(hashes(values), 0, values.rowCount());
+        }
+        StringInput strings = StringInput.of(values);
+        RecentStrings recent = new RecentStrings(values.rowCount());
+        LongColumnBuilder hashes = new LongColumnBuilder(Math.min(values.rowCount(), PartLayout.GRANULE_ROWS));
+        for (int row = 0; row < values.rowCount(); row++) {
+            if (!recent.isRepeated(strings.bytes(), strings.start(row), strings.length(row))) {
+                hashes.append(hashOf(strings, row));
+            }
+        }
+        return hashes.build();
+    }
+
+    private static long hashOf(StringInput strings, int row) {
+        return XxHash.hash64(strings.bytes(), strings.start(row), TextPiece.unpaddedLength(strings, row));
+    }
+
     /** Values that may compare as equal get one hash: both zeros, all NaNs, and strings with and without padding. */
     private static long[] hashes(Column values) {
         long[] hashes = new long[Allowance.arrayLength(values.rowCount(), Long.BYTES)];
@@ -73,8 +96,7 @@ record BloomIndex(List<DataType> elementTypes, double rate) implements IndexType
             Arrays.setAll(hashes, row -> Double.doubleToLongBits(doubles.valueAt(row) + 0.0));
         } else if (values instanceof StringColumn || values instanceof FixedBytesColumn) {
             StringInput bytes = StringInput.of(values);
-            Arrays.setAll(hashes,
-                    row -> XxHash.hash64(bytes.bytes(), bytes.start(row), TextPiece.unpaddedLength(bytes, row)));
+            Arrays.setAll(hashes, row -> hashOf(bytes, row));
         } else {
             Arrays.setAll(hashes, row -> Cells.integer(values, row, false));
         }

@@ -4,6 +4,7 @@ import io.millrace.sql.function.string.Tokenizer;
 import io.millrace.storage.part.ByteReader;
 import io.millrace.storage.part.ByteWriter;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.RecentStrings;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.hash.XxHash;
 import java.nio.charset.StandardCharsets;
@@ -28,12 +29,7 @@ record TextIndex(int expressionCount, Tokenizer tokenizer, int sizeBytes, int ha
             @Override
             public boolean add(List<Column> values) {
                 for (int i = 0; i < expressionCount; i++) {
-                    Column elements = SummaryColumns.elements(values.get(i));
-                    StringInput texts = StringInput.of(elements);
-                    LongConsumer filter = filters.get(i)::add;
-                    for (int row = 0; row < elements.rowCount(); row++) {
-                        terms(texts.bytes(), texts.start(row), texts.end(row), filter);
-                    }
+                    addTokens(SummaryColumns.elements(values.get(i)), filters.get(i));
                 }
                 return true;
             }
@@ -43,6 +39,21 @@ record TextIndex(int expressionCount, Tokenizer tokenizer, int sizeBytes, int ha
                 filters.forEach(filter -> filter.write(out));
             }
         };
+    }
+
+    /** Most tokens of a granule are repeated, and would only set the same bits again. */
+    private void addTokens(Column strings, BloomBits filter) {
+        StringInput texts = StringInput.of(strings);
+        byte[] bytes = texts.bytes();
+        RecentStrings recent = new RecentStrings(strings.sizeBytes());
+        Tokenizer.Sink tokens = (from, end) -> {
+            if (!recent.isRepeated(bytes, from, end - from)) {
+                filter.add(hashOf(bytes, from, end));
+            }
+        };
+        for (int row = 0; row < strings.rowCount(); row++) {
+            tokenizer.split(bytes, texts.start(row), texts.end(row), tokens);
+        }
     }
 
     private void terms(byte[] text, int from, int end, LongConsumer hashes) {

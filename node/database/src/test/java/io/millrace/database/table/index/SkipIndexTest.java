@@ -12,24 +12,37 @@ import io.millrace.database.table.mergetree.MergeTreeDefinition;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
+import io.millrace.sql.function.string.Tokenizer;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.part.ByteWriter;
+import io.millrace.storage.part.IndexDirectory;
 import io.millrace.storage.part.IndexRecipe;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartScratch;
 import io.millrace.storage.part.PartSpec;
 import io.millrace.storage.part.PartWriter;
+import io.millrace.storage.part.RowOrder;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.values.cast.Casts;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.StringColumn;
+import io.millrace.values.hash.XxHash;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.string.StringType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 final class SkipIndexTest {
@@ -63,6 +76,91 @@ final class SkipIndexTest {
         try (InputStream golden = SkipIndexTest.class.getResourceAsStream("/golden/skip-indexes-v1.bin")) {
             assertThat(out.copyBytes()).isEqualTo(golden.readAllBytes());
         }
+    }
+
+    private static Block rowsOf(String select) {
+        Expression query = SqlParser.parseExpression("(" + select + ")");
+        try (SelectResult rows = SelectExecutor.execute(((Expression.Subquery) query).query(),
+                TableFixture.CONTEXTS.get(), new TableFixture(Catalog.EMPTY))) {
+            return rows.next();
+        }
+    }
+
+    /** An insert summarizes while it writes a column, unless the summaries are too large to hold, as those of the index e are. */
+    @Test
+    void anInsertWritesTheSummariesOfItsSortedGranules() {
+        TableEntry table = Catalogs.table(Catalogs.after("""
+                CREATE TABLE t (k UInt8, s String, m Map(LowCardinality(String), Nullable(String)), INDEX a k TYPE minmax,
+                    INDEX b s TYPE minmax GRANULARITY 2, INDEX c mapKeys(m) TYPE set(0) GRANULARITY 2, INDEX d (k, s) TYPE set(0),
+                    INDEX e s TYPE tokenbf_v1(2000000, 2, 0), INDEX f mapValues(m) TYPE bloom_filter GRANULARITY 3)
+                ENGINE = MergeTree ORDER BY k"""), "t");
+        TableLayout layout = SkipIndex.addAll(table,
+                MergeTreeDefinition.of(table, new Macros(Map.of("shard", "1", "replica", "n1"))).layout(),
+                TableFixture.CONTEXTS);
+        Block rows = rowsOf(
+                "SELECT toUInt8(intHash32(number) % 3) AS k, if(k = 0, '', toString(intHash64(number) % 999 * k)) AS s,"
+                        + " map(s, nullIf(s, '7'))::Map(LowCardinality(String), Nullable(String)) AS m FROM numbers(30000)");
+        SortKey key = SortKey.of(rows, List.of("k"));
+        List<byte[]> written = new ArrayList<>();
+        PartWriter.write(new PartSpec(new PartId(1, 2), new UUID(3, 4), "all", layout, 0, List.of()), rows, key,
+                (chunk, value, length) -> {
+                    int id = PartLayout.columnOf(chunk) - IndexDirectory.FIRST_INDEX_ID;
+                    if (id >= 0 && id < layout.indexes().size()) {
+                        written.add(Arrays.copyOf(value, length));
+                    }
+                }, new PartScratch());
+
+        Block sorted = rows.gather(RowOrder.sort(key, rows.rowCount()), rows.rowCount());
+        List<byte[]> expected = new ArrayList<>();
+        for (IndexRecipe index : layout.indexes()) {
+            int step = index.granularity() * PartLayout.GRANULE_ROWS;
+            for (int from = 0; from < sorted.rowCount(); from += step) {
+                expected.add(summary(index, sorted.slice(from, Math.min(sorted.rowCount(), from + step))));
+            }
+        }
+        assertThat(written).containsExactlyElementsOf(expected);
+    }
+
+    private static byte[] summary(IndexRecipe index, Block rows) {
+        IndexRecipe.Summarizer summarizer = index.newSummarizer();
+        for (int from = 0; from < rows.rowCount(); from += PartLayout.GRANULE_ROWS) {
+            summarizer.add(rows.slice(from, Math.min(rows.rowCount(), from + PartLayout.GRANULE_ROWS)));
+        }
+        return summarizer.finish();
+    }
+
+    /** The filters skip strings and tokens that they have just had. They must still hold each one that a search would ask for. */
+    @Test
+    void filtersHaveTheBitsOfAllValuesAndTokens() {
+        Block rows = rowsOf(
+                "SELECT repeat('a', intHash32(number) % 18) || ['', '\\0', ' ', '\\xff b', 'é'][number % 5 + 1]"
+                        + " || if(number % 3 = 0, toString(intHash64(number) % 400), '') AS s FROM numbers(3000)");
+        StringColumn strings = (StringColumn) rows.column("s");
+        for (Tokenizer tokenizer : List.of(Tokenizer.WORDS, new Tokenizer.Ngrams(4), new Tokenizer.Whole())) {
+            BloomBits plain = BloomBits.empty(3, 8192);
+            for (int row = 0; row < strings.rowCount(); row++) {
+                tokenizer.split(strings.bytes(), strings.startAt(row), strings.endAt(row),
+                        (from, end) -> plain.add(XxHash.hash64(strings.bytes(), from, end - from) ^ 5));
+            }
+            assertThat(bytesOf(collected(new TextIndex(1, tokenizer, 8192, 3, 5), strings)::write))
+                    .isEqualTo(bytesOf(plain::write));
+        }
+        // A FixedString is hashed without its padding, and none of its values is skipped.
+        Column padded = Casts.of(StringType.STRING, DataTypes.parse("FixedString(30)"), ZoneOffset.UTC).apply(strings);
+        BloomIndex bloom = new BloomIndex(List.of(StringType.STRING), 0.01);
+        assertThat(bytesOf(collected(bloom, strings)::write)).isEqualTo(bytesOf(collected(bloom, padded)::write));
+    }
+
+    private static IndexType.Collector collected(IndexType<?> type, Column values) {
+        IndexType.Collector collector = type.newCollector();
+        assertThat(collector.add(List.of(values))).isTrue();
+        return collector;
+    }
+
+    private static byte[] bytesOf(Consumer<ByteWriter> writing) {
+        ByteWriter out = new ByteWriter(64);
+        writing.accept(out);
+        return out.copyBytes();
     }
 
     /** Up to level 6 all signatures began with 1, and these expressions had other values. */

@@ -7,6 +7,7 @@ import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.column.ByteText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.JsonScan;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -61,20 +62,53 @@ public sealed interface Tokenizer {
 
     /** Runs of letters, digits and bytes above ASCII. */
     record Words() implements Tokenizer {
+        private static final long EACH_BYTE = 0x0101010101010101L;
+        private static final long HIGH_BITS = 0x8080808080808080L;
+        /** The factor that gathers the highest bits of eight bytes in the top byte. */
+        private static final long HIGH_BITS_TO_TOP = 0x0002040810204081L;
+
         public static boolean isInToken(byte b) {
             return b < 0 || (b >= '0' && b <= '9') || ((b | 0x20) >= 'a' && (b | 0x20) <= 'z');
         }
 
+        /** It finds the edges of tokens in a bitmap of 64 bytes at a time, since a branch on each byte would often be guessed wrong. */
         @Override
         public void split(byte[] text, int from, int end, Sink tokens) {
-            for (int at = from, start = from; at <= end; at++) {
-                if (at == end || !isInToken(text[at])) {
-                    if (at > start) {
-                        tokens.accept(start, at);
+            int start = -1;
+            for (int at = from; at < end; at += Long.SIZE) {
+                long inToken = bitmap(text, at, Math.min(Long.SIZE, end - at));
+                for (long edges = inToken ^ (inToken << 1 | (start < 0 ? 0 : 1)); edges != 0; edges &= edges - 1) {
+                    int edge = at + Long.numberOfTrailingZeros(edges);
+                    if (start >= 0) {
+                        tokens.accept(start, edge);
                     }
-                    start = at + 1;
+                    start = start < 0 ? edge : -1;
                 }
             }
+            if (start >= 0) {
+                tokens.accept(start, end);
+            }
+        }
+
+        /** A bit for each of 1 to 64 bytes, which is set if the byte {@link #isInToken}. */
+        private static long bitmap(byte[] text, int from, int length) {
+            long bits = 0;
+            int i = 0;
+            for (; i < length && from + i <= text.length - Long.BYTES; i += Long.BYTES) {
+                long word = (long) JsonScan.LONGS.get(text, from + i);
+                long ascii = word & ~HIGH_BITS;
+                long marks = word | isBetween(ascii, '0', '9') | isBetween(ascii | 0x20 * EACH_BYTE, 'a', 'z');
+                bits |= (marks & HIGH_BITS) * HIGH_BITS_TO_TOP >>> Long.SIZE - Long.BYTES << i;
+            }
+            for (; i < length; i++) {
+                bits |= isInToken(text[from + i]) ? 1L << i : 0;
+            }
+            return bits & -1L >>> Long.SIZE - length;
+        }
+
+        /** The highest bit of each byte tells whether that byte, which is below 128, lies in the range. */
+        private static long isBetween(long bytes, char least, char most) {
+            return bytes + (0x80 - least) * EACH_BYTE & ~(bytes + (0x7F - most) * EACH_BYTE);
         }
 
         @Override
