@@ -39,8 +39,8 @@ public final class JsonCursor {
             bytes = source;
         }
         end = endExclusive;
-        enter(start + Span.from(span), start + Span.endExclusive(span));
-        return Span.isFound(span);
+        enter(start + JsonSpan.from(span), start + JsonSpan.endExclusive(span));
+        return JsonSpan.isFound(span);
     }
 
     public int valueFrom() {

@@ -28,16 +28,16 @@ public final class MemberSearch {
 
     /** Reads the next text. */
     public void search(byte[] b, int from, int end) {
-        Arrays.fill(spans, Span.MISSING);
+        Arrays.fill(spans, JsonSpan.MISSING);
         textFrom = from;
         int stop = afterValue(MemberTree.ROOT, b, afterSpace(b, from, end), end, 0);
-        flags = skipper.takeBrokenEscape() ? Span.BROKEN_ESCAPE : 0;
+        flags = skipper.takeBrokenEscape() ? JsonSpan.BROKEN_ESCAPE : 0;
         if (stop == INVALID || afterSpace(b, stop, end) != end) {
-            Arrays.fill(spans, Span.MISSING);
+            Arrays.fill(spans, JsonSpan.MISSING);
         }
     }
 
-    /** The {@link Span} of a path's value in the last text. */
+    /** The {@link JsonSpan} of a path's value in the last text. */
     public long span(int path) {
         return spans[tree.nodeOf(path)] | flags;
     }
@@ -47,7 +47,7 @@ public final class MemberSearch {
         int stop = wanted.children().length > 0 && from < end && b[from] == '{' && depth <= JsonSkipper.MAX_DEPTH
                 ? afterObject(wanted, b, from, end, depth)
                 : skipper.afterValue(b, from, end, depth);
-        spans[node] = Span.of(from - textFrom, stop - textFrom); // of no use if the value is invalid, and then cleared
+        spans[node] = JsonSpan.of(from - textFrom, stop - textFrom); // of no use if the value is invalid, and then cleared
         return stop;
     }
 
@@ -74,7 +74,7 @@ public final class MemberSearch {
             if ((p = afterColon(b, nameEnd + 1, end)) == INVALID) {
                 return INVALID;
             }
-            p = name != MemberNames.NONE && spans[wanted.children()[name]] == Span.MISSING
+            p = name != MemberNames.NONE && spans[wanted.children()[name]] == JsonSpan.MISSING
                     ? afterValue(wanted.children()[name], b, p, end, depth + 1)
                     : skipper.afterValue(b, p, end, depth + 1);
             if (p == INVALID || (p = afterSpace(b, p, end)) >= end) {

@@ -58,8 +58,8 @@ class JsonShortcutsTest {
                         .stream()
                         .map(name -> name.getBytes(UTF_8))
                         .allMatch(name -> cursor.member(name, 0, name.length));
-                long expected = isThere ? Span.of(cursor.valueFrom() - from, cursor.valueEnd() - from) : Span.MISSING;
-                assertThat(search.span(p) & ~Span.BROKEN_ESCAPE).as("%s in %s", paths.get(p), shown)
+                long expected = isThere ? JsonSpan.of(cursor.valueFrom() - from, cursor.valueEnd() - from) : JsonSpan.MISSING;
+                assertThat(search.span(p) & ~JsonSpan.BROKEN_ESCAPE).as("%s in %s", paths.get(p), shown)
                         .isEqualTo(expected);
                 foundCount += isThere && paths.get(p).size() == 2 ? 1 : 0;
             }
@@ -104,7 +104,7 @@ class JsonShortcutsTest {
             byte[] text = ("{\"a\":".repeat(depth) + "1" + "}".repeat(depth)).getBytes(UTF_8);
             MemberSearch search = new MemberSearch(new MemberTree(List.of(List.of("a", "a"))));
             search.search(text, 0, text.length);
-            assertThat(Span.isFound(search.span(0))).isEqualTo(depth == JsonSkipper.MAX_DEPTH)
+            assertThat(JsonSpan.isFound(search.span(0))).isEqualTo(depth == JsonSkipper.MAX_DEPTH)
                     .isEqualTo(new JsonCursor().open(text, 0, text.length));
         }
     }

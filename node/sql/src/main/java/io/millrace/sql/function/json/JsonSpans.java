@@ -7,7 +7,7 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.json.MemberSearch;
 import io.millrace.sql.json.MemberTree;
-import io.millrace.sql.json.Span;
+import io.millrace.sql.json.JsonSpan;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.LongColumn;
@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * One pass over JSON texts for many calls. It gives a tuple with the {@link Span} of each path, and each call then reads only its own value.
+ * One pass over JSON texts for many calls. It gives a tuple with the {@link JsonSpan} of each path, and each call then reads only its own value.
  * The elements are named after their paths, so the tuple's type tells which calls it can serve.
  *
  * <p>Only the planner makes the functions here. They have no names in SQL, because a span is trusted. Immutable.
@@ -118,7 +118,7 @@ public final class JsonSpans {
         for (int row = 0; row < spans.rowCount(); row++) {
             all |= spans.valueAt(row);
         }
-        return Span.hasBrokenEscape(all);
+        return JsonSpan.hasBrokenEscape(all);
     }
 
     /** JSONExtractRaw changes what stands behind a broken escape, and so what it means. Then the calls are made one by one, as written. */
