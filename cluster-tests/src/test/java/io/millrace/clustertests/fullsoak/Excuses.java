@@ -24,7 +24,10 @@ final class Excuses {
 
     /** What a query may meet of a fault. */
     enum Kind {
-        /** A node is down, starting or frozen. Only queries that are sent to that node lose their connection, or are cancelled. */
+        /**
+         * A node is down, starting or frozen. Only queries that are sent to that node lose their connection, are cancelled, or
+         * are told with KEEPER_EXCEPTION that it is not ready yet.
+         */
         NODE_AWAY(NOTICE, TIMEOUT_EXCEEDED, NETWORK_ERROR, ALL_CONNECTION_TRIES_FAILED, ALL_REPLICAS_ARE_STALE),
         /** Connections between nodes are cut, slow or damaged. */
         PEERS(NOTICE, TIMEOUT_EXCEEDED, NETWORK_ERROR, ALL_CONNECTION_TRIES_FAILED, ALL_REPLICAS_ARE_STALE),
@@ -45,7 +48,7 @@ final class Excuses {
     private record Fault(Kind kind, Set<String> nodes, long endNs) {
         boolean explains(String node, int code) {
             return kind.codes.contains(code) || (kind == Kind.NODE_AWAY && nodes.contains(node)
-                    && (code == NO_CONNECTION || code == QUERY_WAS_CANCELLED));
+                    && (code == NO_CONNECTION || code == QUERY_WAS_CANCELLED || code == KEEPER_EXCEPTION));
         }
     }
 

@@ -31,10 +31,12 @@ final class ExcusesTest {
     }
 
     @Test
-    void onlyANodeThatIsAwayMayDropAConnection() {
+    void onlyANodeThatIsAwayMayDropAConnectionOrNotBeReady() {
         excuses.begin(Kind.NODE_AWAY, List.of("b"));
         assertThat(excuses.explain("a", Excuses.NO_CONNECTION, 0)).isFalse();
         assertThat(excuses.explain("b", Excuses.NO_CONNECTION, 0)).isTrue();
+        assertThat(excuses.explain("a", 999, 0)).isFalse();
+        assertThat(excuses.explain("b", 999, 0)).isTrue();
     }
 
     @Test
