@@ -1,5 +1,6 @@
 package io.millrace.sql.json;
 
+import io.millrace.values.column.ShortBytes;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.JsonScan;
 import java.util.HexFormat;
@@ -27,7 +28,8 @@ final class JsonStrings {
             while (i < end && b[i] == '"') {
                 i = JsonScan.quoteOrBackslash(b, i + 1, end);
             }
-            out.put(b, plain, i - plain);
+            ShortBytes.copy(b, plain, out.reserve(i - plain), out.length(), i - plain);
+            out.advance(i - plain);
             if (i >= end) {
                 return;
             }

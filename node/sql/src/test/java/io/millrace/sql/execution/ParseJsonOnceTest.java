@@ -132,6 +132,16 @@ class ParseJsonOnceTest {
                 .isEqualTo(Blocks.text(view(sql, rows, PLAINLY).apply(rows)));
     }
 
+    @Test
+    void jsonExtractStringIsJsonExtractOfAString() {
+        Block rows = randomRows(2, "s");
+        String pairs = Stream.generate(this::keys)
+                .limit(20)
+                .map(keys -> "JSONExtractString(raw%s) = JSONExtract(raw%1$s, 'String')".formatted(keys))
+                .collect(Collectors.joining(" AND "));
+        assertThat(Blocks.text(view("SELECT " + pairs + " FROM t", rows, "").apply(rows))).containsOnly("1");
+    }
+
     private CompiledView view(String sql, Block rows, String settings) {
         return CompiledView.compile(Blocks.query(sql), tableOf(rows), new MemoryTables(),
                 () -> machine.context(settings));

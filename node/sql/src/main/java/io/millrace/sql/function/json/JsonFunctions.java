@@ -68,7 +68,7 @@ public final class JsonFunctions implements FunctionFamily {
     @Override
     public void register(FunctionRegistry.Registration registration) {
         Plain r = new Plain(registration);
-        typed(r, "JSONExtractString", StringType.STRING);
+        r.add("JSONExtractString", (a, c) -> string(a));
         typed(r, "JSONExtractInt", NumberType.INT64);
         typed(r, "JSONExtractUInt", NumberType.UINT64);
         typed(r, "JSONExtractFloat", NumberType.FLOAT64);
@@ -129,7 +129,7 @@ public final class JsonFunctions implements FunctionFamily {
     }
 
     private static void typed(Plain r, String name, DataType type) {
-        r.add(name, (a, c) -> extract(name, a, type, type == StringType.STRING, c));
+        r.add(name, (a, c) -> extract(name, a, type, false, c));
     }
 
     /** The documents of the first argument, and in each the value that the other arguments lead to: keys and places. */
@@ -271,6 +271,23 @@ public final class JsonFunctions implements FunctionFamily {
                 out.endRow();
             }
             return out.build();
+        });
+    }
+
+    /** What JSONExtract gives for the type String. It is the most frequent call, so it writes into the result without a reader. */
+    private static Resolved string(List<Argument> a) {
+        checkPath("JSONExtractString", a);
+        return new Resolved(StringType.STRING, (columns, n) -> {
+            Path path = new Path(a, columns);
+            return Kernels.joinedStrings(n, (row, out) -> {
+                if (path.find(row) && path.cursor.kind() != 'n') {
+                    if (path.cursor.kind() == '"') {
+                        path.cursor.string(out);
+                    } else {
+                        path.cursor.raw(out);
+                    }
+                }
+            });
         });
     }
 
