@@ -14,12 +14,28 @@ public record CivilDate(int year, int month, int day) {
 
     /** Days in 190,000 years. */
     private static final long MOST_DAYS = 70_000_000;
+    /** So many times 400 years are more days than an int has. */
+    private static final int ERAS_BEFORE = 15_000;
+    /** A bit for each month of 30 days. */
+    private static final int SHORT_MONTHS = 1 << 4 | 1 << 6 | 1 << 9 | 1 << 11;
 
     public static CivilDate of(long epochDay) {
-        int digits = yyyymmdd((int) Math.clamp(epochDay, -MOST_DAYS, MOST_DAYS));
-        int year = Math.floorDiv(digits, 10_000);
-        int rest = Math.floorMod(digits, 10_000);
-        return new CivilDate(year, rest / 100, rest % 100);
+        return ofDays((int) Math.clamp(epochDay, -MOST_DAYS, MOST_DAYS));
+    }
+
+    /**
+     * After Neri and Schneider's "Euclidean affine functions and their application to calendar algorithms". Its years start in March, and
+     * it has no branch, since dates in a column need not be in order.
+     */
+    private static CivilDate ofDays(int days) {
+        long quarterDays = 4 * (days + 719_468L + ERAS_BEFORE * 146_097L) + 3;
+        long century = quarterDays / 146_097;
+        long years = (quarterDays - century * 146_097 | 3) * 2_939_745;
+        int dayOfYear = (int) ((years & 0xFFFF_FFFFL) / (4 * 2_939_745));
+        int months = 2141 * dayOfYear + 197_913;
+        int nextYear = 305 - dayOfYear >>> 31;
+        return new CivilDate((int) (100 * century + (years >>> 32)) - 400 * ERAS_BEFORE + nextYear,
+                (months >>> 16) - 12 * nextYear, (months & 0xFFFF) / 2141 + 1);
     }
 
     /** The day must exist. */
@@ -54,10 +70,11 @@ public record CivilDate(int year, int month, int day) {
 
     /** Days beyond the month's end run over into the next month. */
     public static int days(int year, int month, int day) {
-        int y = month <= 2 ? year - 1 : year;
+        int isBeforeMarch = month - 3 >>> 31;
+        int y = year - isBeforeMarch;
         int era = Math.floorDiv(y, 400);
         int yearOfEra = y - era * 400;
-        int dayOfYear = (153 * (month > 2 ? month - 3 : month + 9) + 2) / 5 + day - 1;
+        int dayOfYear = (153 * (month - 3 + 12 * isBeforeMarch) + 2) / 5 + day - 1;
         int dayOfEra = yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear;
         return era * 146_097 + dayOfEra - 719_468;
     }
@@ -68,28 +85,17 @@ public record CivilDate(int year, int month, int day) {
     }
 
     public static boolean exists(int year, int month, int day) {
-        return month >= 1 && month <= 12 && day >= 1 && day <= daysInMonth(year, month);
+        return month >= 1 && month <= 12 && day >= 1 && (day <= 28 || day <= daysInMonth(year, month));
     }
 
+    /** @param month 1 to 12 */
     public static int daysInMonth(int year, int month) {
-        return switch (month) {
-            case 4, 6, 9, 11 -> 30;
-            case 2 -> isLeap(year) ? 29 : 28;
-            default -> 31;
-        };
+        return month != 2 ? 31 - (SHORT_MONTHS >> month & 1) : isLeap(year) ? 29 : 28;
     }
 
     /** year * 10000 + month * 100 + day. */
     public static int yyyymmdd(int days) {
-        int z = days + 719_468;
-        int era = Math.floorDiv(z, 146_097);
-        int dayOfEra = z - era * 146_097;
-        int yearOfEra = (dayOfEra - dayOfEra / 1460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365;
-        int dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100);
-        int mp = (5 * dayOfYear + 2) / 153;
-        int day = dayOfYear - (153 * mp + 2) / 5 + 1;
-        int month = mp < 10 ? mp + 3 : mp - 9;
-        int year = yearOfEra + era * 400 + (month <= 2 ? 1 : 0);
-        return year * 10_000 + month * 100 + day;
+        CivilDate date = ofDays(days);
+        return date.year * 10_000 + date.month * 100 + date.day;
     }
 }

@@ -6,10 +6,12 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRules;
+import java.util.Arrays;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Local seconds to unix seconds and back, in one zone. Remembers the stretches between transitions that it used last. Owned by one
+ * Local seconds to unix seconds and back, in one zone. Remembers the stretches between transitions that it has used. Owned by one
  * thread.
  *
  * <p>Local times that a transition skips or repeats are read as ClickHouse reads them: from the local time on at which the old
@@ -24,7 +26,7 @@ public final class ZoneClock {
     /** No zone is further from UTC than 18 hours. */
     private static final long FAR_SECONDS = 2 * DAY_SECONDS;
 
-    /** Local seconds between two transitions, and their offset. */
+    /** The seconds between two transitions, and their offset. */
     private record Stretch(long from, long endExclusive, long offset) {
         static final Stretch NONE = new Stretch(0, 0, 0);
 
@@ -33,13 +35,44 @@ public final class ZoneClock {
         }
     }
 
+    /** The stretches that were used, so that times in any order seldom ask the zone's rules, which is slow. */
+    private static final class Stretches {
+        /** A slot is for 24 days, and the slots for 68 years. */
+        private static final int SLOT_BITS = 21;
+        private static final int SLOT_COUNT = 1024;
+
+        private final LongFunction<Stretch> find;
+        private Stretch last = Stretch.NONE;
+        /** Null while all times are in one stretch. */
+        private Stretch @Nullable [] slots;
+
+        Stretches(LongFunction<Stretch> find) {
+            this.find = find;
+        }
+
+        Stretch around(long seconds) {
+            if (!last.contains(seconds)) {
+                last = last.equals(Stretch.NONE) ? find.apply(seconds) : lookUp(seconds);
+            }
+            return last;
+        }
+
+        private Stretch lookUp(long seconds) {
+            if (slots == null) {
+                slots = new Stretch[SLOT_COUNT];
+                Arrays.fill(slots, last);
+            }
+            int slot = (int) (seconds >> SLOT_BITS) & SLOT_COUNT - 1;
+            if (!slots[slot].contains(seconds)) {
+                slots[slot] = find.apply(seconds);
+            }
+            return slots[slot];
+        }
+    }
+
     private final ZoneRules rules;
-    private Stretch local = Stretch.NONE;
-    /** Rows often have times of today beside times of 1970, which stand for none. */
-    private Stretch earlierLocal = Stretch.NONE;
-    private long unixFrom = Long.MAX_VALUE;
-    private long unixEndExclusive = Long.MIN_VALUE;
-    private long unixOffset;
+    private final Stretches ofLocal = new Stretches(this::findLocal);
+    private final Stretches ofUnix = new Stretches(this::findUnix);
 
     public ZoneClock(ZoneId zone) {
         this.rules = zone.getRules();
@@ -47,22 +80,16 @@ public final class ZoneClock {
 
     /** Unix seconds of local seconds (those that UTC would show as the same clock face). */
     public long toUnix(long localSeconds) {
-        if (local.contains(localSeconds)) {
-            return localSeconds - local.offset();
-        }
-        if (earlierLocal.contains(localSeconds)) {
-            return localSeconds - earlierLocal.offset();
-        }
-        earlierLocal = local;
-        local = findLocal(localSeconds);
-        return localSeconds - local.offset();
+        return localSeconds - ofLocal.around(localSeconds).offset();
     }
 
     public long toLocal(long unixSeconds) {
-        if (unixSeconds < unixFrom || unixSeconds >= unixEndExclusive) {
-            findUnix(unixSeconds);
-        }
-        return unixSeconds + unixOffset;
+        return unixSeconds + ofUnix.around(unixSeconds).offset();
+    }
+
+    /** Whether the clock is not changed between two instants. */
+    boolean isSteady(long unixSeconds, long otherUnixSeconds) {
+        return ofUnix.around(unixSeconds).contains(otherUnixSeconds);
     }
 
     /** As {@link #toLocal}, in the years that can be printed. */
@@ -83,7 +110,7 @@ public final class ZoneClock {
     /** As {@link #toUnix}, but a skipped time gives the instant at which the clock was put forward. */
     public long firstFrom(long localSeconds) {
         long known = Math.clamp(localSeconds, FIRST_SECOND, LAST_SECOND);
-        ZoneOffsetTransition change = rules.isFixedOffset() ? null
+        ZoneOffsetTransition change = ofLocal.around(known).contains(known - FAR_SECONDS) ? null
                 : rules.getTransition(LocalDateTime.ofEpochSecond(known, 0, ZoneOffset.UTC));
         return change != null && change.isGap() ? change.toEpochSecond() : toUnix(localSeconds);
     }
@@ -109,12 +136,12 @@ public final class ZoneClock {
                 (last == null ? firstOffset(next) : last.getOffsetAfter()).getTotalSeconds());
     }
 
-    private void findUnix(long unixSeconds) {
+    private Stretch findUnix(long unixSeconds) {
         ZoneOffsetTransition last = rules.previousTransition(Instant.ofEpochSecond(unixSeconds + 1));
         ZoneOffsetTransition next = rules.nextTransition(Instant.ofEpochSecond(unixSeconds));
-        unixFrom = last == null ? Long.MIN_VALUE : last.toEpochSecond();
-        unixEndExclusive = next == null ? Long.MAX_VALUE : next.toEpochSecond();
-        unixOffset = (last == null ? firstOffset(next) : last.getOffsetAfter()).getTotalSeconds();
+        return new Stretch(last == null ? Long.MIN_VALUE : last.toEpochSecond(),
+                next == null ? Long.MAX_VALUE : next.toEpochSecond(),
+                (last == null ? firstOffset(next) : last.getOffsetAfter()).getTotalSeconds());
     }
 
     private ZoneOffset firstOffset(@Nullable ZoneOffsetTransition next) {

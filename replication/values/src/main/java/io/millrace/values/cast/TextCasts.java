@@ -8,9 +8,9 @@ import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.column.Shape;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
-import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.JoinedTexts;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
@@ -42,15 +42,7 @@ public final class TextCasts {
                 .with(from instanceof JsonType || !from.innerTypes().isEmpty() ? formatSettings : Map.of());
         return column -> {
             ValueText values = new ValueText(from, settings);
-            ByteSink text = new ByteSink(64);
-            int n = column.rowCount();
-            StringColumnBuilder out = new StringColumnBuilder(n);
-            for (int i = 0; i < n; i++) {
-                text.clear();
-                values.write(column, i, text);
-                out.append(text.array(), 0, text.length());
-            }
-            return out.build();
+            return JoinedTexts.of(column.rowCount(), (row, out) -> values.write(column, row, out));
         };
     }
 

@@ -1,5 +1,8 @@
 package io.millrace.values.column;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
 /**
  * Appends a value to a builder of whatever physical shape its column has. Chains of exact-class tests, as they cost less per value
  * than a call through an interface.
@@ -41,6 +44,16 @@ public final class Append {
             c.appendBits(Float.floatToRawIntBits(value));
         } else {
             throw new IllegalStateException("no floats in " + to.getClass().getSimpleName());
+        }
+    }
+
+    /** A value of 16 bytes as two little-endian longs. */
+    public static void longPair(ColumnBuilder to, long first, long second) {
+        if (to instanceof FixedBytesColumnBuilder c) {
+            c.append(first, second);
+        } else {
+            bytes(to, ByteBuffer.allocate(16).order(ByteOrder.LITTLE_ENDIAN).putLong(first).putLong(second).array(), 0,
+                    16);
         }
     }
 

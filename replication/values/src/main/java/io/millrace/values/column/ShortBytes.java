@@ -63,6 +63,16 @@ public final class ShortBytes {
         return (int) mix(front * ODD_C, back);
     }
 
+    /** The eight bytes at {@code from} as a little-endian long, with zeros from {@code end} on. */
+    public static long wordAt(byte[] bytes, int from, int end) {
+        if (from > bytes.length - Long.BYTES) {
+            return paddedAtEnd(bytes, from, end - from);
+        }
+        // Two shifts, because Java does not shift by 64.
+        int halfBits = 4 * Math.min(end - from, Long.BYTES);
+        return word(bytes, from) & ~(-1L << halfBits << halfBits);
+    }
+
     private static long mix(long h, long word) {
         long x = h ^ word;
         return x * ODD_B ^ Math.multiplyHigh(x, ODD_B);

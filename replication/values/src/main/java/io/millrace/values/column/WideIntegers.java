@@ -96,6 +96,10 @@ public final class WideIntegers {
 
     /** Appends a long to a builder of wide integers, by way of {@code scratch}, which is as long as they are. */
     public static void appendLong(ColumnBuilder out, long value, boolean isSigned, byte[] scratch) {
+        if (scratch.length == 2 * Long.BYTES) {
+            Append.longPair(out, value, isSigned ? value >> 63 : 0);
+            return;
+        }
         for (int i = 0; i < Long.BYTES; i++) {
             scratch[i] = (byte) (value >> 8 * i);
         }

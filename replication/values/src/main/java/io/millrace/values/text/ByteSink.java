@@ -2,12 +2,13 @@ package io.millrace.values.text;
 
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.ByteText;
+import io.millrace.values.column.ShortBytes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/** A growing byte array that encoders write to. Owned by one thread. */
+/** A growing byte array that encoders write to. A write may change the bytes after {@link #length()}. Owned by one thread. */
 public final class ByteSink {
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -68,8 +69,13 @@ public final class ByteSink {
     }
 
     public void put(byte[] source, int from, int count) {
-        reserve(count);
-        System.arraycopy(source, from, bytes, length, count);
+        ShortBytes.copy(source, from, reserve(count), length, count);
+        length += count;
+    }
+
+    /** The first {@code count} bytes of a {@linkplain Digits word}. */
+    public void putWord(long word, int count) {
+        LONG.set(reserve(Long.BYTES), length, word);
         length += count;
     }
 
@@ -109,27 +115,46 @@ public final class ByteSink {
 
     /** Unsigned decimal of all 64 bits. */
     public void putUnsigned(long value) {
-        reserve(20);
-        long rest = value;
-        if (rest < 0) {
-            long high = Long.divideUnsigned(rest, 10);
-            putUnsigned(high);
-            put('0' + (int) (rest - high * 10));
+        if (value >= 0 && value < Digits.WORD_LIMIT) {
+            long word = Digits.word((int) value);
+            // The last digit stays, also if it is a zero.
+            int zeros = Long.numberOfTrailingZeros(word ^ Digits.ZEROS | 1L << 56) >>> 3;
+            putWord(word >>> 8 * zeros, Long.BYTES - zeros);
             return;
         }
-        int digits = 1;
-        for (long bound = 10; digits < 19 && rest >= bound; bound *= 10) {
-            digits++;
+        long high = (value >>> 1) / (Digits.WORD_LIMIT / 2);
+        putUnsigned(high);
+        putWord(Digits.word((int) (value - high * Digits.WORD_LIMIT)), Long.BYTES);
+    }
+
+    /** {@code unscaled} with a point before its last {@code scale} digits, of which there may be up to 18. */
+    public void putDecimal(long unscaled, int scale, boolean keepsTrailingZeros) {
+        if (unscaled < 0) {
+            put('-');
         }
-        for (int at = length + digits - 1; at >= length; at--) {
-            bytes[at] = (byte) ('0' + rest % 10);
-            rest /= 10;
+        long unit = Integers.powerOfTen(scale);
+        putUnsigned(Math.abs(unscaled / unit));
+        long fraction = Math.abs(unscaled % unit);
+        if (keepsTrailingZeros ? scale > 0 : fraction != 0) {
+            put('.');
+            putPadded(fraction, scale);
+            while (!keepsTrailingZeros && bytes[length - 1] == '0') {
+                length--;
+            }
         }
-        length += digits;
     }
 
     /** Decimal with leading zeros up to {@code width} digits; {@code value} is not negative. */
     public void putPadded(long value, int width) {
+        if (width == 2 && value >= 0 && value < 100) {
+            int tens = (int) value / 10;
+            putWord(Digits.ZEROS + tens + (value - 10L * tens << 8), 2);
+            return;
+        }
+        if (width <= Long.BYTES && value >= 0 && value < Digits.WORD_LIMIT) {
+            putWord(Digits.word((int) value) >>> 8 * (Long.BYTES - width), width);
+            return;
+        }
         reserve(width);
         long rest = value;
         for (int at = length + width - 1; at >= length; at--) {

@@ -7,6 +7,11 @@ public final class FloatText {
     private static final int MAX_PLAIN_EXPONENT = 20;
     private static final int MIN_PLAIN_EXPONENT = -6;
 
+    private static final int SHORT_SCALE = 6;
+    private static final double SHORT_UNIT = 1e6;
+    /** Two decimal numbers of up to 15 digits never have the same double. */
+    private static final double SHORT_LIMIT = 1e15;
+
     private FloatText() {}
 
     /** False if no number starts here. Turns most other texts away without the cost of a failure. */
@@ -23,6 +28,11 @@ public final class FloatText {
             return;
         }
         if (special(value, out)) {
+            return;
+        }
+        double unscaled = Math.rint(value * SHORT_UNIT);
+        if (Math.abs(unscaled) < SHORT_LIMIT && unscaled / SHORT_UNIT == value) {
+            out.putDecimal((long) unscaled, SHORT_SCALE, false);
             return;
         }
         String text = Double.toString(value);

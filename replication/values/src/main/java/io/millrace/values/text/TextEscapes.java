@@ -1,5 +1,6 @@
 package io.millrace.values.text;
 
+import io.millrace.values.column.ShortBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
@@ -7,6 +8,8 @@ import java.util.HexFormat;
 public final class TextEscapes {
     private static final String HEX = "0123456789ABCDEF";
     private static final byte[] REPLACEMENT = "\uFFFD".getBytes(StandardCharsets.UTF_8);
+
+    private static final long ONES = 0x0101_0101_0101_0101L;
 
     private TextEscapes() {}
 
@@ -66,9 +69,9 @@ public final class TextEscapes {
         out.put('"');
         int end = from + length;
         int copied = from;
-        for (int i = from; i < end; i++) {
+        for (int i = afterPlainJson(b, from, end); i < end; i = afterPlainJson(b, i + 1, end)) {
             byte c = b[i];
-            if (c >= 0x20 && c != '"' && c != '\\' && (c != '/' || !escapeSlash)) {
+            if (c == '/' && !escapeSlash) {
                 continue;
             }
             if (c < 0) {
@@ -96,6 +99,20 @@ public final class TextEscapes {
         }
         out.put(b, copied, end - copied);
         out.put('"');
+    }
+
+    /** Where the first quote, slash, backslash, control character or byte outside ASCII is; {@code end} or more if there is none. */
+    private static int afterPlainJson(byte[] b, int from, int end) {
+        for (int at = from; at < end; at += Long.BYTES) {
+            long word = ShortBytes.wordAt(b, at, end);
+            // A subtraction sets the high bit of a byte that is too small, and changes only the bytes after it.
+            long marks = (word | word - ' ' * ONES | (word ^ '"' * ONES) - ONES | (word ^ '/' * ONES) - ONES
+                    | (word ^ '\\' * ONES) - ONES) & ONES << 7;
+            if (marks != 0) {
+                return at + (Long.numberOfTrailingZeros(marks) >>> 3);
+            }
+        }
+        return end;
     }
 
     private static void jsonEscape(byte c, ByteSink out) {

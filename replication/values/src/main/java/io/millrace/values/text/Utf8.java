@@ -12,19 +12,60 @@ import java.nio.charset.StandardCharsets;
 public final class Utf8 {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
+    private static final long HIGH_BITS = 0x8080_8080_8080_8080L;
+
     private Utf8() {}
 
     public static boolean isWellFormed(byte[] b, int from, int end) {
-        int p = from;
+        int p = afterAscii(b, from, end);
         while (p < end) {
-            boolean isAsciiWord = end - p >= Long.BYTES && ((long) LONG.get(b, p) & 0x8080_8080_8080_8080L) == 0;
-            int size = isAsciiWord ? Long.BYTES : sequence(b, p, end);
+            int size = sequence(b, p, end);
             if (size == 0) {
                 return false;
             }
-            p += size;
+            p = afterAscii(b, p + size, end);
         }
         return true;
+    }
+
+    /** Where the first byte outside ASCII is, or {@code end}. */
+    public static int afterAscii(byte[] b, int from, int end) {
+        int p = from;
+        for (; p < end && p <= b.length - Long.BYTES; p += Long.BYTES) {
+            long marks = (long) LONG.get(b, p) & HIGH_BITS;
+            if (marks != 0) {
+                return Math.min(end, p + (Long.numberOfTrailingZeros(marks) >>> 3));
+            }
+        }
+        while (p < end && b[p] >= 0) {
+            p++;
+        }
+        return Math.min(p, end);
+    }
+
+    /** The number of characters, where each byte that is not part of a well-formed one counts as one. */
+    public static int characterCount(byte[] b, int from, int end) {
+        int count = end - from;
+        int p = afterAscii(b, from, end);
+        while (p < end) {
+            int size = Math.max(1, sequence(b, p, end));
+            count -= size - 1;
+            p = afterAscii(b, p + size, end);
+        }
+        return count;
+    }
+
+    /** The position after so many characters, as {@link #characterCount} counts them, or {@code end}. */
+    public static int afterCharacters(byte[] b, int from, int end, long count) {
+        int p = from;
+        long left = count;
+        while (left > 0 && p < end) {
+            int next = b[p] >= 0 ? afterAscii(b, p, p + (int) Math.min(left, end - p))
+                    : p + Math.max(1, sequence(b, p, end));
+            left -= b[p] >= 0 ? next - p : 1;
+            p = next;
+        }
+        return p;
     }
 
     /** The text of a resource of the jar, named as {@link Class#getResourceAsStream} wants it. */
@@ -79,7 +120,7 @@ public final class Utf8 {
                 out.put("\uFFFD");
                 copied = endOfMalformed(b, p, end);
             }
-            p = size == 0 ? copied : p + size;
+            p = afterAscii(b, size == 0 ? copied : p + size, end);
         }
         out.put(b, copied, end - copied);
     }
@@ -96,7 +137,8 @@ public final class Utf8 {
         return width;
     }
 
-    private static int point(byte[] b, int p, int size) {
+    /** The code point of a well-formed sequence of 2 to 4 bytes. */
+    public static int point(byte[] b, int p, int size) {
         int value = b[p] & 0xFF >> size + 1;
         for (int i = 1; i < size; i++) {
             value = value << 6 | b[p + i] & 0x3F;

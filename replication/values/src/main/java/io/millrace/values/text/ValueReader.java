@@ -85,6 +85,17 @@ public abstract class ValueReader {
     }
 
     /**
+     * As {@link #whole}, for a caller that does not ask why a text is no value. A reader overrides it to refuse the usual bad texts without
+     * the cost of an exception.
+     *
+     * @return false, with nothing appended, if the text is no value; a {@link ParseFailure} means the same
+     */
+    public boolean tryWhole(byte[] b, int from, int endExclusive) {
+        whole(b, from, endExclusive);
+        return true;
+    }
+
+    /**
      * A value as JSONExtract takes it. The text of a string comes without quotes and escapes; {@code kind} is never NULL.
      *
      * @return false, with nothing appended, if the value does not fit; a {@link ParseFailure} means the same

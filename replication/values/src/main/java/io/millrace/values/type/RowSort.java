@@ -1,6 +1,7 @@
 package io.millrace.values.type;
 
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.ArrayColumn;
 
 /** A stable sort of row numbers: merge sort over ints, insertion sort for short runs. */
 public final class RowSort {
@@ -16,6 +17,17 @@ public final class RowSort {
         int[] rows = ColumnShapes.sequence(count);
         sort(rows, rows.clone(), 0, count, order);
         return rows;
+    }
+
+    /** The elements of a compact column, with those of each row in order. */
+    public static int[] sortEach(ArrayColumn arrays, RowComparator order) {
+        Allowance.ask(8L * arrays.elements().rowCount());
+        int[] elements = ColumnShapes.sequence(arrays.elements().rowCount());
+        int[] scratch = elements.clone();
+        for (int row = 0; row < arrays.rowCount(); row++) {
+            sort(elements, scratch, arrays.startAt(row), arrays.endAt(row), order);
+        }
+        return elements;
     }
 
     /** Sorts {@code from[low, high)} into {@code to}; both hold the same rows at the start. */

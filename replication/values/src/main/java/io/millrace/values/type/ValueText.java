@@ -104,8 +104,7 @@ public final class ValueText {
     public boolean tryParse(byte[] text, int from, int endExclusive, ColumnBuilder to) {
         int before = to.rowCount();
         try {
-            bind(to, false).whole(text, from, endExclusive);
-            return true;
+            return bind(to, false).tryWhole(text, from, endExclusive);
         } catch (ParseFailure e) {
             to.truncate(before);
             return false;

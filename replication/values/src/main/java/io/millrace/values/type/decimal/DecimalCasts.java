@@ -23,6 +23,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.util.List;
+import java.util.function.IntToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Between decimals and numbers. Digits beyond the scale are cut; what does not fit throws DECIMAL_OVERFLOW (407). */
@@ -58,9 +59,15 @@ final class DecimalCasts {
     }
 
     private static Column rescale(Column column, DataType from, DecimalType to) {
+        int shift = to.scale() - from.scale();
+        Column inLongs = LongDecimals.map(to, column, from, value -> shift < 0
+                ? value / LongDecimals.timesPowerOfTen(1, -shift)
+                : LongDecimals.timesPowerOfTen(value, shift));
+        if (inLongs != null) {
+            return inLongs;
+        }
         ColumnBuilder out = to.newBuilder(column.rowCount());
         boolean isSigned = TypeTraits.isSigned(from);
-        int shift = to.scale() - from.scale();
         BigInteger factor = BigInteger.TEN.pow(Math.abs(shift));
         for (int i = 0; i < column.rowCount(); i++) {
             BigInteger value = WideIntegers.at(column, i, isSigned);
@@ -71,12 +78,17 @@ final class DecimalCasts {
 
     private static Column fromFloat(Column column, DataType from, DecimalType to) {
         DoubleInput in = DoubleInput.of(column, from);
-        ColumnBuilder out = to.newBuilder(column.rowCount());
         double factor = Math.pow(10, to.scale());
-        boolean single = from == NumberType.FLOAT32;
+        // In the float's own precision: 0.1 as a Float32 is 0.1 with six digits, not 0.100000001 cut.
+        IntToDoubleFunction scaled = from == NumberType.FLOAT32 ? row -> (float) in.at(row) * (float) factor
+                : row -> in.at(row) * factor;
+        Column inLongs = LongDecimals.of(to, column.rowCount(), row -> truncateExact(scaled.applyAsDouble(row)));
+        if (inLongs != null) {
+            return inLongs;
+        }
+        ColumnBuilder out = to.newBuilder(column.rowCount());
         for (int i = 0; i < column.rowCount(); i++) {
-            // In the float's own precision: 0.1 as a Float32 is 0.1 with six digits, not 0.100000001 cut.
-            double v = single ? (float) in.at(i) * (float) factor : in.at(i) * factor;
+            double v = scaled.applyAsDouble(i);
             if (Double.isNaN(v) || Double.isInfinite(v)) {
                 throw new UserException(ErrorCode.DECIMAL_OVERFLOW,
                         "Decimal convert overflow. Cannot convert infinity or NaN to decimal");
@@ -84,6 +96,13 @@ final class DecimalCasts {
             append(out, new BigDecimal(v).setScale(0, RoundingMode.DOWN).toBigInteger(), to);
         }
         return out.build();
+    }
+
+    private static long truncateExact(double value) {
+        if (Math.abs(value) < 0x1p63) {
+            return (long) value;
+        }
+        throw new ArithmeticException("no long has " + value);
     }
 
     private static void append(ColumnBuilder out, BigInteger unscaled, DecimalType to) {

@@ -2,6 +2,7 @@ package io.millrace.values.type.decimal;
 
 import io.millrace.values.column.Append;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.WideIntegers;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.Integers;
 import io.millrace.values.text.JsonScan;
@@ -13,8 +14,11 @@ import java.math.BigInteger;
 /** Decimal of any width. Digits beyond the scale are cut off; digits beyond the precision before the point are an error. */
 final class DecimalReader extends FixedWidthReader {
 
+    /** Up to so many digits are in {@link #small}, and more in {@link #big}. */
+    private static final int SMALL_DIGITS = 18;
+
     private final DecimalType type;
-    private final byte[] scratch = new byte[32];
+    private final byte[] scratch;
     private boolean negative;
     private int digits;
     private int exponent;
@@ -24,6 +28,7 @@ final class DecimalReader extends FixedWidthReader {
     DecimalReader(ReadContext context, ColumnBuilder to, DecimalType type) {
         super(context, to, type);
         this.type = type;
+        this.scratch = new byte[type.widthBytes()];
     }
 
     @Override
@@ -37,7 +42,6 @@ final class DecimalReader extends FixedWidthReader {
         if (p >= end) {
             throw ParseFailure.afterEnd(p);
         }
-        boolean isBig = type.widthBytes() > 8;
         int q = p;
         negative = b[q] == '-';
         if (b[q] == '-' || b[q] == '+') {
@@ -72,8 +76,10 @@ final class DecimalReader extends FixedWidthReader {
                 if (afterPoint) {
                     exponent -= places;
                 }
-                if (isBig) {
-                    big = big.multiply(BigInteger.TEN.pow(places)).add(BigInteger.valueOf(c - '0'));
+                if (digits > SMALL_DIGITS) {
+                    big = (digits - places > SMALL_DIGITS ? big : BigInteger.valueOf(small))
+                            .multiply(BigInteger.TEN.pow(places))
+                            .add(BigInteger.valueOf(c - '0'));
                 } else {
                     small = small * Integers.powerOfTen(places) + (c - '0');
                 }
@@ -96,17 +102,17 @@ final class DecimalReader extends FixedWidthReader {
 
     private void appendScaled(int p) {
         int scale = type.scale();
-        boolean isBig = type.widthBytes() > 8;
+        boolean isBig = digits > SMALL_DIGITS;
         if (digits + exponent > type.precision() - scale) {
             String value = (negative ? "-" : "") + (isBig ? big.toString() : Long.toString(small));
             throw outOfBound("Decimal value is too big: " + digits + " digits were read: '" + value + "'e" + exponent
                     + ". Expected to read decimal with scale " + scale + " and precision " + type.precision(), p);
         }
         int shift = scale + exponent;
-        if (isBig) {
-            BigInteger value = shift < 0 ? big.divide(BigInteger.TEN.pow(Math.min(-shift, 100)))
-                    : big.multiply(BigInteger.TEN.pow(
-                            digits == 0 ? 0 : shift));
+        if (isBig || digits > 0 && digits + shift > SMALL_DIGITS) {
+            BigInteger read = isBig ? big : BigInteger.valueOf(small);
+            BigInteger value = shift < 0 ? read.divide(BigInteger.TEN.pow(Math.min(-shift, 100)))
+                    : read.multiply(BigInteger.TEN.pow(shift));
             appendBig(negative ? value.negate() : value);
         } else {
             long value;
@@ -115,7 +121,11 @@ final class DecimalReader extends FixedWidthReader {
             } else {
                 value = shift < 0 ? small / Integers.powerOfTen(-shift) : small * Integers.powerOfTen(shift);
             }
-            Append.bits(to, negative ? -value : value);
+            if (type.widthBytes() > Long.BYTES) {
+                WideIntegers.appendLong(to, negative ? -value : value, true, scratch);
+            } else {
+                Append.bits(to, negative ? -value : value);
+            }
         }
     }
 

@@ -27,12 +27,7 @@ final class DecimalWriter extends FixedWidthWriter {
             digits(WideIntegers.at(c, row).toString(), out);
             return;
         }
-        long value = Cells.integer(c, row, true);
-        if (type.scale() == 0) {
-            out.putLong(value);
-        } else {
-            digits(Long.toString(value), out);
-        }
+        out.putDecimal(Cells.integer(c, row, true), type.scale(), trailingZeros);
     }
 
     private void digits(String unscaled, ByteSink out) {

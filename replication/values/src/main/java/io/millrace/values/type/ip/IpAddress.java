@@ -6,10 +6,9 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.FixedBytesColumn;
+import io.millrace.values.column.ShortBytes;
 import io.millrace.values.text.ByteSink;
-import io.millrace.values.text.JsonScan;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
+import io.millrace.values.text.Digits;
 import java.util.HexFormat;
 
 /**
@@ -20,96 +19,136 @@ public final class IpAddress {
     private static final int NO_ADDRESS = -1;
     private static final int GROUPS = 8;
 
-    private final byte[] bytes = new byte[16];
-    private final ByteBuffer view = ByteBuffer.wrap(bytes);
+    private static final long V4_MARK = 0xFFFFL << Integer.SIZE;
+    private static final int MOST_OCTET_DIGITS = 4;
+
+    private long high;
+    private long low;
+    private boolean hasPaddedOctet;
+    private boolean hasLongOctet;
 
     /** Takes a row of 16 bytes as IPv6, and a row of integers as IPv4. */
     public void load(Column column, int row) {
         if (column instanceof ConstColumn c) {
             load(c.single(), 0);
         } else if (column instanceof FixedBytesColumn c) {
-            System.arraycopy(c.bytes(), c.startAt(row), bytes, 0, bytes.length);
+            high = Long.reverseBytes(c.wordAt(row, 0));
+            low = Long.reverseBytes(c.wordAt(row, 1));
         } else {
-            markAsV4();
-            view.putInt(12, (int) Cells.integer(column, row, false));
+            high = 0;
+            low = V4_MARK | Cells.integer(column, row, false) & 0xFFFF_FFFFL;
         }
     }
 
     public void appendTo(IpType type, ColumnBuilder to) {
         if (type == IpType.IPV4) {
-            Append.bits(to, view.getInt(12));
+            Append.bits(to, low);
         } else {
-            Append.bytes(to, bytes, 0, bytes.length);
+            Append.longPair(to, Long.reverseBytes(high), Long.reverseBytes(low));
         }
     }
 
     public boolean isV4() {
-        return view.getLong(0) == 0 && view.getInt(8) == 0xFFFF;
+        return high == 0 && low >>> Integer.SIZE == 0xFFFF;
     }
 
     /** The first 64 bits. */
     public long highBits() {
-        return view.getLong(0);
+        return high;
     }
 
     public long lowBits() {
-        return view.getLong(Long.BYTES);
+        return low;
     }
 
     public boolean isSame(IpAddress other) {
-        return Arrays.equals(bytes, other.bytes);
+        return high == other.high && low == other.low;
+    }
+
+    /** Whether a number in the IPv4 address that was parsed last has a leading zero. */
+    public boolean hasPaddedOctet() {
+        return hasPaddedOctet;
+    }
+
+    /** Whether a number in the IPv4 address that was parsed last has more than three digits. */
+    public boolean hasLongOctet() {
+        return hasLongOctet;
     }
 
     /** Sets or clears the last 0 to 128 bits. */
     public void fillLastBits(int bitCount, boolean withOnes) {
-        for (int i = 0; i * 8 < bitCount; i++) {
-            int mask = (1 << Math.min(8, bitCount - i * 8)) - 1;
-            bytes[15 - i] = (byte) (withOnes ? bytes[15 - i] | mask : bytes[15 - i] & ~mask);
-        }
+        long ofHigh = lastBits(bitCount - Long.SIZE);
+        long ofLow = lastBits(bitCount);
+        high = withOnes ? high | ofHigh : high & ~ofHigh;
+        low = withOnes ? low | ofLow : low & ~ofLow;
     }
 
-    private void markAsV4() {
-        view.putLong(0, 0).putInt(8, 0xFFFF);
+    private static long lastBits(int count) {
+        return count <= 0 ? 0 : -1L >>> Math.max(0, Long.SIZE - count);
     }
 
     /** Returns the position after the address, or -1 if none starts at {@code p}. An IPv4 address is a valid IPv6 too. */
     public int parse(IpType type, byte[] b, int p, int end) {
-        if (type == IpType.IPV6) {
-            return parseGroups(b, p, end);
-        }
-        markAsV4();
-        return parseOctets(b, p, end, 12);
+        high = 0;
+        low = type == IpType.IPV6 ? 0 : V4_MARK >>> Integer.SIZE;
+        return type == IpType.IPV6 ? parseGroups(b, p, end) : parseOctets(b, p, end);
     }
 
-    private int parseOctets(byte[] b, int p, int end, int firstByte) {
+    /** Moves the address to the left, and adds so many bits at its end. */
+    private void shiftIn(long bits, int bitCount) {
+        high = high << bitCount | low >>> Long.SIZE - bitCount;
+        low = low << bitCount | bits;
+    }
+
+    private int parseOctets(byte[] b, int p, int end) {
         int q = p;
+        long octets = 0;
+        // The sign of this number tells whether any octet had a leading zero, so that no branch depends on the digits.
+        int padding = 0;
+        int counts = 0;
         for (int i = 0; i < 4; i++) {
             if (i > 0 && !isAt('.', b, q++, end)) {
                 return NO_ADDRESS;
             }
-            int start = q;
-            int octet = 0;
-            while (q < end && q - start < 4 && JsonScan.isDigit(b[q])) {
-                octet = octet * 10 + b[q++] - '0';
-            }
-            if (q == start || octet > 255) {
+            long word = ShortBytes.wordAt(b, q, end);
+            int count = Math.min(Digits.count(word), MOST_OCTET_DIGITS);
+            int octet = Digits.value(word, count);
+            if (count == 0 || octet > 255) {
                 return NO_ADDRESS;
             }
-            bytes[firstByte + i] = (byte) octet;
+            padding |= ((int) word & 0xF) - 1 & 1 - count;
+            counts |= count;
+            octets = octets << Byte.SIZE | octet;
+            q += count;
         }
+        hasPaddedOctet = padding < 0;
+        hasLongOctet = counts >= MOST_OCTET_DIGITS;
+        shiftIn(octets, Integer.SIZE);
         return q;
     }
 
     private int parseGroups(byte[] b, int p, int end) {
+        if (isAt('.', b, p + Digits.count(ShortBytes.wordAt(b, p, end)), end)) {
+            return b[p] == '0' && b[p + 1] != '.' ? NO_ADDRESS : parse(IpType.IPV4, b, p, end);
+        }
         int q = p;
         int count = 0;
-        int gapAt = -1;
+        boolean hasGap = false;
+        long highBeforeGap = 0;
+        long lowBeforeGap = 0;
         do {
             if (isAt(':', b, q, end) && isAt(':', b, q + 1, end)) {
-                if (gapAt >= 0) {
+                if (hasGap) {
                     return NO_ADDRESS;
                 }
-                gapAt = count;
+                for (int i = count; i < GROUPS; i++) {
+                    shiftIn(0, Short.SIZE);
+                }
+                hasGap = true;
+                highBeforeGap = high;
+                lowBeforeGap = low;
+                high = 0;
+                low = 0;
                 q += 2;
             }
             boolean hasColon = isAt(':', b, q, end);
@@ -125,22 +164,16 @@ public final class IpAddress {
                 break;
             }
             if (isAt('.', b, q, end) && count <= GROUPS - 2) {
-                if (start == p) {
-                    return b[p] == '0' && q > p + 1 ? NO_ADDRESS : parse(IpType.IPV4, b, p, end);
-                }
-                q = parseOctets(b, start, end, 2 * count);
+                q = parseOctets(b, start, end);
                 count += 2;
                 break;
             }
-            view.putShort(2 * count++, (short) group);
+            shiftIn(group, Short.SIZE);
+            count++;
         } while (count < GROUPS && isAt(':', b, q, end));
-        if (gapAt < 0) {
-            return count == GROUPS ? q : NO_ADDRESS;
-        }
-        int tailBytes = 2 * (count - gapAt);
-        System.arraycopy(bytes, 2 * gapAt, bytes, bytes.length - tailBytes, tailBytes);
-        Arrays.fill(bytes, 2 * gapAt, bytes.length - tailBytes, (byte) 0);
-        return q;
+        high |= highBeforeGap;
+        low |= lowBeforeGap;
+        return hasGap || count == GROUPS ? q : NO_ADDRESS;
     }
 
     private static boolean isAt(char wanted, byte[] b, int p, int end) {
@@ -151,7 +184,7 @@ public final class IpAddress {
     public void write(IpType type, ByteSink out) {
         if (type == IpType.IPV4) {
             writeOctets(out);
-        } else if (isV4() || view.getLong(0) == 0 && view.getInt(8) == 0 && group(6) != 0) {
+        } else if (isV4() || high == 0 && low >>> Integer.SIZE == 0 && group(6) != 0) {
             out.put(isV4() ? "::ffff:" : "::");
             writeOctets(out);
         } else {
@@ -160,12 +193,11 @@ public final class IpAddress {
     }
 
     private void writeOctets(ByteSink out) {
-        for (int i = 12; i < bytes.length; i++) {
-            if (i > 12) {
-                out.put('.');
-            }
-            out.putLong(bytes[i] & 0xFF);
+        for (int shift = 24; shift > 0; shift -= Byte.SIZE) {
+            out.putUnsigned(low >>> shift & 0xFF);
+            out.put('.');
         }
+        out.putUnsigned(low & 0xFF);
     }
 
     private void writeWithGap(ByteSink out) {
@@ -200,6 +232,6 @@ public final class IpAddress {
     }
 
     private int group(int index) {
-        return view.getChar(2 * index);
+        return (int) ((index < GROUPS / 2 ? high : low) >>> Short.SIZE * (3 - index % 4)) & 0xFFFF;
     }
 }

@@ -60,6 +60,18 @@ final class IpReader extends FixedWidthReader {
     }
 
     @Override
+    public boolean tryWhole(byte[] b, int from, int end) {
+        if (isLenient) {
+            return super.tryWhole(b, from, end);
+        }
+        boolean isAddress = address.parse(type, b, from, end) == end;
+        if (isAddress) {
+            address.appendTo(type, to);
+        }
+        return isAddress;
+    }
+
+    @Override
     public int json(byte[] b, int p, int end) {
         int start = JsonScan.expect('"', b, p, end);
         if (isLenient) {

@@ -221,6 +221,13 @@ final class FloatReader extends ValueReader {
     }
 
     @Override
+    public boolean tryWhole(byte[] b, int from, int endExclusive) {
+        boolean mayBeNumber = from < endExclusive && b[from] <= '9' || matches(b, from, endExclusive, "inf")
+                || matches(b, from, endExclusive, "nan");
+        return mayBeNumber && super.tryWhole(b, from, endExclusive);
+    }
+
+    @Override
     public boolean saysType() {
         return true;
     }

@@ -2,6 +2,7 @@ package io.millrace.values.type.number;
 
 import io.millrace.values.column.Append;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.text.Digits;
 import io.millrace.values.text.ExactValues;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.Integers;
@@ -41,6 +42,30 @@ final class IntegerReader extends FixedWidthReader {
         int q = parse(b, p, end);
         Append.bits(to, value);
         return q;
+    }
+
+    @Override
+    public void whole(byte[] b, int from, int endExclusive) {
+        long number = Digits.parse(b, from, endExclusive);
+        if (number >= 0 && number <= max && !context.isExact) {
+            Append.bits(to, number);
+        } else {
+            super.whole(b, from, endExclusive);
+        }
+    }
+
+    @Override
+    public boolean tryWhole(byte[] b, int from, int endExclusive) {
+        boolean isNegative = from < endExclusive && b[from] == '-';
+        long magnitude = Digits.parse(b, isNegative ? from + 1 : from, endExclusive);
+        if (magnitude < 0 || context.isExact) {
+            return Integers.isInteger(b, from, endExclusive) && super.tryWhole(b, from, endExclusive);
+        }
+        boolean fits = isNegative ? type.isSigned() && magnitude - 1 <= max : magnitude <= max;
+        if (fits) {
+            Append.bits(to, isNegative ? -magnitude : magnitude);
+        }
+        return fits;
     }
 
     @Override

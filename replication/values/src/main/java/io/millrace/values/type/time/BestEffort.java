@@ -14,6 +14,7 @@ import java.time.ZoneId;
 public final class BestEffort {
     private final TimeParts parts;
     private final boolean monthFirst;
+    private final CanonicalTime canonical = new CanonicalTime();
 
     long seconds;
     long fraction;
@@ -39,7 +40,7 @@ public final class BestEffort {
     /** @return whether the whole text is a time: {@link #epochSecond} and {@link #nanos} then tell which */
     public boolean readWhole(byte[] bytes, int from, int endExclusive) {
         try {
-            return read(bytes, from, endExclusive) == endExclusive;
+            return from < endExclusive && read(bytes, from, endExclusive) == endExclusive;
         } catch (ParseFailure e) {
             return false; // the text is no time, which is the result
         }
@@ -68,17 +69,42 @@ public final class BestEffort {
     }
 
     public int nanos() {
-        long nanos = fraction;
-        for (int digit = fractionDigits; digit < 9; digit++) {
-            nanos *= 10;
-        }
-        for (int digit = 9; digit < fractionDigits; digit++) {
-            nanos /= 10;
-        }
-        return (int) nanos;
+        return (int) fraction(9);
+    }
+
+    /** The fraction of the second, cut or padded to so many digits. */
+    public long fraction(int digitCount) {
+        return fractionDigits <= digitCount ? fraction * Integers.powerOfTen(digitCount - fractionDigits)
+                : fraction / Integers.powerOfTen(fractionDigits - digitCount);
     }
 
     int read(byte[] b, int p, int end) {
+        return readIso(b, p, end) ? at : readAny(b, p, end);
+    }
+
+    /** A shorter way for the usual form of ISO 8601, up to the end or a closing quote. Returns false for any other text. */
+    private boolean readIso(byte[] b, int p, int end) {
+        if (end - p < CanonicalTime.LENGTH || !canonical.read(b, p)) {
+            return false;
+        }
+        reset(p + CanonicalTime.LENGTH);
+        if (at < end && b[at] == '.') {
+            readFraction(b, end);
+        }
+        if (at < end && b[at] == 'Z') {
+            at++;
+            parts.hasOffset = true;
+        } else if (at < end && (b[at] == '+' || b[at] == '-')) {
+            offset(b, end, b[at] == '-');
+        }
+        parts.hasWholeDate = true;
+        parts.hasTime = true;
+        seconds = parts.toUnix(canonical.localSeconds());
+        return at == end || b[at] == '"';
+    }
+
+    /** Returns the position after the time. */
+    int readAny(byte[] b, int p, int end) {
         reset(p);
         while (at < end) {
             digitCount = 0;

@@ -171,8 +171,18 @@ final class DateReader extends FixedWidthReader {
     /** A time of day after the date is accepted. */
     @Override
     public void whole(byte[] b, int from, int endExclusive) {
+        int day = endExclusive - from == CanonicalTime.DAY_LENGTH ? CanonicalTime.day(b, from) : CanonicalTime.NO_DAY;
+        if (day != CanonicalTime.NO_DAY && guard.range().holds(day)) {
+            Append.bits(to, day);
+            return;
+        }
         int time = endOfDate(b, from, endExclusive);
         super.whole(b, from, isTime(b, time, endExclusive) ? time : endExclusive);
+    }
+
+    @Override
+    public boolean tryWhole(byte[] b, int from, int endExclusive) {
+        return digits(b, from, endExclusive, 4) && super.tryWhole(b, from, endExclusive);
     }
 
     private static int endOfDate(byte[] b, int from, int end) {

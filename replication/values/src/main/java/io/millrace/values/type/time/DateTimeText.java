@@ -22,10 +22,6 @@ final class DateTimeText {
     private static final int MIN_UNIX_DIGITS = 5;
     /** Nanoseconds have them all; a number of so many may be no long any more. */
     private static final int MAX_UNIX_DIGITS = 19;
-    private static final long ZEROS_AND_COLONS = 0x3030_3A30_303A_3030L;
-    private static final long DIGIT_LIMITS = 0x7676_7F76_767F_7676L;
-    private static final long HIGH_BITS = 0x8080_8080_8080_8080L;
-
     /** The calendar repeats after 400 years. */
     private static final long ERA_SECONDS = 146_097 * DAY_SECONDS;
     private static final int MAX_TEXT_BYTES = 64;
@@ -35,10 +31,7 @@ final class DateTimeText {
     private final DateTimeInput input;
     private final boolean isExact;
     private final BestEffort bestEffort;
-    /** The text of the last day that was read. No text has a negative day. */
-    private long lastYearAndMonth;
-    private int lastDayAndSeparator = -1;
-    private long lastDaySeconds;
+    private final CanonicalTime canonical = new CanonicalTime();
     /** Whether the text that is being read has a day or a time of day that does not exist. */
     private boolean isUnreal;
     /** Unix seconds of the last read. */
@@ -97,51 +90,11 @@ final class DateTimeText {
 
     /** Whether 19 bytes are a time in the canonical form that exists; sets the seconds. */
     private boolean canonical(byte[] b, int p) {
-        long yearAndMonth = (long) JsonScan.LONGS.get(b, p);
-        int dayAndSeparator = (int) (long) JsonScan.LONGS.get(b, p + 8) & 0xFF_FFFF;
-        if (yearAndMonth != lastYearAndMonth || dayAndSeparator != lastDayAndSeparator) {
-            if (!readDay(b, p)) {
-                return false;
-            }
-            lastYearAndMonth = yearAndMonth;
-            lastDayAndSeparator = dayAndSeparator;
-        }
-        int second = secondOfDay((long) JsonScan.LONGS.get(b, p + 11));
-        if (second < 0) {
+        if (!canonical.read(b, p)) {
             return false;
         }
-        seconds = clock.toUnix(lastDaySeconds + second);
+        seconds = clock.toUnix(canonical.localSeconds());
         return true;
-    }
-
-    /** Whether a day that exists stands there, and a space or a T after it. */
-    private boolean readDay(byte[] b, int p) {
-        if (b[p + 4] != '-' || b[p + 7] != '-' || !digits(b, p, 4) || !digits(b, p + 5, 2) || !digits(b, p + 8, 2)
-                || b[p + 10] != ' ' && b[p + 10] != 'T') {
-            return false;
-        }
-        int year = two(b, p) * 100 + two(b, p + 2);
-        int month = two(b, p + 5);
-        int day = two(b, p + 8);
-        if (year == 0 || !CivilDate.exists(year, month, day)) {
-            return false;
-        }
-        lastDaySeconds = CivilDate.days(year, month, day) * DAY_SECONDS;
-        return true;
-    }
-
-    /** {@code hh:mm:ss} as a little-endian word; -1 when it is none. */
-    private static int secondOfDay(long text) {
-        long digits = text ^ ZEROS_AND_COLONS;
-        // Adding lifts what is above nine, or is no colon, over 127.
-        if (((digits + DIGIT_LIMITS | digits) & HIGH_BITS) != 0) {
-            return -1;
-        }
-        long pairs = digits * 10 + (digits >>> 8);
-        int hour = (int) pairs & 0xFF;
-        int minute = (int) (pairs >>> 24) & 0xFF;
-        int second = (int) (pairs >>> 48) & 0xFF;
-        return hour > 23 || minute > 59 || second > 59 ? -1 : hour * 3600 + minute * 60 + second;
     }
 
     /** Seconds of a number that may count milli-, micro- or nanoseconds, as so many digits can be no seconds. */

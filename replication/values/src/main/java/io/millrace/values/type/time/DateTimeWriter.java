@@ -4,6 +4,7 @@ import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
 import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.Digits;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.Integers;
@@ -66,11 +67,9 @@ final class DateTimeWriter extends PlainTextWriter {
         DateWriter.write((int) Math.floorDiv(localSeconds, DAY_SECONDS), out);
         int second = Math.floorMod(localSeconds, DAY_SECONDS);
         out.put(separator);
-        out.putPadded(second / 3600, 2);
-        out.put(':');
-        out.putPadded(second / 60 % 60, 2);
-        out.put(':');
-        out.putPadded(second % 60, 2);
+        // These are the digits of hh0mm0ss. A colon is ten more than a zero.
+        out.putWord(Digits.word(second / 3600 * 1_000_000 + second / 60 % 60 * 1000 + second % 60) + 0x0A00_000A_0000L,
+                8);
     }
 
     private void fraction(long fraction, ByteSink out) {

@@ -1,6 +1,7 @@
 package io.millrace.values.type.time;
 
 import io.millrace.values.calendar.CivilDate;
+import io.millrace.values.calendar.LocalDays;
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.column.WideIntegers;
 import io.millrace.values.error.ErrorCode;
@@ -84,9 +85,9 @@ final class TimeCasts {
             long least = to == DateType.DATE ? 0 : Integer.MIN_VALUE;
             long most = to == DateType.DATE ? CivilDate.MAX_DATE : Integer.MAX_VALUE;
             return () -> {
-                ZoneClock clock = new ZoneClock(fromZone);
+                LocalDays days = new LocalDays(fromZone, fromTicks);
                 return fromDate ? v -> Math.clamp(v, least, most)
-                        : v -> Math.clamp(clock.localDay(Math.floorDiv(v, fromTicks)), least, most);
+                        : v -> Math.clamp(days.of(v), least, most);
             };
         }
         if (to instanceof DateTimeType) {

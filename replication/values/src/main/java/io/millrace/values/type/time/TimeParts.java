@@ -83,7 +83,12 @@ final class TimeParts {
             hour += 12;
         }
         long wall = CivilDate.days(year, month, day) * DAY_SECONDS + hour * 3600L + minute * 60L + second;
-        return hasOffset ? wall - offsetSeconds : local.toUnix(wall);
+        return toUnix(wall);
+    }
+
+    /** By the offset that the text has, or else by the zone. */
+    long toUnix(long wallSeconds) {
+        return hasOffset ? wallSeconds - offsetSeconds : local.toUnix(wallSeconds);
     }
 
     /** ISO 8601 has 24:00:00 for the end of a day, and the second 60 for a leap second. */

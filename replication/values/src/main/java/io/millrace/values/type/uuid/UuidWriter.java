@@ -3,11 +3,11 @@ package io.millrace.values.type.uuid;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.Digits;
 import io.millrace.values.text.PlainTextWriter;
 
 /** UUID with dashes, in lower case. */
 final class UuidWriter extends PlainTextWriter {
-    private static final String HEX = "0123456789abcdef";
 
     UuidWriter() {
         super(UuidType.UUID.shape());
@@ -15,16 +15,18 @@ final class UuidWriter extends PlainTextWriter {
 
     @Override
     public void text(Column c, int row, ByteSink out) {
-        FixedBytesColumn f = (FixedBytesColumn) c;
-        byte[] b = f.bytes();
-        int start = f.startAt(row);
-        for (int i = 0; i < 16; i++) {
-            if (i == 4 || i == 6 || i == 8 || i == 10) {
-                out.put('-');
-            }
-            byte value = b[start + (i < 8 ? 7 - i : 23 - i)];
-            out.put(HEX.charAt(value >> 4 & 15));
-            out.put(HEX.charAt(value & 15));
-        }
+        FixedBytesColumn ids = (FixedBytesColumn) c;
+        long high = ids.wordAt(row, 0);
+        long low = ids.wordAt(row, 1);
+        out.putWord(Digits.hexWord((int) (high >>> 32), 'a'), 8);
+        putGroups(Digits.hexWord((int) high, 'a'), out);
+        putGroups(Digits.hexWord((int) (low >>> 32), 'a'), out);
+        out.putWord(Digits.hexWord((int) low, 'a'), 8);
+    }
+
+    /** Two groups of four digits, each after a dash. */
+    private static void putGroups(long digits, ByteSink out) {
+        out.putWord(digits << 8 | '-', 5);
+        out.putWord(digits >>> 32 << 8 | '-', 5);
     }
 }
