@@ -284,11 +284,12 @@ public final class Evaluator {
             int[] rest = new int[openCount];
             int restCount = 0;
             for (int i = 0; i < openCount; i++) {
-                if (truths[open[i]] == 1) {
-                    taken[takenCount++] = open[i];
-                } else {
-                    rest[restCount++] = open[i];
-                }
+                // Branch-free, as conditions are often hard to predict. Only a true value has its lowest bit set.
+                int isTaken = truths[open[i]] & 1;
+                taken[takenCount] = open[i];
+                rest[restCount] = open[i];
+                takenCount += isTaken;
+                restCount += 1 - isTaken;
             }
             columns[k + 1] = scattered(arguments.get(k + 1), taken, takenCount);
             open = rest;
@@ -364,19 +365,28 @@ public final class Evaluator {
             }
         }
         ArrayColumn first = arrays[0];
-        int total = first.elements().rowCount();
-        int[] rows = new int[Allowance.arrayLength(total, 4)];
-        for (int r = 0; r < rowCount(); r++) {
-            Arrays.fill(rows, first.startAt(r), first.endAt(r), r);
-        }
         Map<Integer, Column> own = new HashMap<>();
         for (int i = 0; i < arrays.length; i++) {
             own.put(h.parameters().get(i).id(), arrays[i].elements());
         }
-        Column results = Columns.full(new Evaluator(batch, own, this, rows).evaluate(h.body()));
+        Column results = Columns.full(overElements(h.body(), first, own).evaluate(h.body()));
         DataType element = ((ArrayType) h.arrays().getFirst().type()).element();
         return Allowance.leaving(Column::sizeBytes,
                 () -> h.function().apply(results, h.body().type(), first, element));
+    }
+
+    /** An evaluator for the body of a lambda. It knows the row of each element only if the body reads more than its parameters. */
+    private Evaluator overElements(Bound body, ArrayColumn arrays, Map<Integer, Column> own) {
+        int total = arrays.elements().rowCount();
+        if (!body.isVolatile() && !Parts.any(body,
+                part -> part instanceof Bound.Slot || part instanceof Bound.Parameter p && !own.containsKey(p.id()))) {
+            return new Evaluator(new SlotValues(total, batch.columns()), own, null, null);
+        }
+        int[] rows = new int[Allowance.arrayLength(total, 4)];
+        for (int r = 0; r < rowCount(); r++) {
+            Arrays.fill(rows, arrays.startAt(r), arrays.endAt(r), r);
+        }
+        return new Evaluator(batch, own, this, rows);
     }
 
     private Column membership(Bound.Membership m) {

@@ -1,13 +1,12 @@
 package io.millrace.sql.function;
 
-import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
-import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.JoinedTexts;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
@@ -24,7 +23,7 @@ import java.util.function.IntToDoubleFunction;
 public final class Kernels {
     private Kernels() {}
 
-    /** One string in, one out. */
+    /** One string in, one out. The sink has the rows before, which must be left alone. */
     public interface StringToString {
         void apply(byte[] bytes, int from, int end, ByteSink out);
     }
@@ -58,7 +57,7 @@ public final class Kernels {
         Takes.takes(Takes.TEXT).check(name, a);
         return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
-            return strings(n, (row, out) -> map.apply(in.bytes(), in.start(row), in.end(row), out));
+            return joinedStrings(n, (row, out) -> map.apply(in.bytes(), in.start(row), in.end(row), out));
         });
     }
 
@@ -105,14 +104,8 @@ public final class Kernels {
     }
 
     /** As {@link #strings}, with one copy less: the sink still has the rows before, and they must be left alone. */
-    public static Column joinedStrings(int rowCount, RowToString row) {
-        ByteSink text = new ByteSink(Allowance.arrayLength(16L * rowCount, 1));
-        int[] offsets = new int[Allowance.arrayLength(rowCount + 1L, Integer.BYTES)];
-        for (int i = 0; i < rowCount; i++) {
-            row.apply(i, text);
-            offsets[i + 1] = text.length();
-        }
-        return new StringColumn(text.array(), offsets, 0, rowCount);
+    public static Column joinedStrings(int rowCount, JoinedTexts.RowText row) {
+        return JoinedTexts.of(rowCount, row);
     }
 
     public static Column longs(DataType type, int rowCount, RowToLong row) {

@@ -152,7 +152,7 @@ final class ParsedTime {
     boolean exists() {
         return switch (dayBy) {
             case NOTHING -> true;
-            case MONTH -> day <= CivilDate.daysInMonth(year, month);
+            case MONTH -> CivilDate.exists(year, month, day);
             case DAY_OF_YEAR -> dayOfYear <= (CivilDate.isLeap(year) ? 366 : 365);
             case WEEK -> week <= 52 || weekStart(year, 53) < weekStart(year + 1, 1);
         };

@@ -2,6 +2,7 @@ package io.millrace.sql.time;
 
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.column.ByteText;
+import io.millrace.values.column.ShortBytes;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.JsonScan;
@@ -24,6 +25,40 @@ public final class TimePattern {
     /** Reads its part at {@link #at} and moves on. */
     private interface Step {
         boolean read();
+    }
+
+    private final class LiteralStep implements Step {
+        private final byte[] expected;
+
+        LiteralStep(byte[] expected) {
+            this.expected = expected;
+        }
+
+        @Override
+        public boolean read() {
+            int start = at;
+            at += expected.length;
+            return at <= end && (expected.length == 1 ? bytes[start] == expected[0]
+                    : ShortBytes.equal(bytes, start, expected, 0, expected.length));
+        }
+    }
+
+    /** A number of {@code least} to {@code most} digits. */
+    private final class NumberStep implements Step {
+        private final int least;
+        private final int most;
+        private final IntPredicate take;
+
+        NumberStep(int least, int most, IntPredicate take) {
+            this.least = least;
+            this.most = most;
+            this.take = take;
+        }
+
+        @Override
+        public boolean read() {
+            return readNumber(least, most, take);
+        }
     }
 
     private static final int MICROSECONDS = 6;
@@ -77,8 +112,11 @@ public final class TimePattern {
         at = from;
         end = endExclusive;
         time.clear();
-        for (Step step : steps) {
-            if (!step.read()) {
+        for (int i = 0; i < steps.size(); i++) {
+            Step step = steps.get(i);
+            // The two common kinds are called by their classes, so that the JIT can inline them.
+            if (!(step instanceof LiteralStep text ? text.read()
+                    : step instanceof NumberStep number ? number.read() : step.read())) {
                 return false;
             }
         }
@@ -226,27 +264,21 @@ public final class TimePattern {
     }
 
     private void literal(String text) {
-        byte[] expected = ByteText.encode(text);
-        steps.add(() -> {
-            for (byte b : expected) {
-                if (at >= end || bytes[at++] != b) {
-                    return false;
-                }
-            }
-            return true;
-        });
+        steps.add(new LiteralStep(ByteText.encode(text)));
     }
 
     private void number(int least, int most, IntPredicate take) {
-        number(least, () -> most, take);
+        steps.add(new NumberStep(least, most, take));
     }
 
     private void number(int least, IntSupplier most, IntPredicate take) {
-        steps.add(() -> {
-            int start = at;
-            int value = digits(most.getAsInt());
-            return at - start >= least && take.test(value);
-        });
+        steps.add(() -> readNumber(least, most.getAsInt(), take));
+    }
+
+    private boolean readNumber(int least, int most, IntPredicate take) {
+        int start = at;
+        int value = digits(most);
+        return at - start >= least && take.test(value);
     }
 
     /** One digit after a space, or one or two of them. */

@@ -30,7 +30,6 @@ import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.NullableType;
-import io.millrace.values.type.RowComparator;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
@@ -124,7 +123,7 @@ public final class ArrayFunctions implements FunctionFamily {
     }
 
     /** Compact. A constant has one row, so that it is not copied for each. */
-    private static ArrayColumn compactOrSingle(Column arrays) {
+    static ArrayColumn compactOrSingle(Column arrays) {
         return ColumnShapes.compact(arrays instanceof ConstColumn constant ? constant.single() : arrays);
     }
 
@@ -185,7 +184,7 @@ public final class ArrayFunctions implements FunctionFamily {
         Conversion toValue = Casts.of(a.get(1).type(), common, c.serverZone());
         return new Resolved(type, (columns, n) -> {
             ArrayColumn array = compactOrSingle(columns[0]);
-            RowComparator order = RowComparator.of(common, Columns.full(toElement.apply(array.elements())),
+            RowEquality equality = RowEquality.of(common, Columns.full(toElement.apply(array.elements())),
                     toValue.apply(
                             columns[1]));
             return Kernels.longs(type, n, row -> {
@@ -196,7 +195,7 @@ public final class ArrayFunctions implements FunctionFamily {
                 long count = 0;
                 int arrayRow = Math.min(row, array.rowCount() - 1);
                 for (int e = array.startAt(arrayRow); e < array.endAt(arrayRow); e++) {
-                    if (order.compare(e, row) == 0) {
+                    if (equality.holds(e, row)) {
                         count++;
                         first = first == 0 ? e - array.startAt(arrayRow) + 1 : first;
                     }

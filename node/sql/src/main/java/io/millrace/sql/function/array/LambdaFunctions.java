@@ -120,9 +120,9 @@ public final class LambdaFunctions implements FunctionFamily {
         int n = 0;
         for (int row = 0; row < array.rowCount(); row++) {
             for (int e = array.startAt(row); e < array.endAt(row); e++) {
-                if (truths[e] == 1) {
-                    kept[n++] = e;
-                }
+                // Branch-free, as conditions are often hard to predict. Only a true value has its lowest bit set.
+                kept[n] = e;
+                n += truths[e] & 1;
             }
             offsets[row + 1] = n;
         }
@@ -200,22 +200,14 @@ public final class LambdaFunctions implements FunctionFamily {
         @Override
         public Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType) {
             RowComparator order = RowComparator.of(lambdaType, results, results);
-            int[] rows = new int[array.elements().rowCount()];
-            int at = 0;
-            for (int row = 0; row < array.rowCount(); row++) {
-                int from = array.startAt(row);
-                int[] sorted = RowSort.sort(array.lengthAt(row), (a, b) -> {
-                    boolean leftNull = results.isNull(from + a);
-                    boolean rightNull = results.isNull(from + b);
-                    // NULLs are last in either direction.
-                    return leftNull || rightNull ? Boolean.compare(leftNull, rightNull)
-                            : sign * order.compare(from + a, from + b);
-                });
-                for (int e : sorted) {
-                    rows[at++] = from + e;
-                }
-            }
-            return ColumnShapes.withElements(array, array.elements().gather(rows, at));
+            RowComparator directed = sign > 0 ? order : (a, b) -> {
+                boolean leftNull = results.isNull(a);
+                boolean rightNull = results.isNull(b);
+                // NULLs are last in either direction.
+                return leftNull || rightNull ? Boolean.compare(leftNull, rightNull) : -order.compare(a, b);
+            };
+            int[] rows = RowSort.sortEach(array, directed);
+            return ColumnShapes.withElements(array, array.elements().gather(rows, rows.length));
         }
     }
 }

@@ -264,7 +264,13 @@ final class ServerFunctions implements FunctionFamily {
             unit++;
         }
         String name = units.get(unit);
-        out.put(String.format(java.util.Locale.ROOT, "%.2f", v));
+        double hundredths = Math.rint(v * 100);
+        // Only near the middle between two results do the formatter's rules of rounding matter.
+        if (v > 0 && v < step && Math.abs(v * 100 - hundredths) < 0.499) {
+            out.putDecimal((long) hundredths, 2, true);
+        } else {
+            out.put(String.format(java.util.Locale.ROOT, "%.2f", v));
+        }
         if (!name.isEmpty() && !name.startsWith(" ")) {
             out.put(' ');
         }

@@ -14,6 +14,7 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.number.ArithmeticFunctions;
 import io.millrace.sql.function.tuple.Subcolumn;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DoubleColumn;
@@ -42,6 +43,7 @@ import io.millrace.values.type.tuple.TupleType;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.security.DigestException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
@@ -83,11 +85,13 @@ public final class HashFunctions implements FunctionFamily {
         digest(r, "SHA512", "SHA-512", 64);
         digest(r, "SHA512_256", "SHA-512/256", 32);
         r.add("halfMD5", ArgumentCasts.asBytes(type -> true,
-                (a, c) -> Kernels.measureString("halfMD5", a, NumberType.UINT64, (b, from, end) -> {
-                    MessageDigest md5 = Hashing.algorithm("MD5");
-                    md5.update(b, from, end - from);
-                    return Long.reverseBytes((long) LONGS.get(md5.digest(), 0));
-                })));
+                (a, c) -> {
+                    takes(TEXT).check("halfMD5", a);
+                    return new Resolved(NumberType.UINT64, (columns, n) -> {
+                        FixedBytesColumn digests = digests("MD5", 16, columns[0]);
+                        return Kernels.longs(NumberType.UINT64, n, row -> Long.reverseBytes(digests.wordAt(row, 0)));
+                    });
+                }));
         for (String name : CHAINED) {
             r.overload(name, HashFunctions::isChain, Composition.of(f -> chain(name, f)));
         }
@@ -263,16 +267,22 @@ public final class HashFunctions implements FunctionFamily {
     private static void digest(FunctionRegistry.Registration r, String name, String algorithm, int width) {
         r.add(name, ArgumentCasts.asBytes(IpType.IPV6::equals, (a, c) -> {
             takes(TEXT).check(name, a);
-            return new Resolved(new FixedStringType(width), (columns, n) -> {
-                MessageDigest digest = Hashing.algorithm(algorithm);
-                StringInput in = StringInput.of(columns[0]);
-                byte[] out = new byte[width * n];
-                for (int i = 0; i < n; i++) {
-                    digest.update(in.bytes(), in.start(i), in.length(i));
-                    System.arraycopy(digest.digest(), 0, out, i * width, width);
-                }
-                return new FixedBytesColumn(out, width, 0, n);
-            });
+            return new Resolved(new FixedStringType(width), (columns, n) -> digests(algorithm, width, columns[0]));
         }), Trait.ANY_CASE);
+    }
+
+    private static FixedBytesColumn digests(String algorithm, int width, Column texts) {
+        MessageDigest digest = Hashing.algorithm(algorithm);
+        StringInput in = StringInput.of(texts);
+        byte[] out = new byte[Allowance.arrayLength((long) width * texts.rowCount(), 1)];
+        try {
+            for (int row = 0; row < texts.rowCount(); row++) {
+                digest.update(in.bytes(), in.start(row), in.length(row));
+                digest.digest(out, row * width, width);
+            }
+        } catch (DigestException e) {
+            throw new IllegalStateException(algorithm + " has more than " + width + " bytes", e);
+        }
+        return new FixedBytesColumn(out, width, 0, texts.rowCount());
     }
 }

@@ -101,8 +101,11 @@ public final class IdFunctions implements FunctionFamily {
         return new Resolved(new FixedStringType(UUID_BYTES), (columns, n) -> {
             FixedBytesColumn ids = (FixedBytesColumn) Columns.full(columns[0]);
             byte[] out = new byte[Allowance.arrayLength((long) UUID_BYTES * n, 1)];
-            for (int i = 0; i < out.length; i++) {
-                out[i] = ids.bytes()[ids.startAt(i / UUID_BYTES) + order[i % UUID_BYTES]];
+            for (int row = 0; row < n; row++) {
+                int from = ids.startAt(row);
+                for (int i = 0; i < UUID_BYTES; i++) {
+                    out[row * UUID_BYTES + i] = ids.bytes()[from + order[i]];
+                }
             }
             return new FixedBytesColumn(out, UUID_BYTES, 0, n);
         });

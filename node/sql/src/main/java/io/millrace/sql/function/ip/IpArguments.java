@@ -2,6 +2,7 @@ package io.millrace.sql.function.ip;
 
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.string.TextSearch;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
@@ -33,12 +34,7 @@ final class IpArguments {
 
     /** Reads a text in the kind's own notation: IPv6 needs a colon, and the numbers of IPv4 have no leading zeros. */
     static boolean parseStrictly(IpAddress address, IpType kind, byte[] b, int from, int end) {
-        boolean hasColon = false;
-        boolean hasLeadingZero = false;
-        for (int i = from; i < end - 1; i++) {
-            hasColon |= b[i] == ':';
-            hasLeadingZero |= b[i] == '0' && (i == from || b[i - 1] == '.') && b[i + 1] != '.';
-        }
-        return (kind == IpType.IPV4 ? !hasLeadingZero : hasColon) && address.parse(kind, b, from, end) == end;
+        return kind == IpType.IPV4 ? address.parse(kind, b, from, end) == end && !address.hasPaddedOctet()
+                : TextSearch.until(b, from, end, (byte) ':') < end && address.parse(kind, b, from, end) == end;
     }
 }

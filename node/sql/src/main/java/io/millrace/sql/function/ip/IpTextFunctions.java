@@ -90,20 +90,11 @@ public final class IpTextFunctions implements FunctionFamily {
         return new Resolved(StringType.STRING, (columns, n) -> {
             Column in = toStored.apply(columns[0]);
             IpAddress address = new IpAddress();
-            return Kernels.strings(n, (row, out) -> {
+            return Kernels.joinedStrings(n, (row, out) -> {
                 address.load(in, row);
                 write.accept(address, out);
             });
         });
-    }
-
-    /** A cast takes any number of leading zeros, IPv4StringToNum only three digits in all. */
-    private static boolean hasShortOctets(byte[] text, int from, int endExclusive) {
-        int digits = 0;
-        for (int p = from; p < endExclusive && digits <= 3; p++) {
-            digits = text[p] == '.' ? 0 : digits + 1;
-        }
-        return digits <= 3;
     }
 
     private static Resolved parse(String name, List<Argument> a, IpType kind, DataType type, boolean isStrict) {
@@ -121,7 +112,8 @@ public final class IpTextFunctions implements FunctionFamily {
             for (int row = 0; row < n; row++) {
                 int after = address.parse(kind, in.bytes(), in.start(row), in.end(row));
                 boolean isWhole = after == in.end(row) || endsAtZero && after >= 0 && in.bytes()[after] == 0;
-                if (isWhole && (kind == IpType.IPV6 || hasShortOctets(in.bytes(), in.start(row), after))) {
+                // A cast takes a fourth digit in a number, if the first is a zero; IPv4StringToNum does not.
+                if (isWhole && (kind == IpType.IPV6 || !address.hasLongOctet())) {
                     address.appendTo(kind, out);
                 } else if (isStrict) {
                     throw new UserException(kind.parseError(),

@@ -4,6 +4,7 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.Shape;
+import io.millrace.values.column.ShortBytes;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.type.ColumnShapes;
@@ -41,7 +42,7 @@ final class Choice {
         byte[] bytes = new byte[Allowance.arrayLength(total, 1)];
         for (int row = 0; row < rowCount; row++) {
             StringInput from = values[choice[row]];
-            System.arraycopy(from.bytes(), from.start(row), bytes, offsets[row], offsets[row + 1] - offsets[row]);
+            ShortBytes.copy(from.bytes(), from.start(row), bytes, offsets[row], offsets[row + 1] - offsets[row]);
         }
         return new StringColumn(bytes, offsets, 0, rowCount);
     }

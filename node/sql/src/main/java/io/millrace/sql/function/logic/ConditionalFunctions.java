@@ -34,9 +34,11 @@ import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.TimeType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Choices between values, and what is done about NULL. */
 public final class ConditionalFunctions implements FunctionFamily {
@@ -200,25 +202,34 @@ public final class ConditionalFunctions implements FunctionFamily {
             types.set(i, TypeTraits.withoutNullable(types.get(i)));
         }
         DataType type = CastSettings.commonOrVariant(types, context);
-        Conversion[] conversions = kept.stream()
-                .map(k -> Casts.widening(k.type(), type, context.serverZone()))
-                .toArray(
-                        Conversion[]::new);
+        // A NULL is never chosen, so values of the result's type need only lose their mask.
+        List<Boolean> isUnmasked = kept.stream()
+                .map(k -> k.type() instanceof NullableType n && n.inner().equals(type))
+                .toList();
+        Conversion[] conversions = IntStream.range(0, kept.size())
+                .mapToObj(
+                        k -> Casts.widening(isUnmasked.get(k) ? type : kept.get(k).type(), type, context.serverZone()))
+                .toArray(Conversion[]::new);
         return new Resolved(type, (columns, n) -> {
             Column[] values = new Column[kept.size()];
-            for (int k = 0; k < values.length; k++) {
-                values[k] = columns[places.get(k)];
-            }
             int[] choice = new int[n];
-            for (int i = 0; i < n; i++) {
-                int k = 0;
-                while (k < values.length - 1 && values[k].isNull(i)) {
-                    k++;
+            for (int k = 0; k < values.length; k++) {
+                Column given = columns[places.get(k)];
+                byte[] nulls = k < values.length - 1 ? ColumnShapes.nullMask(given) : null;
+                if (nulls != null) {
+                    passOver(k, nulls, choice);
                 }
-                choice[i] = k;
+                values[k] = isUnmasked.get(k) ? ColumnShapes.withoutNulls(given) : given;
             }
             return choose(type, conversions, values, choice, n);
         });
+    }
+
+    /** Rows that have come to this value go on to the next if it is NULL. Branch-free, as NULLs are often hard to predict. */
+    private static void passOver(int value, byte[] nulls, int[] choice) {
+        for (int i = 0; i < choice.length; i++) {
+            choice[i] += nulls[i] & (choice[i] ^ value) - 1 >>> 31;
+        }
     }
 
     private static Resolved nullIf(List<Argument> a, FunctionContext context) {
@@ -231,8 +242,12 @@ public final class ConditionalFunctions implements FunctionFamily {
         DataType type = a.getFirst().type() instanceof ArrayType array ? array
                 : Signatures.nullable(a.getFirst().type());
         Conversion widen = Casts.of(a.getFirst().type(), type, context.serverZone());
+        boolean hasDefaults = equalsOnlyDefault(a.getFirst().type(), a.get(1));
         return new Resolved(type, (columns, n) -> {
             byte[] same = LogicFunctions.truths(test.kernel().apply(columns, n), test.type(), n);
+            if (hasDefaults) {
+                return ColumnShapes.withMask(columns[0], same);
+            }
             Column values = Columns.full(widen.apply(columns[0]));
             ColumnBuilder out = type.newBuilder(n);
             for (int i = 0; i < n; i++) {
@@ -244,6 +259,16 @@ public final class ConditionalFunctions implements FunctionFamily {
             }
             return out.build();
         });
+    }
+
+    /** Whether the constant is the empty string or the integer 0. Then a value that equals it is already what must stand under a NULL. */
+    private static boolean equalsOnlyDefault(DataType type, Argument other) {
+        if (!other.isConstant()) {
+            return false;
+        }
+        return type == StringType.STRING ? other.type() == StringType.STRING && other.string().isEmpty()
+                : type instanceof NumberType && NumberRules.isInteger(type) && NumberRules.isInteger(other.type())
+                        && other.integer() == 0;
     }
 
     private static Resolved isNull(String name, List<Argument> a, int whenNull) {

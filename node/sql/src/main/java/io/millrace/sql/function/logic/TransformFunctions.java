@@ -82,7 +82,7 @@ public final class TransformFunctions implements FunctionFamily {
         Column valueElements = ColumnShapes.compact(valueColumn).elements();
         return new Resolved(type, (columns, n) -> {
             int[] found = index.find(new Column[] {Columns.full(toKey.apply(columns[0]))}, n);
-            Column otherwise = Columns.full(fallback.apply(columns[a.size() == 4 ? 3 : 0]));
+            Column otherwise = fallback.apply(columns[a.size() == 4 ? 3 : 0]);
             ColumnBuilder out = type.newBuilder(n);
             for (int i = 0; i < n; i++) {
                 if (found[i] >= 0) {

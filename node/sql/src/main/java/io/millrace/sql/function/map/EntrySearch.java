@@ -5,6 +5,7 @@ import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DictionaryColumn;
+import io.millrace.values.column.ShortBytes;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Conversion;
@@ -121,7 +122,7 @@ final class EntrySearch {
             StringInput x = StringInput.of(entries);
             StringInput y = StringInput.of(ColumnShapes.withoutNulls(wanted));
             return (entry, row) -> x.length(entry) == y.length(row)
-                    && Arrays.equals(x.bytes(), x.start(entry), x.end(entry), y.bytes(), y.start(row), y.end(row))
+                    && ShortBytes.equal(x.bytes(), x.start(entry), y.bytes(), y.start(row), x.length(entry))
                     && !wanted.isNull(row);
         }
         RowComparator order = RowComparator.of(common, entries, wanted);

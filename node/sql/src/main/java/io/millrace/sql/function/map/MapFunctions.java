@@ -18,6 +18,7 @@ import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -157,7 +158,8 @@ public final class MapFunctions implements FunctionFamily {
         }
         return new Resolved(type, (columns, n) -> {
             ArrayColumn old = ColumnShapes.compact(columns[0]);
-            ArrayColumn changes = ColumnShapes.compact(columns[1]);
+            // A constant has one row, so that it is not copied and hashed for each.
+            ArrayColumn changes = ColumnShapes.compact(columns[1] instanceof ConstColumn c ? c.single() : columns[1]);
             KeyIndex index = new KeyIndex(List.of(type.key()));
             int[] changedKeys = index.add(new Column[] {MapSide.KEYS.columnIn(changes)}, changes.elements().rowCount());
             int[] oldKeys = index.find(new Column[] {MapSide.KEYS.columnIn(old)}, old.elements().rowCount());
@@ -165,7 +167,8 @@ public final class MapFunctions implements FunctionFamily {
             Arrays.fill(lastChangedRow, -1);
             ArrayColumnBuilder out = (ArrayColumnBuilder) type.newBuilder(n);
             for (int row = 0; row < n; row++) {
-                for (int e = changes.startAt(row); e < changes.endAt(row); e++) {
+                int changesRow = Math.min(row, changes.rowCount() - 1);
+                for (int e = changes.startAt(changesRow); e < changes.endAt(changesRow); e++) {
                     lastChangedRow[changedKeys[e]] = row;
                 }
                 for (int e = old.startAt(row); e < old.endAt(row); e++) {
@@ -173,7 +176,7 @@ public final class MapFunctions implements FunctionFamily {
                         out.elements().appendFrom(old.elements(), e);
                     }
                 }
-                out.appendFrom(changes, row);
+                out.appendFrom(changes, changesRow);
             }
             return out.build();
         });

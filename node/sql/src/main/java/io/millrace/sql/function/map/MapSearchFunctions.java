@@ -18,6 +18,7 @@ import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.Shape;
+import io.millrace.values.column.StringColumn;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
@@ -103,6 +104,13 @@ public final class MapSearchFunctions implements FunctionFamily {
 
     private static Column valuesOf(EntrySearch.Found found, DataType type) {
         int[] places = found.places();
+        if (MapSide.VALUES.columnIn(found.maps()) instanceof StringColumn texts) {
+            return Kernels.joinedStrings(places.length, (row, out) -> {
+                if (places[row] >= 0) {
+                    out.put(texts.bytes(), texts.startAt(places[row]), texts.lengthAt(places[row]));
+                }
+            });
+        }
         int[] present = new int[places.length];
         int count = 0;
         for (int place : places) {

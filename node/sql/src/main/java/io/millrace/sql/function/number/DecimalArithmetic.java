@@ -1,5 +1,7 @@
 package io.millrace.sql.function.number;
 
+import static io.millrace.values.type.decimal.LongDecimals.timesPowerOfTen;
+
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
@@ -11,11 +13,13 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.decimal.LongDecimals;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.wide.WideIntegerType;
 import java.math.BigInteger;
 import java.util.List;
+import java.util.function.LongBinaryOperator;
 import java.util.function.UnaryOperator;
 
 /** Arithmetic with decimals: the wider precision, the scale by ClickHouse's rules; a float operand makes a float. */
@@ -57,10 +61,21 @@ final class DecimalArithmetic {
                     "Decimal result's scale is less than argument's one");
         }
         DecimalType type = new DecimalType(precision, scale);
-        BigInteger raiseLeft = BigInteger.TEN
-                .pow(name.equals("divide") ? scale - p + q : name.equals("multiply") ? 0 : scale - p);
-        BigInteger raiseRight = BigInteger.TEN.pow(name.equals("divide") || name.equals("multiply") ? 0 : scale - q);
+        int leftPower = name.equals("divide") ? scale - p + q : name.equals("multiply") ? 0 : scale - p;
+        int rightPower = name.equals("divide") || name.equals("multiply") ? 0 : scale - q;
+        LongBinaryOperator exact = switch (name) {
+            case "plus" -> (x, y) -> Math.addExact(timesPowerOfTen(x, leftPower), timesPowerOfTen(y, rightPower));
+            case "minus" -> (x, y) -> Math.subtractExact(timesPowerOfTen(x, leftPower), timesPowerOfTen(y, rightPower));
+            case "multiply" -> Math::multiplyExact;
+            default -> (x, y) -> Math.divideExact(timesPowerOfTen(x, leftPower), y);
+        };
+        BigInteger raiseLeft = BigInteger.TEN.pow(leftPower);
+        BigInteger raiseRight = BigInteger.TEN.pow(rightPower);
         return new Resolved(type, (columns, n) -> {
+            Column inLongs = LongDecimals.combine(type, columns[0], left, columns[1], right, exact);
+            if (inLongs != null) {
+                return inLongs;
+            }
             ColumnBuilder out = type.newBuilder(n);
             for (int i = 0; i < n; i++) {
                 BigInteger x = value(columns[0], left, i).multiply(raiseLeft);

@@ -11,6 +11,7 @@ import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
+import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.WideIntegers;
@@ -21,6 +22,7 @@ import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.decimal.LongDecimals;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.wide.WideIntegerType;
@@ -33,6 +35,8 @@ import java.util.function.Predicate;
 
 /** Functions of real numbers, and rounding. */
 public final class MathFunctions implements FunctionFamily {
+    private static final double LOG_OF_TWO = Math.log(2);
+
     @Override
     public void register(FunctionRegistry.Registration r) {
         real(r, "sqrt", Math::sqrt);
@@ -42,8 +46,9 @@ public final class MathFunctions implements FunctionFamily {
         real(r, "exp10", x -> Math.pow(10, x));
         r.add("log", List.of("ln"), (a, c) -> real("log", a, Math::log), Trait.ANY_CASE);
         real(r, "log2", x -> {
-            double whole = Math.rint(Math.log(x) / Math.log(2));
-            return Math.pow(2, whole) == x ? whole : Math.log(x) / Math.log(2);
+            double power = Math.log(x) / LOG_OF_TWO;
+            double whole = Math.rint(power);
+            return Math.scalb(1.0, (int) whole) == x ? whole : power;
         });
         real(r, "log10", Math::log10);
         real(r, "log1p", Math::log1p);
@@ -132,6 +137,12 @@ public final class MathFunctions implements FunctionFamily {
         }
         if (type instanceof DecimalType d) {
             return new Resolved(d, (columns, n) -> {
+                Column inLongs = exactMode == RoundingMode.HALF_EVEN || scale < 0 ? null
+                        : LongDecimals.map(d, columns[0], d,
+                                value -> roundUnscaled(value, Math.max(0, d.scale() - scale), exactMode));
+                if (inLongs != null) {
+                    return inLongs;
+                }
                 ColumnBuilder out = d.newBuilder(n);
                 for (int i = 0; i < n; i++) {
                     BigDecimal value = new BigDecimal(WideIntegers.at(columns[0], i), d.scale());
@@ -176,6 +187,18 @@ public final class MathFunctions implements FunctionFamily {
             }
             return ColumnShapes.ofDoubles(number, out, n);
         });
+    }
+
+    /** @throws ArithmeticException if the result does not fit a long */
+    private static long roundUnscaled(long value, int droppedDigits, RoundingMode mode) {
+        long unit = LongDecimals.timesPowerOfTen(1, droppedDigits);
+        long moved = switch (mode) {
+            case FLOOR -> value < 0 ? Math.subtractExact(value, unit - 1) : value;
+            case CEILING -> value > 0 ? Math.addExact(value, unit - 1) : value;
+            case DOWN -> value;
+            default -> Math.addExact(value, Long.signum(value) * (unit / 2));
+        };
+        return moved / unit * unit;
     }
 
     private static long roundLong(long v, boolean isSigned, long unit, RoundingMode mode) {

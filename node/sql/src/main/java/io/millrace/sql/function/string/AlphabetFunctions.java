@@ -23,6 +23,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Bytes in other alphabets: Base32, Base58, Base64 for URLs, binary digits, XML entities and MAC addresses. */
 public final class AlphabetFunctions implements FunctionFamily {
@@ -31,6 +32,8 @@ public final class AlphabetFunctions implements FunctionFamily {
     private static final String BASE64_URL = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
     private static final String ESCAPED = "<>&\"'";
     private static final List<String> ENTITIES = List.of("&lt;", "&gt;", "&amp;", "&quot;", "&apos;");
+    /** For each byte, its place in {@link #ESCAPED}, or -1. */
+    private static final int[] ENTITY_NUMBERS = IntStream.range(0, 256).map(ESCAPED::indexOf).toArray();
     private static final Pattern ENTITY = Pattern
             .compile(String.join("|", ENTITIES) + "|&#(\\d{1,7});|&#[xX](\\p{XDigit}{1,6});");
 
@@ -42,7 +45,11 @@ public final class AlphabetFunctions implements FunctionFamily {
     @Override
     public void register(FunctionRegistry.Registration r) {
         codec(r, "32",
-                (b, from, end, out) -> { encodeBits(BASE32, b, from, end, out); out.repeat("=", -out.length() & 7); },
+                (b, from, end, out) -> {
+                    int start = out.length();
+                    encodeBits(BASE32, b, from, end, out);
+                    out.repeat("=", start - out.length() & 7);
+                },
                 (b, from, end, out) -> (end - from) % 8 == 0
                         && decodeBits(5, letter -> BASE32.indexOf(Character.toUpperCase(letter)), b, from, end, out));
         codec(r, "64URL", (b, from, end, out) -> encodeBits(BASE64_URL, b, from, end, out),
@@ -62,14 +69,15 @@ public final class AlphabetFunctions implements FunctionFamily {
             }
         }, Trait.ANY_CASE);
         TextEditFunctions.map(r, "encodeXMLComponent", (b, from, end, out) -> {
+            int copied = from;
             for (int i = from; i < end; i++) {
-                int entity = ESCAPED.indexOf(b[i]);
-                if (entity < 0) {
-                    out.put(b[i]);
-                } else {
-                    out.put(ENTITIES.get(entity));
+                if (ENTITY_NUMBERS[b[i] & 0xFF] >= 0) {
+                    out.put(b, copied, i - copied);
+                    out.put(ENTITIES.get(ENTITY_NUMBERS[b[i] & 0xFF]));
+                    copied = i + 1;
                 }
             }
+            out.put(b, copied, end - copied);
         });
         TextEditFunctions.map(r, "decodeXMLComponent",
                 (b, from, end, out) -> SearchFunctions.put(out, ENTITY.matcher(SearchFunctions.latin1(b, from, end))
@@ -98,8 +106,9 @@ public final class AlphabetFunctions implements FunctionFamily {
             }
         }, Trait.MAY_THROW);
         TextEditFunctions.map(r, "tryBase" + base + "Decode", (b, from, end, out) -> {
+            int start = out.length();
             if (!decoder.decode(b, from, end, out)) {
-                out.clear();
+                out.truncate(start);
             }
         });
     }

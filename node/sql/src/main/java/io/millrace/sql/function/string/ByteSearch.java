@@ -3,6 +3,7 @@ package io.millrace.sql.function.string;
 import io.millrace.sql.function.string.RegexpProgram.Kind;
 import io.millrace.sql.function.string.RegexpProgram.Step;
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.ShortBytes;
 import io.millrace.values.text.Utf8;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -14,12 +15,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class ByteSearch implements RegularExpression.Search {
     private static final int NONE = -1;
-    private static final byte[] EMPTY = {};
+
     private static final int WORK_BETWEEN_CHECKS = 1 << 20;
     /** Beyond it, only the limits of the statement end a search that takes too long. */
     private static final long MOST_NOTED_PAIRS = 1 << 28;
+    /** The search for a leading text is not cancellable, and may compare all of that text at each place. */
+    private static final int MOST_SEARCHED_BYTES = 32;
     /** Ints of one entry of {@link #choices}. */
     private static final int ENTRY = 3;
+    private static final int[] NO_CHOICES = {};
 
     private final RegexpProgram program;
     private final byte[] text;
@@ -31,14 +35,13 @@ final class ByteSearch implements RegularExpression.Search {
      * What to try after a failure: a step, and the places from the last down to the first. Or what to undo: the complement of a mark's
      * number, and its former value.
      */
-    private int[] choices = new int[8 * ENTRY];
+    private int[] choices = NO_CHOICES;
     private int choicesEnd;
     /** A bit for each pair of a step and a place. */
     private long @Nullable [] tried;
     private long work;
     private long workAtNextCheck;
     private int nextStart;
-    private int taken;
 
     ByteSearch(RegexpProgram program, byte[] text, int from, int end) {
         this.program = program;
@@ -47,30 +50,60 @@ final class ByteSearch implements RegularExpression.Search {
         this.end = end;
         this.marks = new int[2 * program.groupCount() + 2];
         this.nextStart = from;
-        this.taken = from;
+
     }
 
     @Override
     public boolean find() {
-        int start = nextStart;
+        return program.isOneRun() ? findRun() : findAny();
+    }
+
+    private boolean findRun() {
+        marks[0] = nextCandidate(nextStart);
+        marks[1] = afterAll(program.firstBytes(0), marks[0]);
+        nextStart = marks[1];
+        return marks[0] < end;
+    }
+
+    private boolean findAny() {
         int lastStart = program.isAnchored() ? from : end;
+        int start = nextStart > lastStart || program.isAnchored() ? nextStart : nextCandidate(nextStart);
         nextStart = Integer.MAX_VALUE;
-        byte[] required = program.requiredText();
-        if (start > lastStart
-                || (!program.isAnchored() && TextSearch.indexOf(text, start, end, required, 0, required.length) < 0)) {
+        if (start > lastStart || !program.isAnchored() && lacksRequiredText(start)) {
             return false;
         }
         Arrays.fill(marks, NONE);
         tried = null;
         work = 0;
         workAtNextCheck = Math.min(pairCount(), WORK_BETWEEN_CHECKS);
-        for (; start <= lastStart; start++) {
-            if ((start == end || program.mayStartWith(text[start])) && isBetweenCharacters(start) && matchesAt(start)) {
-                nextStart = isEmpty() ? start + 1 : marks[1];
-                return true;
+        while (!isBetweenCharacters(start) || !matchesAt(start)) {
+            if (start == lastStart || (start = nextCandidate(start + 1)) > lastStart) {
+                return false;
             }
         }
-        return false;
+        nextStart = isEmpty() ? start + 1 : marks[1];
+        return true;
+    }
+
+    /** The next place at which a match may start; after the end if there is none. */
+    private int nextCandidate(int start) {
+        if (program.leadingTexts().size() == 1 && program.leadingTexts().getFirst().length <= MOST_SEARCHED_BYTES) {
+            byte[] leading = program.leadingTexts().getFirst();
+            int found = program.ignoresCase() ? AsciiCase.indexInAnyCase(text, start, end, leading)
+                    : TextSearch.indexOf(text, start, end, leading, 0, leading.length);
+            return found < 0 ? end + 1 : found;
+        }
+        byte[] firstBytes = program.firstBytes(0);
+        int at = start;
+        while (at < end && firstBytes[text[at] & 0xFF] == 0) {
+            at++;
+        }
+        return at;
+    }
+
+    private boolean lacksRequiredText(int start) {
+        byte[] required = program.requiredText();
+        return !program.ignoresCase() && TextSearch.indexOf(text, start, end, required, 0, required.length) < 0;
     }
 
     private long pairCount() {
@@ -107,6 +140,9 @@ final class ByteSearch implements RegularExpression.Search {
         int step = choices[top];
         int place = choices[top + 1];
         if (step >= 0 && place > choices[top + 2]) {
+            place = lastCandidate(program.firstBytes(step), choices[top + 2], place);
+        }
+        if (step >= 0 && place > choices[top + 2]) {
             choices[top + 1] = place - 1;
         } else {
             choicesEnd = top;
@@ -116,6 +152,15 @@ final class ByteSearch implements RegularExpression.Search {
             return NONE;
         }
         return isBetweenCharacters(place) ? follow(step, place) : NONE;
+    }
+
+    /** Goes back over the places at which the next step cannot match, but not before the first. */
+    private int lastCandidate(byte[] firstBytes, int firstPlace, int lastPlace) {
+        int at = lastPlace;
+        while (at > firstPlace && firstBytes[text[at] & 0xFF] == 0) {
+            at--;
+        }
+        return at;
     }
 
     /** Goes the first way from a step on, and notes the others. Returns where the match ends, or {@link #NONE}. */
@@ -175,12 +220,9 @@ final class ByteSearch implements RegularExpression.Search {
         if (wanted.length > end - at) {
             return NONE;
         }
-        for (int i = 0; i < wanted.length; i++) {
-            if (text[at + i] != wanted[i]) {
-                return NONE;
-            }
-        }
-        return at + wanted.length;
+        boolean isThere = program.ignoresCase() ? AsciiCase.hasInAnyCase(text, at, wanted)
+                : wanted.length == 1 ? text[at] == wanted[0] : ShortBytes.equal(text, at, wanted, 0, wanted.length);
+        return isThere ? at + wanted.length : NONE;
     }
 
     private int afterMany(int number, Step step, int start) {
@@ -212,7 +254,8 @@ final class ByteSearch implements RegularExpression.Search {
 
     private void push(int step, int place, int firstPlace) {
         if (choicesEnd == choices.length) {
-            choices = Arrays.copyOf(choices, Allowance.arrayLength(2L * choicesEnd, Integer.BYTES));
+            choices = Arrays.copyOf(choices,
+                    Allowance.arrayLength(Math.max(8 * ENTRY, 2L * choicesEnd), Integer.BYTES));
         }
         choices[choicesEnd] = step;
         choices[choicesEnd + 1] = place;
@@ -257,23 +300,12 @@ final class ByteSearch implements RegularExpression.Search {
     }
 
     @Override
-    public byte[] group(int group) {
-        return marks[2 * group] == NONE ? EMPTY : copy(marks[2 * group], marks[2 * group + 1]);
+    public int start(int group) {
+        return Math.max(from, marks[2 * group]);
     }
 
     @Override
-    public byte[] takeBefore() {
-        byte[] before = copy(taken, marks[0]);
-        taken = marks[1];
-        return before;
-    }
-
-    @Override
-    public byte[] rest() {
-        return copy(taken, end);
-    }
-
-    private byte[] copy(int start, int endExclusive) {
-        return start == endExclusive ? EMPTY : Arrays.copyOfRange(text, start, endExclusive);
+    public int end(int group) {
+        return Math.max(from, marks[2 * group + 1]);
     }
 }

@@ -54,7 +54,7 @@ final class GreedyMatches {
 
     /** Whether it starts with an anchor or a text, and has no choices but optional texts and repeated characters. */
     static boolean takes(RegexpProgram program) {
-        boolean takes = !program.needsAscii() && (program.isAnchored() || program.step(0).kind() == Kind.TEXT);
+        boolean takes = program.isRightForAllTexts() && (program.isAnchored() || program.step(0).kind() == Kind.TEXT);
         for (int number = 1; takes && number < program.stepCount(); number++) {
             Step step = program.step(number);
             takes = switch (step.kind()) {
@@ -69,6 +69,11 @@ final class GreedyMatches {
     /** If not, the row may still have a match. */
     boolean hasMatch(int row) {
         return places[row] != FAILED;
+    }
+
+    /** If not, the row lacks the text that the pattern starts with, and needs no search. */
+    boolean mayHaveMatch(int row) {
+        return marks[0][row] != FAILED;
     }
 
     /** Group 0 is the whole match. */

@@ -1,7 +1,9 @@
 package io.millrace.sql.function.string;
 
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.StringInput;
+import java.nio.charset.StandardCharsets;
 
 /** How a function reads text: as bytes or as UTF-8, with or without regard to case. */
 enum Letters {
@@ -16,6 +18,15 @@ enum Letters {
     /** Of the function's name. */
     String suffix() {
         return suffix;
+    }
+
+    boolean isUtf8() {
+        return this == UTF8 || this == UTF8_ANY_CASE;
+    }
+
+    /** The bytes of a text that {@link #read} gave. */
+    byte[] bytes(String text) {
+        return isUtf8() ? ByteText.encode(text) : text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /** A code point for each letter, in lower case if case does not count. */

@@ -1,6 +1,7 @@
 package io.millrace.sql.function.string;
 
 import io.millrace.values.column.ByteText;
+import io.millrace.values.column.ShortBytes;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The right side of LIKE or ILIKE. Most are matched by searching bytes. A regular expression is needed for {@code _}, and for ILIKE where
- * pattern or text is not ASCII. Immutable.
+ * the pattern is not ASCII, or the text has another case of an ASCII letter. Immutable.
  */
 final class LikePattern {
     private final boolean ignoresCase;
@@ -97,14 +98,19 @@ final class LikePattern {
 
     /** For each row, 1 if it matches. */
     byte[] matches(StringInput texts, int rowCount) {
+        if (parts != null && !ignoresCase && parts.length == 2 && (parts[0].length == 0 || parts[1].length == 0)) {
+            boolean isPrefix = parts[0].length > 0;
+            return TextSearch.rowsWithAffix(texts, rowCount, parts[isPrefix ? 0 : 1], isPrefix);
+        }
         byte[] truths = new byte[rowCount];
         StringInput searched = ignoresCase ? AsciiCase.lower(texts, rowCount) : texts;
         IntConsumer judge = row -> truths[row] = (byte) (isMatch(searched, row) ? 1 : 0);
         TextSearch.forRowsWith(searched, rowCount, anchor, judge);
-        if (ignoresCase && anchor.length > 0) {
+        if (ignoresCase && anchor.length > 0 && rowCount > 0
+                && AsciiCase.hasOtherCaseOfAscii(texts.bytes(), texts.start(0), texts.end(rowCount - 1))) {
             // Some other letters, such as the Kelvin sign, have an ASCII letter as their other case.
             for (int row = 0; row < rowCount; row++) {
-                if (truths[row] == 0 && !isAscii(texts, row)) {
+                if (truths[row] == 0 && hasOtherCase(texts, row)) {
                     judge.accept(row);
                 }
             }
@@ -114,15 +120,15 @@ final class LikePattern {
 
     /** @param texts with {@code ignoresCase}, their ASCII letters are in lower case */
     private boolean isMatch(StringInput texts, int row) {
-        if (parts != null && (regexp == null || isAscii(texts, row))) {
+        if (parts != null && (regexp == null || !hasOtherCase(texts, row))) {
             return hasParts(parts, texts.bytes(), texts.start(row), texts.end(row));
         }
         return regexp != null
                 && WatchedText.matcher(regexp, seesBytes ? texts.latin1(row) : texts.string(row)).matches();
     }
 
-    private static boolean isAscii(StringInput texts, int row) {
-        return AsciiCase.isAscii(texts.bytes(), texts.start(row), texts.end(row));
+    private static boolean hasOtherCase(StringInput texts, int row) {
+        return AsciiCase.hasOtherCaseOfAscii(texts.bytes(), texts.start(row), texts.end(row));
     }
 
     private static boolean hasParts(byte[][] parts, byte[] text, int from, int end) {
@@ -133,8 +139,8 @@ final class LikePattern {
         byte[] last = parts[parts.length - 1];
         int at = from + first.length;
         int lastFrom = end - last.length;
-        if (at > lastFrom || !Arrays.equals(text, from, at, first, 0, first.length)
-                || !Arrays.equals(text, lastFrom, end, last, 0, last.length)) {
+        if (at > lastFrom || !ShortBytes.equal(text, from, first, 0, first.length)
+                || !ShortBytes.equal(text, lastFrom, last, 0, last.length)) {
             return false;
         }
         for (int p = 1; p < parts.length - 1; p++) {

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.IntFunction;
-import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /** Searches for several texts at once, for subsequences, and without regard to case. */
@@ -39,11 +38,11 @@ public final class MultiSearchFunctions implements FunctionFamily {
     public void register(FunctionRegistry.Registration r) {
         for (Letters letters : Letters.values()) {
             if (letters != Letters.BYTES) {
-                search(r, "multiSearchAny", letters, Kernels.UINT8, found -> Math.min(1, firstIndex(found)));
+                search(r, "multiSearchAny", letters, Kernels.UINT8, NeedleQuestion.ANY);
             }
-            search(r, "multiSearchFirstIndex", letters, NumberType.UINT64, MultiSearchFunctions::firstIndex);
+            search(r, "multiSearchFirstIndex", letters, NumberType.UINT64, NeedleQuestion.FIRST_INDEX);
             search(r, "multiSearchFirstPosition", letters, NumberType.UINT64,
-                    found -> Arrays.stream(found).filter(at -> at > 0).min().orElse(0));
+                    NeedleQuestion.FIRST_POSITION);
             r.add("multiSearchAllPositions" + letters.suffix(), NEEDLES,
                     (a, c) -> new Resolved(new ArrayType(NumberType.UINT64), (columns, n) -> {
                         IntFunction<int[]> found = positions(letters, columns);
@@ -70,10 +69,13 @@ public final class MultiSearchFunctions implements FunctionFamily {
     }
 
     private static void search(FunctionRegistry.Registration r, String stem, Letters letters, DataType type,
-            ToLongFunction<int[]> answer) {
+            NeedleQuestion question) {
         r.add(stem + letters.suffix(), NEEDLES, (a, c) -> new Resolved(type, (columns, n) -> {
             IntFunction<int[]> found = positions(letters, columns);
-            return Kernels.longs(type, n, row -> answer.applyAsLong(found.apply(row)));
+            Kernels.RowToLong general = row -> question.answer(found.apply(row));
+            return columns[1] instanceof ConstColumn
+                    ? question.answer(type, letters, columns[0], needles(columns[1], letters::read).apply(0), general)
+                    : Kernels.longs(type, n, general);
         }));
     }
 
@@ -115,15 +117,6 @@ public final class MultiSearchFunctions implements FunctionFamily {
             }
             return found;
         };
-    }
-
-    private static int firstIndex(int[] found) {
-        for (int i = 0; i < found.length; i++) {
-            if (found[i] > 0) {
-                return i + 1;
-            }
-        }
-        return 0;
     }
 
     private static Column matching(Column[] columns, int n) {

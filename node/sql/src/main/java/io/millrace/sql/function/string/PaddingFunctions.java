@@ -22,6 +22,7 @@ import java.util.List;
 /** Strings that are padded or repeated. */
 public final class PaddingFunctions implements FunctionFamily {
     private static final long MAX_REPETITIONS = 1_000_000;
+    private static final int LEAST_PADDING_BYTES = 32;
 
     @Override
     public void register(FunctionRegistry.Registration r) {
@@ -30,7 +31,7 @@ public final class PaddingFunctions implements FunctionFamily {
         r.add("repeat", takes(TEXT, INTEGER), (a, c) -> repeat(a), Trait.MAY_THROW, Trait.ANY_CASE);
         r.add("space", takes(INTEGER), (a, c) -> new Resolved(StringType.STRING, (columns, n) -> {
             LongInput count = Kernels.integers(columns, a, 0);
-            return Kernels.strings(n, (row, out) -> {
+            return Kernels.joinedStrings(n, (row, out) -> {
                 long spaces = repetitions(count.at(row));
                 for (long i = 0; i < spaces; i++) {
                     out.put(' ');
@@ -42,11 +43,16 @@ public final class PaddingFunctions implements FunctionFamily {
     private static Resolved pad(String name, List<Argument> a, boolean left) {
         takes(TEXT, INTEGER).optional(TEXT).check(name, a);
         String fill = a.size() == 3 ? Signatures.constantString(name, a, 2) : " ";
-        byte[] padding = ByteText.encode(fill.isEmpty() ? " " : fill);
+        byte[] unit = ByteText.encode(fill.isEmpty() ? " " : fill);
+        // Long enough that one copy pads most rows.
+        byte[] padding = new byte[unit.length * Math.ceilDiv(LEAST_PADDING_BYTES, unit.length)];
+        for (int i = 0; i < padding.length; i++) {
+            padding[i] = unit[i % unit.length];
+        }
         return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             LongInput length = Kernels.integers(columns, a, 1);
-            return Kernels.strings(n, (row, out) -> {
+            return Kernels.joinedStrings(n, (row, out) -> {
                 long wanted = length.at(row);
                 if (wanted > 1_000_000) {
                     throw new UserException(ErrorCode.TOO_LARGE_STRING_SIZE,
@@ -57,8 +63,8 @@ public final class PaddingFunctions implements FunctionFamily {
                 if (!left) {
                     out.put(in.bytes(), in.start(row), kept);
                 }
-                for (int i = 0; i < wanted - kept; i++) {
-                    out.put(padding[i % padding.length]);
+                for (long missing = Math.max(0, wanted) - kept; missing > 0; missing -= padding.length) {
+                    out.put(padding, 0, (int) Math.min(missing, padding.length));
                 }
                 if (left) {
                     out.put(in.bytes(), in.start(row), kept);
@@ -71,7 +77,7 @@ public final class PaddingFunctions implements FunctionFamily {
         return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             LongInput times = Kernels.integers(columns, a, 1);
-            return Kernels.strings(n, (row, out) -> {
+            return Kernels.joinedStrings(n, (row, out) -> {
                 long count = repetitions(times.at(row));
                 for (long i = 0; i < count; i++) {
                     out.put(in.bytes(), in.start(row), in.length(row));

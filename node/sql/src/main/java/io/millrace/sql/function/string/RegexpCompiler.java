@@ -42,14 +42,14 @@ final class RegexpCompiler {
     private final boolean ignoresCase;
     private int at;
     private int groupCount;
-    private boolean needsAscii;
+    private boolean hasWordEdge;
     /** Once this is set, nothing more is parsed, and the result is discarded. */
     private boolean hasGivenUp;
 
     private RegexpCompiler(String regexp) {
         this.regexp = regexp;
         this.ignoresCase = regexp.startsWith(IGNORE_CASE);
-        this.needsAscii = ignoresCase;
+
         this.at = ignoresCase ? IGNORE_CASE.length() : 0;
     }
 
@@ -62,7 +62,8 @@ final class RegexpCompiler {
         List<Step> steps = new ArrayList<>(compiler.alternatives().steps());
         steps.add(new Step(Kind.MATCH, 0));
         return compiler.hasGivenUp || steps.size() > MOST_STEPS ? Optional.empty()
-                : Optional.of(new RegexpProgram(steps, compiler.groupCount, compiler.needsAscii));
+                : Optional
+                        .of(new RegexpProgram(steps, compiler.groupCount, compiler.ignoresCase, compiler.hasWordEdge));
     }
 
     private Fragment giveUp() {
@@ -197,7 +198,7 @@ final class RegexpCompiler {
     }
 
     private Fragment anchor(Kind kind) {
-        needsAscii |= kind == Kind.WORD_EDGE || kind == Kind.NO_WORD_EDGE;
+        hasWordEdge |= kind == Kind.WORD_EDGE || kind == Kind.NO_WORD_EDGE;
         return new Fragment(new Step(kind, 0), true);
     }
 
@@ -236,12 +237,15 @@ final class RegexpCompiler {
                 || (ignoresCase && character >= ASCII_END)) {
             return giveUp();
         }
-        if (character < ASCII_END && ((ignoresCase && Character.isLetter(character)) || isAt("*+"))) {
+        if (character < ASCII_END && isAt("*+")) {
             BitSet set = new BitSet();
             set.set(character);
             return one(inAnyCase(set));
         }
-        return new Fragment(new Step(Kind.TEXT, 0, Character.toString(character).getBytes(StandardCharsets.UTF_8)),
+        return new Fragment(
+                new Step(Kind.TEXT, 0,
+                        Character.toString(ignoresCase ? Character.toLowerCase(character) : character)
+                                .getBytes(StandardCharsets.UTF_8)),
                 false);
     }
 

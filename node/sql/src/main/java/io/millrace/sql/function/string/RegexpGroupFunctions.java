@@ -13,6 +13,7 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.string.StringType;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -26,7 +27,9 @@ public final class RegexpGroupFunctions implements FunctionFamily {
             return SplitFunctions.pieces(0, (in, row, out) -> {
                 RegularExpression.Search search = pattern.in(in, row);
                 if (search.find()) {
-                    groups(search, groupCount).forEach(out::append);
+                    for (int group = 1; group <= groupCount; group++) {
+                        search.appendGroup(group, in, out);
+                    }
                 }
             });
         });
@@ -45,8 +48,10 @@ public final class RegexpGroupFunctions implements FunctionFamily {
         return pattern;
     }
 
-    private static List<byte[]> groups(RegularExpression.Search search, int groupCount) {
-        return IntStream.rangeClosed(1, groupCount).mapToObj(search::group).toList();
+    private static List<byte[]> groups(RegularExpression.Search search, byte[] text, int groupCount) {
+        return IntStream.rangeClosed(1, groupCount)
+                .mapToObj(group -> Arrays.copyOfRange(text, search.start(group), search.end(group)))
+                .toList();
     }
 
     /** @param byGroup an array for each group, not for each match */
@@ -61,7 +66,7 @@ public final class RegexpGroupFunctions implements FunctionFamily {
                 List<List<byte[]>> matches = new ArrayList<>();
                 RegularExpression.Search search = pattern.in(in, row);
                 while (search.find() && !search.startsAtEnd()) {
-                    matches.add(groups(search, groupCount));
+                    matches.add(groups(search, in.bytes(), groupCount));
                 }
                 if (byGroup) {
                     for (int g = 0; g < groupCount; g++) {

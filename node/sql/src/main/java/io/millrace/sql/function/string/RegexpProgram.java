@@ -1,6 +1,7 @@
 package io.millrace.sql.function.string;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -12,7 +13,7 @@ final class RegexpProgram {
     static final int BYTE_VALUES = 256;
 
     enum Kind {
-        /** These bytes. */
+        /** These bytes. If the program ignores case, they are in lower case. */
         TEXT,
         /** One character of a set. */
         ONE,
@@ -41,17 +42,33 @@ final class RegexpProgram {
 
     private final Step[] steps;
     private final int groupCount;
-    private final boolean needsAscii;
+    private final boolean ignoresCase;
+    private final boolean hasWordEdge;
+    private final boolean isOneRun;
     private final byte[] requiredText;
-    private final byte[] firstBytes = new byte[BYTE_VALUES];
+    private final List<byte[]> leadingTexts;
+    /** For the first step, and each that follows a {@link Kind#MANY}: 1 at each byte with which a match may go on from there. */
+    private final byte[][] firstBytes;
 
     /** @param steps the last is {@link Kind#MATCH} */
-    RegexpProgram(List<Step> steps, int groupCount, boolean needsAscii) {
+    RegexpProgram(List<Step> steps, int groupCount, boolean ignoresCase, boolean hasWordEdge) {
         this.steps = steps.toArray(Step[]::new);
         this.groupCount = groupCount;
-        this.needsAscii = needsAscii;
+        this.ignoresCase = ignoresCase;
+        this.hasWordEdge = hasWordEdge;
+        this.isOneRun = steps.size() == 3 && steps.get(0).kind() == Kind.ONE && steps.get(1).kind() == Kind.MANY
+                && Arrays.equals(steps.get(0).bytes(), steps.get(1).bytes());
         this.requiredText = findRequiredText();
-        findFirstBytes();
+        List<Step> first = firstTests(0);
+        this.leadingTexts = first.stream().allMatch(step -> step.kind() == Kind.TEXT)
+                ? first.stream().map(Step::bytes).toList()
+                : List.of();
+        this.firstBytes = new byte[this.steps.length][];
+        for (int number = 0; number < firstBytes.length; number++) {
+            if (number == 0 || this.steps[number - 1].kind() == Kind.MANY) {
+                firstBytes[number] = firstBytesOf(firstTests(number));
+            }
+        }
     }
 
     /** The longest text that no step leads past. */
@@ -74,9 +91,11 @@ final class RegexpProgram {
         return step.kind() == Kind.TRY_NEXT || step.kind() == Kind.TRY_OTHER || step.kind() == Kind.JUMP;
     }
 
-    private void findFirstBytes() {
+    /** The steps that may be the first to read a byte, or to end the match, on the ways from a step on. */
+    private List<Step> firstTests(int firstStep) {
+        List<Step> tests = new ArrayList<>();
         BitSet seen = new BitSet();
-        Deque<Integer> reached = new ArrayDeque<>(List.of(0));
+        Deque<Integer> reached = new ArrayDeque<>(List.of(firstStep));
         while (!reached.isEmpty()) {
             int at = reached.pop();
             if (seen.get(at)) {
@@ -88,25 +107,36 @@ final class RegexpProgram {
                 reached.push(at + step.number());
             }
             switch (step.kind()) {
-                case TEXT -> firstBytes[step.bytes()[0] & 0xFF] = 1;
-                case ONE -> addFirstBytes(step.bytes());
+                case TEXT, ONE, END, MATCH -> tests.add(step);
                 case MANY -> {
-                    addFirstBytes(step.bytes());
+                    tests.add(step);
                     reached.push(at + 1);
                 }
-                case MATCH -> Arrays.fill(firstBytes, (byte) 1);
                 case JUMP -> {
                     // This step has no other successor.
                 }
-                case TRY_NEXT, TRY_OTHER, MARK, START, END, WORD_EDGE, NO_WORD_EDGE -> reached.push(at + 1);
+                case TRY_NEXT, TRY_OTHER, MARK, START, WORD_EDGE, NO_WORD_EDGE -> reached.push(at + 1);
             }
         }
+        return tests;
     }
 
-    private void addFirstBytes(byte[] set) {
-        for (int value = 0; value < BYTE_VALUES; value++) {
-            firstBytes[value] |= set[value];
+    private byte[] firstBytesOf(List<Step> tests) {
+        byte[] set = new byte[BYTE_VALUES];
+        for (Step test : tests) {
+            if (test.kind() == Kind.TEXT) {
+                int first = test.bytes()[0] & 0xFF;
+                set[first] = 1;
+                set[ignoresCase ? Character.toUpperCase(first) : first] = 1;
+            } else if (test.kind() == Kind.MATCH) {
+                Arrays.fill(set, (byte) 1);
+            } else if (test.kind() != Kind.END) {
+                for (int value = 0; value < BYTE_VALUES; value++) {
+                    set[value] |= test.bytes()[value];
+                }
+            }
         }
+        return set;
     }
 
     Step step(int number) {
@@ -121,9 +151,23 @@ final class RegexpProgram {
         return groupCount;
     }
 
-    /** Whether it is right only for ASCII text, because it ignores case or looks for words. */
-    boolean needsAscii() {
-        return needsAscii;
+    /** Whether it is one or more characters of a set and nothing else, as {@code \d+} is. */
+    boolean isOneRun() {
+        return isOneRun;
+    }
+
+    boolean ignoresCase() {
+        return ignoresCase;
+    }
+
+    /** It is not if it ignores case or looks for words, which it does only for ASCII. */
+    boolean isRightForAllTexts() {
+        return !ignoresCase && !hasWordEdge;
+    }
+
+    boolean isRightFor(byte[] text, int from, int end) {
+        return hasWordEdge ? AsciiCase.isAscii(text, from, end)
+                : !ignoresCase || !AsciiCase.hasOtherCaseOfAscii(text, from, end);
     }
 
     /** Whether it matches only at the start of a text. */
@@ -136,7 +180,22 @@ final class RegexpProgram {
         return requiredText;
     }
 
-    boolean mayStartWith(byte value) {
-        return firstBytes[value & 0xFF] != 0;
+    /** Every match starts with one of these; none if that is not known. Do not write them. */
+    List<byte[]> leadingTexts() {
+        return leadingTexts;
+    }
+
+    /** Every match contains one of these; none if that is not known. Do not write them. */
+    List<byte[]> filterTexts() {
+        return Needles.shortestLength(leadingTexts) >= requiredText.length ? leadingTexts : List.of(requiredText);
+    }
+
+    /**
+     * Has 1 at each byte with which a match may go on from this step. Do not write it.
+     *
+     * @param number 0, or of a step that follows a {@link Kind#MANY}
+     */
+    byte[] firstBytes(int number) {
+        return firstBytes[number];
     }
 }

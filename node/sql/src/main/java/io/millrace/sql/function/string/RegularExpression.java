@@ -2,16 +2,21 @@ package io.millrace.sql.function.string;
 
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.Signatures;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.ByteText;
+import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.LinearPatterns;
-import java.nio.charset.StandardCharsets;
+import io.millrace.values.text.Utf8;
 import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.function.IntUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +50,7 @@ final class RegularExpression {
                     "OptimizedRegularExpression: cannot compile re2: " + regexp + ", error: " + e.getDescription(), e);
         }
         this.program = seesBytes ? null : RegexpCompiler.compile(java).orElse(null);
-        this.linear = (program == null || program.needsAscii()) && REPEATED_GROUP.matcher(regexp).find()
+        this.linear = (program == null || !program.isRightForAllTexts()) && REPEATED_GROUP.matcher(regexp).find()
                 ? linear(regexp, seesBytes)
                 : null;
         this.prefersJava = linear == null || UNICODE_CLASS.matcher(regexp).find();
@@ -81,10 +86,10 @@ final class RegularExpression {
     }
 
     Search in(byte[] bytes, int from, int end) {
-        if (program != null && (!program.needsAscii() || AsciiCase.isAscii(bytes, from, end))) {
+        if (program != null && program.isRightFor(bytes, from, end)) {
             return new ByteSearch(program, bytes, from, end);
         }
-        return new CharSearch(seesBytes ? SearchFunctions.latin1(bytes, from, end) : ByteText.decode(bytes, from, end));
+        return new CharSearch(bytes, from, end);
     }
 
     /** Null if the pattern is not one for that, or the rows are too few. */
@@ -103,9 +108,23 @@ final class RegularExpression {
     /** For each row, 1 if it has a match. */
     byte[] matches(StringInput texts, int rowCount) {
         byte[] truths = new byte[rowCount];
-        TextSearch.forRowsWith(texts, rowCount, program == null ? new byte[0] : program.requiredText(),
-                row -> truths[row] = (byte) (in(texts, row).find() ? 1 : 0));
+        markMatches(texts, truths);
         return truths;
+    }
+
+    /** Sets the byte of each row that has a match to 1. A row whose byte is 1 already is not searched. */
+    void markMatches(StringInput texts, byte[] truths) {
+        int rowCount = truths.length;
+        IntConsumer judge = row -> truths[row] = (byte) (truths[row] == 1 || in(texts, row).find() ? 1 : 0);
+        List<byte[]> filter = program == null ? List.of() : program.filterTexts();
+        if (program == null || rowCount == 0 || !Needles.takes(filter) || program.ignoresCase()
+                && AsciiCase.hasOtherCaseOfAscii(texts.bytes(), texts.start(0), texts.end(rowCount - 1))) {
+            IntStream.range(0, rowCount).forEach(judge);
+        } else if (program.ignoresCase()) {
+            new Needles(filter, true).forRows(texts, rowCount, judge);
+        } else {
+            TextSearch.forRowsWithAny(texts, rowCount, filter, judge);
+        }
     }
 
     /** The matches in one text, from left to right. Not thread-safe. */
@@ -117,27 +136,30 @@ final class RegularExpression {
 
         boolean startsAtEnd();
 
-        /** Group 0 is the whole match. A group that is no part of it is empty. */
-        byte[] group(int group);
+        /** The place in the bytes where a group starts. Group 0 is the whole match. A group that is no part of it is empty. */
+        int start(int group);
 
-        /** What stands between the match that was taken last and this one. */
-        byte[] takeBefore();
+        int end(int group);
 
-        /** What follows the match that was taken last. */
-        byte[] rest();
+        /** @param texts those that are searched */
+        default void appendGroup(int group, StringInput texts, StringColumnBuilder out) {
+            out.append(texts.bytes(), start(group), end(group) - start(group));
+        }
     }
 
     private final class CharSearch implements Search {
         private final String text;
+        /** For each char, and for the end of the text, its place in the bytes. */
+        private final IntUnaryOperator places;
         private final Matcher java;
         /** Once it is set, it replaces {@link #java}. */
         private com.google.re2j.@Nullable Matcher re2;
         private int nextStart;
-        /** Where the match ends that {@link #takeBefore} saw last. */
-        private int taken;
 
-        private CharSearch(String text) {
-            this.text = text;
+        private CharSearch(byte[] bytes, int from, int end) {
+            this.text = seesBytes ? SearchFunctions.latin1(bytes, from, end) : ByteText.decode(bytes, from, end);
+            this.places = text.length() == end - from ? index -> from + index
+                    : placesOfChars(bytes, from, end, text.length());
             this.java = WatchedText.matcher(pattern, text);
             this.re2 = prefersJava || linear == null ? null : linear.matcher(new WatchedText(text));
         }
@@ -146,7 +168,7 @@ final class RegularExpression {
         public boolean find() {
             while (nextStart <= text.length() && findNext()) {
                 // After an empty match the search goes on one char later, which may be inside a character.
-                if (start(0) == 0 || !Character.isHighSurrogate(text.charAt(start(0) - 1))) {
+                if (charStart(0) == 0 || !Character.isHighSurrogate(text.charAt(charStart(0) - 1))) {
                     return true;
                 }
             }
@@ -164,48 +186,51 @@ final class RegularExpression {
                 re2 = linear.matcher(new WatchedText(text));
                 isFound = re2.find(nextStart);
             }
-            nextStart = isFound ? end(0) + (isEmpty() ? 1 : 0) : Integer.MAX_VALUE;
+            nextStart = isFound ? charEnd(0) + (isEmpty() ? 1 : 0) : Integer.MAX_VALUE;
             return isFound;
         }
 
-        private int start(int group) {
+        private int charStart(int group) {
             return re2 == null ? java.start(group) : re2.start(group);
         }
 
-        private int end(int group) {
+        private int charEnd(int group) {
             return re2 == null ? java.end(group) : re2.end(group);
         }
 
         @Override
         public boolean isEmpty() {
-            return start(0) == end(0);
+            return charStart(0) == charEnd(0);
         }
 
         @Override
         public boolean startsAtEnd() {
-            return start(0) == text.length();
+            return charStart(0) == text.length();
         }
 
         @Override
-        public byte[] group(int group) {
-            return start(group) < 0 ? new byte[0] : bytes(start(group), end(group));
+        public int start(int group) {
+            return places.applyAsInt(Math.max(0, charStart(group)));
         }
 
         @Override
-        public byte[] takeBefore() {
-            byte[] before = bytes(taken, start(0));
-            taken = end(0);
-            return before;
+        public int end(int group) {
+            return places.applyAsInt(Math.max(0, charEnd(group)));
         }
+    }
 
-        @Override
-        public byte[] rest() {
-            return bytes(taken, text.length());
+    private static IntUnaryOperator placesOfChars(byte[] bytes, int from, int end, int charCount) {
+        int[] places = new int[Allowance.arrayLength(charCount + 1L, Integer.BYTES)];
+        int index = 0;
+        for (int at = from; at < end;) {
+            int size = Math.max(1, Utf8.sequence(bytes, at, end));
+            places[index++] = at;
+            at += size;
+            if (size == 4) {
+                places[index++] = at; // the second half of a surrogate pair
+            }
         }
-
-        private byte[] bytes(int from, int end) {
-            String part = text.substring(from, end);
-            return seesBytes ? part.getBytes(StandardCharsets.ISO_8859_1) : ByteText.encode(part);
-        }
+        places[index] = end;
+        return charIndex -> places[charIndex];
     }
 }

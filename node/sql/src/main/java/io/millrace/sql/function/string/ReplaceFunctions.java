@@ -10,8 +10,10 @@ import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.ByteText;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -41,13 +43,12 @@ public final class ReplaceFunctions implements FunctionFamily {
             this.most = regexp.isEmpty() ? 0 : all ? Long.MAX_VALUE : 1;
         }
 
-        List<Piece> piecesOf(String replacement) {
-            return most == 0 ? List.of() : pieces(replacement, pattern.groupCount());
+        Piece[] piecesOf(String replacement) {
+            return most == 0 ? new Piece[0] : pieces(replacement, pattern.groupCount()).toArray(Piece[]::new);
         }
 
-        Column apply(List<Piece> replacement, StringInput texts, int rowCount) {
+        Column apply(Piece[] replacement, StringInput texts, int rowCount) {
             GreedyMatches greedy = most == 1 || pattern.isAnchored() ? pattern.greedilyIn(texts, rowCount) : null;
-            Piece[] pieces = replacement.toArray(Piece[]::new);
             byte[] text = texts.bytes();
             return Kernels.joinedStrings(rowCount, (row, out) -> {
                 if (greedy == null || !greedy.hasMatch(row)) {
@@ -55,7 +56,7 @@ public final class ReplaceFunctions implements FunctionFamily {
                     return;
                 }
                 put(text, texts.start(row), greedy.start(0, row), out);
-                for (Piece piece : pieces) {
+                for (Piece piece : replacement) {
                     put(piece.text, out);
                     if (piece.group != NO_GROUP) {
                         put(text, greedy.start(piece.group, row), greedy.end(piece.group, row), out);
@@ -65,18 +66,20 @@ public final class ReplaceFunctions implements FunctionFamily {
             });
         }
 
-        void apply(List<Piece> replacement, byte[] text, int from, int end, ByteSink out) {
+        void apply(Piece[] replacement, byte[] text, int from, int end, ByteSink out) {
             RegularExpression.Search search = pattern.in(text, from, end);
+            int taken = from;
             for (long done = 0; done < most && search.find(); done++) {
-                put(search.takeBefore(), out);
+                put(text, taken, search.start(0), out);
                 for (Piece piece : replacement) {
                     put(piece.text, out);
                     if (piece.group != NO_GROUP) {
-                        put(search.group(piece.group), out);
+                        put(text, search.start(piece.group), search.end(piece.group), out);
                     }
                 }
+                taken = search.end(0);
             }
-            put(search.rest(), out);
+            put(text, taken, end, out);
         }
 
         private static void put(byte[] bytes, ByteSink out) {
@@ -107,7 +110,11 @@ public final class ReplaceFunctions implements FunctionFamily {
             StringInput text = StringInput.of(columns[0]);
             StringInput part = StringInput.of(columns[1]);
             StringInput with = StringInput.of(columns[2]);
-            return Kernels.strings(n, (row, out) -> {
+            if (n > 0 && !text.isConstant() && part.isConstant() && part.length(0) > 0
+                    && part.length(0) <= TextSearch.SHORT_PART) {
+                return replaceInColumn(text, n, part, with, all);
+            }
+            return Kernels.joinedStrings(n, (row, out) -> {
                 int at = text.start(row);
                 int end = text.end(row);
                 while (part.length(row) > 0) {
@@ -127,11 +134,38 @@ public final class ReplaceFunctions implements FunctionFamily {
         });
     }
 
+    /** Searches the bytes of all rows at once, and copies what stands between two occurrences in one piece. */
+    private static Column replaceInColumn(StringInput texts, int rowCount, StringInput part, StringInput with,
+            boolean all) {
+        byte[] text = texts.bytes();
+        int copied = texts.start(0);
+        int end = texts.end(rowCount - 1);
+        ByteSink out = new ByteSink(Allowance.arrayLength((end - copied) * 9L / 8, 1));
+        int[] offsets = new int[rowCount + 1];
+        int found = TextSearch.indexOf(text, copied, end, part.bytes(), part.start(0), part.end(0));
+        for (int row = 0; row < rowCount; row++) {
+            int rowEnd = texts.end(row);
+            while (found >= 0 && found < rowEnd) {
+                boolean isInRow = found + part.length(0) <= rowEnd;
+                if (isInRow) {
+                    out.put(text, copied, found - copied);
+                    out.put(with.bytes(), with.start(row), with.length(row));
+                    copied = found + part.length(0);
+                }
+                found = TextSearch.indexOf(text, isInRow && all ? copied : rowEnd, end, part.bytes(), part.start(0),
+                        part.end(0));
+            }
+            offsets[row + 1] = out.length() + rowEnd - copied;
+        }
+        out.put(text, copied, end - copied);
+        return new StringColumn(out.array(), offsets, 0, rowCount);
+    }
+
     private static Resolved replaceRegexp(String name, List<Argument> a, boolean all) {
         takes(TEXT, TEXT, TEXT).check(name, a);
         if (a.get(1).isConstant() && a.get(2).isConstant()) {
             Substitution substitution = new Substitution(Signatures.constantString(name, a, 1), all);
-            List<Piece> replacement = substitution.piecesOf(Signatures.constantString(name, a, 2));
+            Piece[] replacement = substitution.piecesOf(Signatures.constantString(name, a, 2));
             return new Resolved(StringType.STRING,
                     (columns, n) -> substitution.apply(replacement, StringInput.of(columns[0]), n));
         }
@@ -140,7 +174,7 @@ public final class ReplaceFunctions implements FunctionFamily {
             StringInput patterns = StringInput.of(columns[1]);
             StringInput with = StringInput.of(columns[2]);
             Map<String, Substitution> compiled = new HashMap<>();
-            return Kernels.strings(n, (row, out) -> {
+            return Kernels.joinedStrings(n, (row, out) -> {
                 if (compiled.size() > MAX_KEPT_PATTERNS) {
                     compiled.clear();
                 }
@@ -186,15 +220,21 @@ public final class ReplaceFunctions implements FunctionFamily {
             return Kernels.mapString("translate", a.subList(0, 1),
                     TextEditFunctions.translation(from.codePoints().toArray(), to.codePoints().toArray()));
         }
+        byte[] replacements = new byte[256];
+        byte[] lengths = new byte[replacements.length];
+        for (int value = 0; value < replacements.length; value++) {
+            int at = from.lastIndexOf(value);
+            replacements[value] = (byte) (at >= 0 && at < to.length() ? to.charAt(at) : value);
+            lengths[value] = (byte) (at < to.length() ? 1 : 0);
+        }
         return Kernels.mapString("translate", a.subList(0, 1), (b, start, end, out) -> {
+            byte[] target = out.reserve(end - start);
+            int at = out.length();
             for (int i = start; i < end; i++) {
-                int at = from.lastIndexOf(b[i] & 0xFF);
-                if (at < 0) {
-                    out.put(b[i]);
-                } else if (at < to.length()) {
-                    out.put(to.charAt(at));
-                }
+                target[at] = replacements[b[i] & 0xFF];
+                at += lengths[b[i] & 0xFF];
             }
+            out.advance(at - out.length());
         });
     }
 }

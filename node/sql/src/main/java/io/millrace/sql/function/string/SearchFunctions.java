@@ -14,7 +14,6 @@ import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
-import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ByteText;
 import io.millrace.values.column.Column;
@@ -29,7 +28,6 @@ import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -115,18 +113,25 @@ public final class SearchFunctions implements FunctionFamily {
 
     private static boolean hasToken(StringInput text, int row, byte[] token) {
         byte[] bytes = text.bytes();
-        int at = text.start(row);
-        while (at < text.end(row)) {
-            int from = at;
-            while (at < text.end(row) && (bytes[at] < 0 || Character.isLetterOrDigit(bytes[at]))) {
+        int end = text.end(row);
+        for (int at = text.start(row); at < end;) {
+            int found = TextSearch.indexOf(bytes, at, end, token, 0, token.length);
+            if (found < 0) {
+                return false;
+            }
+            at = found + token.length;
+            while (at < end && isOfToken(bytes[at])) {
                 at++;
             }
-            if (Arrays.equals(bytes, from, at, token, 0, token.length)) {
+            if (at == found + token.length && (found == text.start(row) || !isOfToken(bytes[found - 1]))) {
                 return true;
             }
-            at++;
         }
         return false;
+    }
+
+    private static boolean isOfToken(byte value) {
+        return value < 0 || Character.isLetterOrDigit(value);
     }
 
     /** One char per byte, so that positions are byte positions. */
@@ -139,9 +144,7 @@ public final class SearchFunctions implements FunctionFamily {
     }
 
     static void put(ByteSink out, String latin1) {
-        for (int i = 0; i < latin1.length(); i++) {
-            out.put(latin1.charAt(i));
-        }
+        out.put(latin1.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     private static void position(FunctionRegistry.Registration r, Letters letters) {
@@ -149,14 +152,8 @@ public final class SearchFunctions implements FunctionFamily {
         r.add(name, takes(TEXT, TEXT).optional(INTEGER), (a, c) -> new Resolved(NumberType.UINT64, (columns, n) -> {
             StringInput text = StringInput.of(columns[0]);
             StringInput part = StringInput.of(columns[1]);
-            if (a.size() == 2 && part.isConstant() && letters == Letters.BYTES) {
-                return positions(text, part.copy(0), n);
-            }
-            if (a.size() == 2 && part.isConstant() && letters == Letters.ASCII_ANY_CASE) {
-                return positions(AsciiCase.lower(text, n), AsciiCase.lower(part, 1).copy(0), n);
-            }
             LongInput start = a.size() == 3 ? Kernels.integers(columns, a, 2) : null;
-            return Kernels.longs(NumberType.UINT64, n, row -> {
+            Kernels.RowToLong general = row -> {
                 long from = start == null ? 0 : Math.max(0, start.at(row) - 1);
                 if (letters == Letters.BYTES && from <= text.length(row)) {
                     int at = TextSearch.indexOf(text.bytes(), text.start(row) + (int) from, text.end(row),
@@ -169,20 +166,20 @@ public final class SearchFunctions implements FunctionFamily {
                 }
                 int at = TextSearch.indexOf(t, letters.read(part, row), t.offsetByCodePoints(0, (int) from));
                 return at < 0 ? 0 : t.codePointCount(0, at) + 1;
-            });
+            };
+            return start == null && part.isConstant()
+                    ? NeedleQuestion.FIRST_POSITION.answer(NumberType.UINT64, letters, columns[0],
+                            List.of(letters.read(part, 0)), general)
+                    : Kernels.longs(NumberType.UINT64, n, general);
         }), Trait.ANY_CASE);
-    }
-
-    private static Column positions(StringInput text, byte[] part, int rowCount) {
-        long[] positions = new long[rowCount];
-        TextSearch.forRowsWith(text, rowCount, part, row -> positions[row] = 1L - text.start(row)
-                + TextSearch.indexOf(text.bytes(), text.start(row), text.end(row), part, 0, part.length));
-        return ColumnShapes.ofLongs(NumberType.UINT64, positions, rowCount);
     }
 
     private static void count(FunctionRegistry.Registration r, Letters letters) {
         String name = "countSubstrings" + letters.suffix();
         r.add(name, (a, c) -> Kernels.compareStrings(name, a, NumberType.UINT64, (text, part, row) -> {
+            if (letters == Letters.BYTES) {
+                return countBytes(text, part, row);
+            }
             String t = letters.read(text, row);
             String p = letters.read(part, row);
             long n = 0;
@@ -192,6 +189,17 @@ public final class SearchFunctions implements FunctionFamily {
             }
             return n;
         }));
+    }
+
+    private static long countBytes(StringInput text, StringInput part, int row) {
+        long count = 0;
+        for (int at = text.start(row); part.length(row) > 0; at += part.length(row), count++) {
+            at = TextSearch.indexOf(text.bytes(), at, text.end(row), part.bytes(), part.start(row), part.end(row));
+            if (at < 0) {
+                break;
+            }
+        }
+        return count;
     }
 
     private static void any(FunctionRegistry.Registration r, String name, boolean regexp) {
@@ -209,13 +217,10 @@ public final class SearchFunctions implements FunctionFamily {
             List<RegularExpression> patterns = IntStream.range(0, count)
                     .mapToObj(i -> new RegularExpression(parts.string(i)))
                     .toList();
-            return Kernels.measureString(name, a.subList(0, 1), Kernels.UINT8, (b, from, end) -> {
-                for (RegularExpression pattern : patterns) {
-                    if (pattern.in(b, from, end).find()) {
-                        return 1;
-                    }
-                }
-                return 0;
+            return new Resolved(Kernels.UINT8, (columns, n) -> {
+                byte[] truths = new byte[n];
+                patterns.forEach(pattern -> pattern.markMatches(StringInput.of(columns[0]), truths));
+                return ColumnShapes.ofBytes(truths, n);
             });
         });
     }
@@ -224,10 +229,7 @@ public final class SearchFunctions implements FunctionFamily {
         return new Resolved(Kernels.UINT8, (columns, n) -> {
             StringInput text = StringInput.of(columns[0]);
             byte[] truths = new byte[n];
-            for (byte[] part : parts) {
-                Allowance.checkCurrent();
-                TextSearch.forRowsWith(text, n, part, row -> truths[row] = 1);
-            }
+            TextSearch.forRowsWithAny(text, n, parts, row -> truths[row] = 1);
             return ColumnShapes.ofBytes(truths, n);
         });
     }
@@ -297,9 +299,13 @@ public final class SearchFunctions implements FunctionFamily {
                     out.put(text.bytes(), from, greedy.end((int) group, row) - from);
                     return;
                 }
+                if (greedy != null && !greedy.mayHaveMatch(row)) {
+                    return;
+                }
                 RegularExpression.Search search = pattern.in(text, row);
                 if (hasGroup && search.find()) {
-                    out.put(search.group((int) group));
+                    int from = search.start((int) group);
+                    out.put(text.bytes(), from, search.end((int) group) - from);
                 }
             });
         });
@@ -312,7 +318,7 @@ public final class SearchFunctions implements FunctionFamily {
             RegularExpression.Search search = pattern.in(text, row);
             // Nothing can follow a match of nothing.
             while (search.find() && !search.isEmpty()) {
-                out.append(search.group(group));
+                search.appendGroup(group, text, out);
             }
         });
     }

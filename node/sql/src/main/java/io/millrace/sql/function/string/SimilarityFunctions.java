@@ -122,12 +122,13 @@ public final class SimilarityFunctions implements FunctionFamily {
     }
 
     private static void soundex(byte[] b, int from, int end, ByteSink out) {
+        int start = out.length();
         char last = '0';
-        for (int i = from; i < end && out.length() < 4; i++) {
+        for (int i = from; i < end && out.length() < start + 4; i++) {
             int letter = b[i] & ~0x20;
             if (letter >= 'A' && letter <= 'Z') {
                 char sound = SOUNDS.charAt(letter - 'A');
-                if (out.length() == 0) {
+                if (out.length() == start) {
                     out.put(letter);
                 } else if (sound != '0' && sound != last) {
                     out.put(sound);
@@ -135,6 +136,6 @@ public final class SimilarityFunctions implements FunctionFamily {
                 last = sound;
             }
         }
-        out.repeat("0", from == end ? 0 : 4 - out.length());
+        out.repeat("0", from == end ? 0 : start + 4 - out.length());
     }
 }

@@ -18,37 +18,29 @@ import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.hash.CityHash;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.JsonScan;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.number.NumberType;
 import java.util.List;
-import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /** Groups URLs by site and by levels of their paths, and cuts parts from them. */
 public final class SiteFunctions implements FunctionFamily {
-    /**
-     * Labels under which countries register sites, as in co.uk. ClickHouse has a list of public suffixes instead. This rule never
-     * changes, so its results can be stored in keys.
-     */
-    private static final Set<String> CATEGORIES = Set.of("com", "net", "org", "co", "gov", "edu", "mil", "ac", "ne",
-            "or", "go", "gob", "gouv");
     private static final Pattern WWW = Pattern.compile("^([^/]*+//(?:[^/@]*+@)?)www\\.");
     private static final Pattern HOST = Pattern.compile(
             "(?:(?:[A-Za-z][A-Za-z0-9+.-]*+:)?//)?+(?:[^/?#@]*+@)?+(?:\\[([\\p{XDigit}:]++)]|([^/?#:. ]*+\\.[^/?#: ]++)(?! ))");
-    private static final Pattern ROOT = Pattern.compile("[a-z0-9]++://(?=.)[^/?#]*+", Pattern.DOTALL);
-    private static final Pattern LEVEL = Pattern.compile("[^/?#]++[/?#]?");
 
     @Override
     public void register(FunctionRegistry.Registration r) {
-        UrlFunctions.part(r, "firstSignificantSubdomain",
-                url -> UrlFunctions.beforeAny(site(withoutWww(UrlFunctions.domain(url))), "."));
-        UrlFunctions.part(r, "cutToFirstSignificantSubdomain", url -> site(withoutWww(UrlFunctions.domain(url))));
-        UrlFunctions.part(r, "cutToFirstSignificantSubdomainWithWWW", url -> site(UrlFunctions.domain(url)));
-        UrlFunctions.part(r, "cutWWW", url -> WWW.matcher(url).replaceFirst("$1"));
-        UrlFunctions.part(r, "domainRFC", SiteFunctions::host);
-        UrlFunctions.part(r, "domainWithoutWWWRFC", url -> withoutWww(host(url)));
+        UrlFunctions.part(r, "firstSignificantSubdomain", url -> url.host().withoutWww().site().before('.'));
+        UrlFunctions.part(r, "cutToFirstSignificantSubdomain", url -> url.host().withoutWww().site());
+        UrlFunctions.part(r, "cutToFirstSignificantSubdomainWithWWW", url -> url.host().site());
+        edit(r, "cutWWW", url -> WWW.matcher(url).replaceFirst("$1"));
+        edit(r, "domainRFC", SiteFunctions::host);
+        edit(r, "domainWithoutWWWRFC", url -> withoutWww(host(url)));
         r.add("topLevelDomainRFC", takes(TEXT),
                 Composition.of(f -> f.call("topLevelDomain", f.call("domainRFC", f.argument(0)))));
         r.add("encodeURLFormComponent", takes(TEXT), Composition.of(
@@ -64,21 +56,19 @@ public final class SiteFunctions implements FunctionFamily {
                                 from, end - from - (end > from && "/?#".indexOf(b[end - 1]) >= 0 ? 1 : 0))));
     }
 
-    static String withoutWww(String host) {
+    /** @param edit sees a char for each byte */
+    private static void edit(FunctionRegistry.Registration r, String name, UnaryOperator<String> edit) {
+        TextEditFunctions.map(r, name,
+                (b, from, end, out) -> SearchFunctions.put(out, edit.apply(SearchFunctions.latin1(b, from, end))));
+    }
+
+    private static String withoutWww(String host) {
         return host.startsWith("www.") ? host.substring(4) : host;
     }
 
     private static String host(String url) {
         Matcher host = HOST.matcher(url);
         return host.lookingAt() ? host.group(host.group(1) == null ? 2 : 1) : "";
-    }
-
-    private static String site(String host) {
-        int last = host.lastIndexOf('.');
-        int second = host.lastIndexOf('.', last - 1);
-        boolean isCategory = second >= 0 && host.length() - last == 3
-                && CATEGORIES.contains(host.substring(second + 1, last));
-        return host.endsWith(".") ? "" : host.substring((isCategory ? host.lastIndexOf('.', second - 1) : second) + 1);
     }
 
     private static Resolved cutParameters(List<Argument> a) {
@@ -88,42 +78,61 @@ public final class SiteFunctions implements FunctionFamily {
                     "Argument 2 of function cutURLParameter must be constant");
         }
         Column texts = given instanceof ArrayColumn ? ColumnShapes.compact(given).elements() : given;
-        List<String> starts = IntStream.range(0, texts.rowCount())
-                .mapToObj(i -> StringInput.of(texts).latin1(i) + "=")
-                .toList();
+        StringInput names = StringInput.of(texts);
         return Kernels.mapString("cutURLParameter", a.subList(0, 1), (b, from, end, out) -> {
-            String url = SearchFunctions.latin1(b, from, end);
-            for (String start : starts) {
-                url = withoutParameter(url, start);
+            int start = out.length();
+            out.put(b, from, end - from);
+            for (int name = 0; name < texts.rowCount(); name++) {
+                cutParameter(out, start, names, name);
             }
-            SearchFunctions.put(out, url);
         });
     }
 
-    private static String withoutParameter(String url, String start) {
-        for (int at = UrlFunctions.beforeAny(url, "?#").length() + 1; at < url.length(); at++) {
-            char before = url.charAt(at - 1);
-            if ("?#&".indexOf(before) >= 0 && url.startsWith(start, at)) {
-                int end = at + UrlFunctions.beforeAny(url.substring(at), "&#").length();
-                return url.startsWith("&", end) ? url.substring(0, at) + url.substring(end + 1)
-                        : url.substring(0, before == '&' ? at - 1 : at) + url.substring(end);
-            }
+    /** Cuts a parameter, and an ampersand beside it, out of the URL that the sink has from {@code from} on. */
+    private static void cutParameter(ByteSink url, int from, StringInput names, int name) {
+        byte[] b = url.array();
+        int end = url.length();
+        int start = UrlPart.parameterStart(b, from, end, names, name);
+        if (start == end) {
+            return;
         }
-        return url;
+        int stop = UrlPart.parameterEnd(b, start, end);
+        if (stop < end && b[stop] == '&') {
+            stop++;
+        } else if (b[start - 1] == '&') {
+            start--;
+        }
+        System.arraycopy(b, stop, b, start, end - stop);
+        url.truncate(end - (stop - start));
     }
 
     private static Resolved levels(boolean hasRoot) {
         return SplitFunctions.pieces(0, (in, row, out) -> {
-            String url = in.latin1(row);
-            Matcher root = ROOT.matcher(url);
-            int path = root.lookingAt() ? root.end() : url.length();
-            if (hasRoot && !url.isEmpty()) {
-                out.append(in.bytes(), in.start(row), Math.min(path + 1, url.length()));
+            byte[] b = in.bytes();
+            int start = in.start(row);
+            int end = in.end(row);
+            int path = pathStart(b, start, end);
+            if (hasRoot && start < end) {
+                out.append(b, start, Math.min(path + 1, end) - start);
             }
-            int from = hasRoot ? 0 : path;
-            for (Matcher level = LEVEL.matcher(url).region(path, url.length()); level.find();) {
-                out.append(in.bytes(), in.start(row) + from, level.end() - from);
+            int from = hasRoot ? start : path;
+            for (int at = path + 1; at < end;) {
+                int levelEnd = UrlPart.levelEnd(b, at, end);
+                if (levelEnd > at) {
+                    out.append(b, from, Math.min(levelEnd + 1, end) - from);
+                }
+                at = levelEnd + 1;
             }
         });
+    }
+
+    /** After the host; {@code end} unless the URL starts with a scheme of small letters and digits. */
+    private static int pathStart(byte[] b, int from, int end) {
+        int at = from;
+        while (at < end && (b[at] >= 'a' && b[at] <= 'z' || JsonScan.isDigit(b[at]))) {
+            at++;
+        }
+        boolean hasScheme = at > from && end - at > 3 && b[at] == ':' && b[at + 1] == '/' && b[at + 2] == '/';
+        return hasScheme ? UrlPart.levelEnd(b, at + 3, end) : end;
     }
 }

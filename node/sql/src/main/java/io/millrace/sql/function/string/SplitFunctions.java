@@ -13,10 +13,12 @@ import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.ByteText;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ShortBytes;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.JoinedTexts;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.LongInput;
@@ -24,7 +26,6 @@ import io.millrace.values.type.NullableType;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.string.StringType;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Strings to arrays of strings and back. */
@@ -51,10 +52,9 @@ public final class SplitFunctions implements FunctionFamily {
                 Trait.ANY_CASE);
         r.add("substringIndexUTF8", (a, c) -> upToDelimiter("substringIndexUTF8", a, true));
         r.add("splitByRegexp", (a, c) -> splitByRegexp(a));
-        r.add("splitByWhitespace",
-                (a, c) -> byPattern("splitByWhitespace", a, Pattern.compile("[^ \\t\\n\\x0B\\f\\r]+")));
-        r.add("splitByNonAlpha", (a, c) -> byPattern("splitByNonAlpha", a, Pattern.compile("[^\\s\\p{Punct}]+")));
-        r.add("alphaTokens", (a, c) -> byPattern("alphaTokens", a, Pattern.compile("[A-Za-z]+")));
+        words(r, "splitByWhitespace", "[ \\t\\n\\x0B\\f\\r]");
+        words(r, "splitByNonAlpha", "[\\s\\p{Punct}]");
+        words(r, "alphaTokens", "[^A-Za-z]");
         r.add("arrayStringConcat", (a, c) -> join(a, c));
         r.add("toStringCutToZero", (a, c) -> Kernels.mapString("toStringCutToZero", a, (b, from, end, out) -> {
             int stop = from;
@@ -70,33 +70,45 @@ public final class SplitFunctions implements FunctionFamily {
         Signatures.count(name, a, 3);
         Signatures.string(name, a, 0);
         String written = Signatures.constantString(name, a, 1);
-        String delimiter = SearchFunctions.latin1(written);
+        byte[] delimiter = ByteText.encode(written);
         Signatures.integer(name, a, 2);
-        if ((isUtf8 ? written.codePointCount(0, written.length()) : delimiter.length()) != 1) {
+        if ((isUtf8 ? written.codePointCount(0, written.length()) : delimiter.length) != 1) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "Second argument to " + name + " must be a single character, not '" + a.get(1).string() + "'");
         }
         return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             LongInput counts = Kernels.integers(columns, a, 2);
-            return Kernels.strings(n, (row, out) -> {
-                String text = in.latin1(row);
+            return Kernels.joinedStrings(n, (row, out) -> {
+                byte[] text = in.bytes();
+                int from = in.start(row);
+                int end = in.end(row);
                 long count = counts.at(row);
-                int at = count > 0 ? -1 : text.length();
+                int at = count > 0 ? from - 1 : end;
                 for (long i = count; i != 0; i -= Long.signum(count)) {
-                    at = count > 0 ? text.indexOf(delimiter, at + 1)
-                            : text.lastIndexOf(delimiter, at - 1);
-                    if (at < 0) {
-                        SearchFunctions.put(out, text);
+                    at = count > 0 ? TextSearch.indexOf(text, at + 1, end, delimiter, 0, delimiter.length)
+                            : lastIndexOf(text, from, Math.min(at - 1, end - delimiter.length), delimiter);
+                    if (at < from) {
+                        out.put(text, from, end - from);
                         return;
                     }
                 }
-                if (count != 0) {
-                    SearchFunctions.put(out,
-                            count > 0 ? text.substring(0, at) : text.substring(at + delimiter.length()));
+                if (count > 0) {
+                    out.put(text, from, at - from);
+                } else if (count < 0) {
+                    out.put(text, at + delimiter.length, end - at - delimiter.length);
                 }
             });
         });
+    }
+
+    /** Less than {@code from} if the part starts at none of the places. */
+    private static int lastIndexOf(byte[] text, int from, int lastPlace, byte[] part) {
+        int at = lastPlace;
+        while (at >= from && (text[at] != part[0] || !ShortBytes.equal(text, at, part, 0, part.length))) {
+            at--;
+        }
+        return at;
     }
 
     /** An array of strings for each row of the argument at {@code index}. */
@@ -105,8 +117,12 @@ public final class SplitFunctions implements FunctionFamily {
         return new Resolved(type, (columns, n) -> {
             StringInput texts = StringInput.of(columns[index]);
             ArrayColumnBuilder out = (ArrayColumnBuilder) type.newBuilder(n);
+            StringColumnBuilder elements = (StringColumnBuilder) out.elements();
             for (int row = 0; row < n; row++) {
-                splitter.split(texts, row, (StringColumnBuilder) out.elements());
+                if (row == n / JoinedTexts.SAMPLE_SHARE) {
+                    elements.reserve(JoinedTexts.estimate(elements.length()));
+                }
+                splitter.split(texts, row, elements);
                 out.endRow();
             }
             return out.build();
@@ -118,6 +134,9 @@ public final class SplitFunctions implements FunctionFamily {
         Signatures.string(name, a, 1);
         byte[] by = ByteText.encode(separator);
         long most = a.size() == 3 ? Signatures.constantInteger(name, a, 2) : 0;
+        if (by.length == 1) {
+            return pieces(1, (in, row, out) -> split(in.bytes(), in.start(row), in.end(row), by[0], most, out));
+        }
         return pieces(1, (in, row, out) -> {
             byte[] bytes = in.bytes();
             int at = in.start(row);
@@ -137,6 +156,23 @@ public final class SplitFunctions implements FunctionFamily {
         });
     }
 
+    /** Finds the separators of 64 bytes at once, since a search for each would begin again for a few bytes. */
+    private static void split(byte[] text, int from, int end, byte separator, long most, StringColumnBuilder out) {
+        int start = from;
+        long made = 0;
+        for (int at = from; at < end; at += Long.SIZE) {
+            for (long marks = TextSearch.bitsOf(text, at, end, separator); marks != 0; marks &= marks - 1) {
+                int stop = at + Long.numberOfTrailingZeros(marks);
+                out.append(text, start, stop - start);
+                if (++made == most) {
+                    return;
+                }
+                start = stop + 1;
+            }
+        }
+        out.append(text, start, end - start);
+    }
+
     private static Resolved splitByRegexp(List<Argument> a) {
         Signatures.count("splitByRegexp", a, 2, 3);
         Signatures.string("splitByRegexp", a, 1);
@@ -150,26 +186,29 @@ public final class SplitFunctions implements FunctionFamily {
         return pieces(1, (in, row, out) -> {
             RegularExpression.Search search = pattern.in(in, row);
             long made = 0;
+            int taken = in.start(row);
             // As in ClickHouse, an empty match ends the splitting.
             while (made < most && search.find() && !search.isEmpty()) {
-                out.append(search.takeBefore());
+                out.append(in.bytes(), taken, search.start(0) - taken);
+                taken = search.end(0);
                 made++;
             }
             if (made < most) {
-                out.append(search.rest());
+                out.append(in.bytes(), taken, in.end(row) - taken);
             }
         });
     }
 
-    private static Resolved byPattern(String name, List<Argument> a, Pattern word) {
-        Signatures.count(name, a, 1, 2);
-        Signatures.string(name, a, 0);
-        long most = a.size() == 2 ? Signatures.constantInteger(name, a, 1) : 0;
-        return pieces(0, (in, row, out) -> {
-            Matcher m = WatchedText.matcher(word, in.latin1(row));
-            for (long made = 0; (most <= 0 || made < most) && m.find(); made++) {
-                out.append(in.bytes(), in.start(row) + m.start(), m.end() - m.start());
-            }
+    /** @param separator matches one byte */
+    private static void words(FunctionRegistry.Registration r, String name, String separator) {
+        Pattern pattern = Pattern.compile(separator);
+        ByteSplitter splitter = new ByteSplitter(value -> pattern.matcher(Character.toString(value)).matches());
+        r.add(name, (a, c) -> {
+            Signatures.count(name, a, 1, 2);
+            Signatures.string(name, a, 0);
+            long most = a.size() == 2 ? Signatures.constantInteger(name, a, 1) : 0;
+            return new Resolved(new ArrayType(StringType.STRING),
+                    (columns, n) -> splitter.split(StringInput.of(columns[0]), n, most <= 0 ? Long.MAX_VALUE : most));
         });
     }
 
@@ -184,7 +223,7 @@ public final class SplitFunctions implements FunctionFamily {
             ArrayColumn array = ColumnShapes.compact(columns[0]);
             Column texts = Columns.full(toText.apply(array.elements()));
             StringInput in = StringInput.of(ColumnShapes.withoutNulls(texts));
-            return Kernels.strings(n, (row, out) -> {
+            return Kernels.joinedStrings(n, (row, out) -> {
                 boolean any = false;
                 for (int e = array.startAt(row); e < array.endAt(row); e++) {
                     if (!texts.isNull(e)) {

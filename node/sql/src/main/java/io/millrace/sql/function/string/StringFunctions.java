@@ -18,10 +18,10 @@ import io.millrace.values.cast.Casts;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ByteText;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ShortBytes;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.Utf8;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
@@ -37,8 +37,6 @@ import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.uuid.UuidType;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
-import java.util.function.UnaryOperator;
 
 /** Strings as bytes: length, case, parts, joining. Functions named UTF8 count code points. */
 public final class StringFunctions implements FunctionFamily {
@@ -52,17 +50,20 @@ public final class StringFunctions implements FunctionFamily {
         r.add("notEmpty", ArgumentCasts.asBytes(IpType.class::isInstance, (a, c) -> emptiness("notEmpty", a, 0)));
         r.add("lower", List.of("lcase"), takes(TEXT), (a, c) -> new Resolved(StringType.STRING,
                 (columns, n) -> AsciiCase.lowerColumn(StringInput.of(columns[0]), n)), Trait.ANY_CASE);
-        r.add("upper", List.of("ucase"), (a, c) -> Kernels.mapString("upper", a, StringFunctions::upper),
-                Trait.ANY_CASE);
-        decoded(r, "lowerUTF8", text -> text.toLowerCase(Locale.ROOT));
-        decoded(r, "upperUTF8", text -> text.toUpperCase(Locale.ROOT));
+        r.add("upper", List.of("ucase"), takes(TEXT), (a, c) -> new Resolved(StringType.STRING,
+                (columns, n) -> AsciiCase.upperColumn(StringInput.of(columns[0]), n)), Trait.ANY_CASE);
+        r.add("lowerUTF8", takes(TEXT),
+                (a, c) -> new Resolved(StringType.STRING, (columns, n) -> Utf8Case.LOWER.apply(columns[0])));
+        r.add("upperUTF8", takes(TEXT),
+                (a, c) -> new Resolved(StringType.STRING, (columns, n) -> Utf8Case.UPPER.apply(columns[0])));
         r.add("reverse", (a, c) -> a.size() == 1 && a.getFirst().type() instanceof ArrayType ? ArrayFunctions.reverse(a)
                 : Kernels.mapString("reverse", a, (b, from, end, out) -> {
                     for (int i = end - 1; i >= from; i--) {
                         out.put(b[i]);
                     }
                 }), Trait.ANY_CASE);
-        decoded(r, "reverseUTF8", text -> new StringBuilder(text).reverse().toString());
+        TextEditFunctions.map(r, "reverseUTF8",
+                (b, from, end, out) -> out.put(new StringBuilder(ByteText.decode(b, from, end)).reverse().toString()));
         trim(r, "trimBoth", "trim", true, true);
         trim(r, "trimLeft", "ltrim", true, false);
         trim(r, "trimRight", "rtrim", false, true);
@@ -74,12 +75,8 @@ public final class StringFunctions implements FunctionFamily {
         r.add("substringUTF8", List.of("substrUTF8"), (a, c) -> substring("substringUTF8", a, true));
         r.add("left", takes(TEXT, INTEGER), (a, c) -> side(a, true), Trait.ANY_CASE);
         r.add("right", takes(TEXT, INTEGER), (a, c) -> side(a, false), Trait.ANY_CASE);
-        r.add("startsWith",
-                (a, c) -> Kernels.compareStrings("startsWith", a, Kernels.UINT8, (x, y, i) -> matchesAt(x, x.start(i),
-                        y, i)));
-        r.add("endsWith",
-                (a, c) -> Kernels.compareStrings("endsWith", a, Kernels.UINT8, (x, y, i) -> matchesAt(x, x.end(i) - y
-                        .length(i), y, i)));
+        affix(r, "startsWith", true);
+        affix(r, "endsWith", false);
         r.add("startsWithUTF8", (a, c) -> Kernels.compareStrings("startsWithUTF8", a, Kernels.UINT8,
                 (x, y, i) -> isBetweenCharacters(x, x.start(i) + y.length(i), i) ? matchesAt(x, x.start(i), y, i) : 0));
         r.add("endsWithUTF8", (a, c) -> Kernels.compareStrings("endsWithUTF8", a, Kernels.UINT8,
@@ -107,20 +104,24 @@ public final class StringFunctions implements FunctionFamily {
         r.add("format", (a, c) -> format(a, c));
     }
 
-    private static void decoded(FunctionRegistry.Registration r, String name, UnaryOperator<String> edit) {
-        TextEditFunctions.map(r, name, (b, from, end, out) -> out.put(edit.apply(ByteText.decode(b, from, end))));
-    }
-
-    private static void upper(byte[] b, int from, int end, ByteSink out) {
-        for (int i = from; i < end; i++) {
-            out.put(b[i] >= 'a' && b[i] <= 'z' ? b[i] ^ 0x20 : b[i]);
-        }
+    private static void affix(FunctionRegistry.Registration r, String name, boolean isPrefix) {
+        r.add(name, takes(TEXT, TEXT), (a, c) -> new Resolved(Kernels.UINT8, (columns, n) -> {
+            StringInput text = StringInput.of(columns[0]);
+            StringInput part = StringInput.of(columns[1]);
+            return part.isConstant()
+                    ? ColumnShapes.ofBytes(TextSearch.rowsWithAffix(text, n, part.copy(0), isPrefix), n)
+                    : Kernels.longs(Kernels.UINT8, n,
+                            row -> matchesAt(text, isPrefix ? text.start(row) : text.end(row) - part.length(row), part,
+                                    row));
+        }));
     }
 
     private static long codePoints(byte[] bytes, int from, int end) {
-        long count = 0;
-        for (int i = from; i < end; i++) {
-            count += (bytes[i] & 0xC0) != 0x80 ? 1 : 0;
+        int count = end - from;
+        for (int at = from; at < end; at += Long.BYTES) {
+            long word = ShortBytes.wordAt(bytes, at, end);
+            // A byte that starts with the bits 10 continues a character.
+            count -= Long.bitCount(word & ~(word << 1) & 0x8080_8080_8080_8080L);
         }
         return count;
     }
@@ -174,9 +175,9 @@ public final class StringFunctions implements FunctionFamily {
     }
 
     private static long matchesAt(StringInput text, int at, StringInput part, int row) {
-        return at >= text.start(row) && at + part.length(row) <= text.end(row)
-                && Arrays.equals(text.bytes(), at, at + part.length(
-                        row), part.bytes(), part.start(row), part.end(row)) ? 1 : 0;
+        int length = part.length(row);
+        return at >= text.start(row) && at + length <= text.end(row)
+                && ShortBytes.equal(text.bytes(), at, part.bytes(), part.start(row), length) ? 1 : 0;
     }
 
     private static void trim(FunctionRegistry.Registration r, String name, String alias, boolean left, boolean right) {
@@ -184,7 +185,7 @@ public final class StringFunctions implements FunctionFamily {
             String strip = SearchFunctions.latin1(a.size() > 1 ? Signatures.constantString(name, a, 1) : " ");
             return new Resolved(StringType.STRING, (columns, n) -> {
                 StringInput in = StringInput.of(columns[0]);
-                return Kernels.strings(n, (row, out) -> {
+                return Kernels.joinedStrings(n, (row, out) -> {
                     int from = in.start(row);
                     int end = in.end(row);
                     while (left && from < end && strip.indexOf(in.bytes()[from] & 0xFF) >= 0) {
@@ -217,7 +218,7 @@ public final class StringFunctions implements FunctionFamily {
         }
         return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput[] in = texts(c, a, columns);
-            return Kernels.strings(n, (row, out) -> {
+            return Kernels.joinedStrings(n, (row, out) -> {
                 for (StringInput part : in) {
                     out.put(part.bytes(), part.start(row), part.length(row));
                 }
@@ -230,7 +231,7 @@ public final class StringFunctions implements FunctionFamily {
         String separator = Signatures.constantString("concatWithSeparator", a, 0);
         return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput[] in = texts(c, a, columns);
-            return Kernels.strings(n, (row, out) -> {
+            return Kernels.joinedStrings(n, (row, out) -> {
                 for (int i = 1; i < in.length; i++) {
                     if (i > 1) {
                         out.put(separator);
@@ -241,44 +242,39 @@ public final class StringFunctions implements FunctionFamily {
         });
     }
 
+    /** As in ClickHouse, the offset counts from 1, or from the end if it is negative. A negative length stops before the end. */
     private static Resolved substring(String name, List<Argument> a, boolean utf8) {
         takes(TEXT, INTEGER).optional(INTEGER).check(name, a);
         return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             LongInput offset = Kernels.integers(columns, a, 1);
             LongInput count = a.size() == 3 ? Kernels.integers(columns, a, 2) : null;
-            return Kernels.strings(n, (row, out) -> {
+            return Kernels.joinedStrings(n, (row, out) -> {
                 long most = count == null ? Long.MAX_VALUE : count.at(row);
+                byte[] b = in.bytes();
+                int from = in.start(row);
+                // Counted from the start, a part needs only a bound for the number of characters.
+                long size = utf8 && (offset.at(row) < 0 || most < 0) ? Utf8.characterCount(b, from, in.end(row))
+                        : in.length(row);
+                long start = offset.at(row) > 0 ? offset.at(row) - 1 : size + offset.at(row);
+                long end = offset.at(row) == 0 ? 0 : most < 0 ? size + most : most > size - start ? size : start + most;
+                int first = Math.clamp(start, 0, (int) size);
+                int length = Math.clamp(end, first, (int) size) - first;
                 if (utf8) {
-                    String text = in.string(row);
-                    int size = text.codePointCount(0, text.length());
-                    long[] range = range(offset.at(row), most, size);
-                    out.put(text.substring(text.offsetByCodePoints(0, (int) range[0]), text.offsetByCodePoints(0,
-                            (int) range[1])));
+                    int at = Utf8.afterCharacters(b, from, in.end(row), first);
+                    out.put(b, at, Utf8.afterCharacters(b, at, in.end(row), length) - at);
                 } else {
-                    long[] range = range(offset.at(row), most, in.length(row));
-                    out.put(in.bytes(), in.start(row) + (int) range[0], (int) (range[1] - range[0]));
+                    out.put(b, from + first, length);
                 }
             });
         });
-    }
-
-    /** Start and end of a part given as ClickHouse does: from 1, negative from the end; a negative length stops before the end. */
-    private static long[] range(long offset, long count, long size) {
-        if (offset == 0) {
-            return new long[] {0, 0};
-        }
-        long start = offset > 0 ? offset - 1 : size + offset;
-        long end = count < 0 ? size + count : count > size - start ? size : start + count;
-        start = Math.clamp(start, 0L, size);
-        return new long[] {start, Math.clamp(end, start, Math.max(start, size))};
     }
 
     private static Resolved side(List<Argument> a, boolean left) {
         return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             LongInput count = Kernels.integers(columns, a, 1);
-            return Kernels.strings(n, (row, out) -> {
+            return Kernels.joinedStrings(n, (row, out) -> {
                 long wanted = count.at(row) < 0 ? Math.max(0, in.length(row) + count.at(row)) : count.at(row);
                 int size = (int) Math.min(wanted, in.length(row));
                 out.put(in.bytes(), left ? in.start(row) : in.end(row) - size, size);
@@ -294,7 +290,7 @@ public final class StringFunctions implements FunctionFamily {
         takes(NumberRules::isNumber).orMore().check("char", a);
         return new Resolved(StringType.STRING, (columns, n) -> {
             DoubleInput[] codes = Kernels.numbers(columns, a);
-            return Kernels.strings(n, (row, out) -> {
+            return Kernels.joinedStrings(n, (row, out) -> {
                 for (DoubleInput code : codes) {
                     out.put((int) (long) code.at(row));
                 }
@@ -307,7 +303,7 @@ public final class StringFunctions implements FunctionFamily {
         List<BracePattern.Part> parts = BracePattern.parse(Signatures.constantString("format", a, 0), a.size() - 1);
         return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput[] in = texts(c, a, columns);
-            return Kernels.strings(n, (row, out) -> {
+            return Kernels.joinedStrings(n, (row, out) -> {
                 for (BracePattern.Part part : parts) {
                     out.put(part.text());
                     if (part.argument() >= 0) {

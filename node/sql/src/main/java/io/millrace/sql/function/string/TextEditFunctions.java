@@ -74,8 +74,13 @@ public final class TextEditFunctions implements FunctionFamily {
         r.add(name, (a, c) -> Kernels.mapString(name, a, edit), traits);
     }
 
+    /** @param edit leaves ASCII as it is */
     private static void unicode(FunctionRegistry.Registration r, String name, UnaryOperator<String> edit) {
         map(r, name, (b, from, end, out) -> {
+            if (AsciiCase.isAscii(b, from, end)) {
+                out.put(b, from, end - from);
+                return;
+            }
             Allowance.ask(4L * (end - from));
             out.put(edit.apply(ByteText.decode(b, from, end)));
         });
@@ -105,7 +110,7 @@ public final class TextEditFunctions implements FunctionFamily {
         return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             LongInput counts = Kernels.integers(columns, a, 1);
-            return Kernels.strings(n, (row, out) -> {
+            return Kernels.joinedStrings(n, (row, out) -> {
                 int length = characterCount(in, row);
                 long kept = counts.at(row) < 0 ? Math.max(0, length + counts.at(row)) : counts.at(row);
                 int from = skip(in, row, in.start(row), isLeft ? 0 : length - kept);
@@ -121,7 +126,7 @@ public final class TextEditFunctions implements FunctionFamily {
             return new Resolved(StringType.STRING, (columns, n) -> {
                 StringInput in = StringInput.of(columns[0]);
                 LongInput lengths = Kernels.integers(columns, a, 1);
-                return Kernels.strings(n, (row, out) -> {
+                return Kernels.joinedStrings(n, (row, out) -> {
                     long length = lengths.at(row);
                     if (length < 0 || length > MAX_PADDED_LENGTH) {
                         throw new UserException(
@@ -147,7 +152,7 @@ public final class TextEditFunctions implements FunctionFamily {
             StringInput with = StringInput.of(columns[1]);
             LongInput offsets = Kernels.integers(columns, a, 2);
             Kernels.RowToLong counts = a.size() > 3 ? Kernels.integers(columns, a, 3)::at : row -> -1;
-            return Kernels.strings(n, (row, out) -> {
+            return Kernels.joinedStrings(n, (row, out) -> {
                 int length = isUtf8 ? characterCount(in, row) : in.length(row);
                 int before = Math.clamp(offsets.at(row) > 0 ? offsets.at(row) - 1 : length + offsets.at(row), 0,
                         length);

@@ -94,7 +94,7 @@ public final class CalendarFunctions implements FunctionFamily {
 
     private static void ofDate(FunctionRegistry.Registration r, String name, DataType type,
             ToLongFunction<CivilDate> part) {
-        TimeFunctions.part(r, name, List.of(), type, (day, second) -> part.applyAsLong(CivilDate.of(day)));
+        TimeFunctions.dayPart(r, name, List.of(), type, day -> part.applyAsLong(CivilDate.of(day)));
     }
 
     private static void relative(FunctionRegistry.Registration r, String name, int unitSeconds) {

@@ -16,10 +16,10 @@ import io.millrace.sql.function.conversion.ConversionFunctions;
 import io.millrace.sql.time.TimeNames;
 import io.millrace.values.calendar.CivilDate;
 import io.millrace.values.calendar.ZoneClock;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.Integers;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
@@ -71,6 +71,7 @@ public final class DateTimeTextFunctions implements FunctionFamily {
         DataType plain = is64 || digits > 0 ? new DateTime64Type(digits, given) : new DateTimeType(given);
         ZoneId zone = given == null ? c.serverZone() : given;
         long perSecond = Integers.powerOfTen(digits);
+        long secondsLimit = Long.MAX_VALUE / perSecond;
         boolean isWide = plain instanceof DateTime64Type;
         return new Resolved(failure.resultType(plain), (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
@@ -79,9 +80,9 @@ public final class DateTimeTextFunctions implements FunctionFamily {
             byte[] failed = new byte[n];
             for (int i = 0; i < n; i++) {
                 boolean isRead = parser.readWhole(in.bytes(), in.start(i), in.end(i));
-                if (isRead && Math.abs(parser.epochSecond()) < Long.MAX_VALUE / perSecond) {
+                if (isRead && Math.abs(parser.epochSecond()) < secondsLimit) {
                     out[i] = isWide
-                            ? parser.epochSecond() * perSecond + parser.nanos() / (1_000_000_000L / perSecond)
+                            ? parser.epochSecond() * perSecond + parser.fraction(digits)
                             : Math.clamp(parser.epochSecond(), 0L, 0xFFFFFFFFL);
                 } else if (failure != OnBadValue.THROW) {
                     failed[i] = 1;
@@ -124,16 +125,20 @@ public final class DateTimeTextFunctions implements FunctionFamily {
             default -> throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     part + " isn't a valid date part in function " + function);
         };
-        List<String> names = Map.of("month", TimeNames.MONTHS, "weekday", TimeNames.DAYS).get(part);
+        byte[][] names = Map.of("month", TimeNames.MONTHS, "weekday", TimeNames.DAYS)
+                .getOrDefault(part, List.of())
+                .stream()
+                .map(ByteText::encode)
+                .toArray(byte[][]::new);
         ZoneId zone = TimeFunctions.zone(from, c);
         return new Resolved(StringType.STRING, (columns, n) -> {
             LongInput numbers = LongInput
                     .of(TimeFunctions.parts(columns[index], from, zone, NumberType.INT64, n, number), true);
-            return Kernels.strings(n, (row, out) -> {
-                if (names == null) {
+            return Kernels.joinedStrings(n, (row, out) -> {
+                if (names.length == 0) {
                     out.putLong(numbers.at(row));
                 } else {
-                    out.put(names.get((int) numbers.at(row) - 1));
+                    out.put(names[(int) numbers.at(row) - 1]);
                 }
             });
         });
@@ -155,77 +160,13 @@ public final class DateTimeTextFunctions implements FunctionFamily {
         return new Resolved(StringType.STRING, (columns, n) -> {
             LongInput in = LongInput.of(columns[0], from);
             ZoneClock clock = new ZoneClock(zone);
-            return Kernels.strings(n, (row, out) -> {
+            PercentFormat format = new PercentFormat(pattern, digits);
+            return Kernels.joinedStrings(n, (row, out) -> {
                 long v = in.at(row);
-                long epoch = date ? v * 86_400L : Math.floorDiv(v, ticks);
-                long local = date ? epoch : clock.toWall(epoch);
-                put(pattern, out, Math.floorDiv(local, 86_400L), (int) Math.floorMod(local, 86_400L),
-                        date ? 0 : Math.floorMod(v, ticks), digits, date ? 0 : clock.offsetAt(epoch));
+                long epoch = date ? v * 86_400L : ticks == 1 ? v : Math.floorDiv(v, ticks);
+                format.write(date ? epoch : clock.toWall(epoch), date ? 0 : v - epoch * ticks,
+                        date ? 0 : clock.offsetAt(epoch), out);
             });
         });
-    }
-
-    private static void put(String pattern, ByteSink out, long day, int second, long fraction, int digits,
-            int offset) {
-        CivilDate d = CivilDate.of(day);
-        int hour = second / 3600;
-        int minute = second / 60 % 60;
-        for (int i = 0; i < pattern.length(); i++) {
-            int ch = pattern.codePointAt(i);
-            if (ch != '%' || i + 1 == pattern.length()) {
-                out.put(Character.toString(ch));
-                i += Character.charCount(ch) - 1;
-                continue;
-            }
-            switch (pattern.charAt(++i)) {
-                case 'Y' -> out.putPadded(d.year(), 4);
-                case 'y' -> out.putPadded(d.year() % 100, 2);
-                case 'C' -> out.putPadded(d.year() / 100, 2);
-                case 'm', 'c' -> out.putPadded(d.month(), 2);
-                case 'd' -> out.putPadded(d.day(), 2);
-                case 'e' -> out.putLong(d.day());
-                case 'H', 'k' -> out.putPadded(hour, 2);
-                case 'I', 'h', 'l' -> out.putPadded((hour + 11) % 12 + 1L, 2);
-                case 'i' -> out.putPadded(minute, 2);
-                case 'M' -> out.put(TimeNames.MONTHS.get(d.month() - 1));
-                case 'b' -> out.put(TimeNames.MONTHS.get(d.month() - 1).substring(0, 3));
-                case 'W' -> out.put(TimeNames.DAYS.get(CivilDate.dayOfWeek(day) - 1));
-                case 'a' -> out.put(TimeNames.DAYS.get(CivilDate.dayOfWeek(day) - 1).substring(0, 3));
-                case 's', 'S' -> out.putPadded(second % 60, 2);
-                case 'f' -> out.putPadded(digits <= 6 ? fraction * Integers.powerOfTen(6 - digits)
-                        : fraction / Integers.powerOfTen(digits - 6),
-                        6);
-                case 'F' -> put("%Y-%m-%d", out, day, second, fraction, digits, offset);
-                case 'D' -> {
-                    out.putPadded(d.month(), 2);
-                    out.put('/');
-                    out.putPadded(d.day(), 2);
-                    out.put('/');
-                    out.putPadded(d.year() % 100, 2);
-                }
-                case 'T' -> put("%H:%i:%S", out, day, second, fraction, digits, offset);
-                case 'R' -> put("%H:%i", out, day, second, fraction, digits, offset);
-                case 'r' -> put("%I:%i %p", out, day, second, fraction, digits, offset);
-                case 'p' -> out.put(hour < 12 ? "AM" : "PM");
-                case 'j' -> out.putPadded(d.dayOfYear(), 3);
-                case 'u' -> out.putLong(CivilDate.dayOfWeek(day));
-                case 'w' -> out.putLong(CivilDate.dayOfWeek(day) % 7);
-                case 'V' -> out.putPadded(TimeFunctions.isoWeek(day), 2);
-                case 'G' -> out.putPadded(TimeFunctions.isoYear(day), 4);
-                case 'g' -> out.putPadded(TimeFunctions.isoYear(day) % 100, 2);
-                case 'Q' -> out.putLong((d.month() + 2) / 3);
-                case 'z' -> {
-                    out.put(offset < 0 ? '-' : '+');
-                    out.putPadded(Math.abs(offset) / 3600, 2);
-                    out.putPadded(Math.abs(offset) / 60 % 60, 2);
-                }
-                case 'n' -> out.put('\n');
-                case 't' -> out.put('\t');
-                case '%' -> out.put('%');
-                default -> throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                        "Wrong syntax '" + pattern + "', unexpected symbol '"
-                                + pattern.charAt(i) + "' for function formatDateTime");
-            }
-        }
     }
 }

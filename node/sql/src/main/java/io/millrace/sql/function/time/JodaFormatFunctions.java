@@ -15,6 +15,7 @@ import io.millrace.sql.function.Signatures;
 import io.millrace.sql.time.JodaToken;
 import io.millrace.sql.time.TimeNames;
 import io.millrace.values.calendar.ZoneClock;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.Integers;
 import io.millrace.values.type.DataType;
@@ -33,6 +34,7 @@ import java.util.List;
 public final class JodaFormatFunctions implements FunctionFamily {
     /** Keeps every year within what {@link LocalDateTime} takes. */
     private static final long MAX_SECONDS = 1L << 50;
+    private static final int MOST_PADDED_DIGITS = 18;
 
     private interface Piece {
         void write(LocalDateTime time, ByteSink out);
@@ -54,7 +56,7 @@ public final class JodaFormatFunctions implements FunctionFamily {
         return new Resolved(StringType.STRING, (columns, n) -> {
             LongInput in = Kernels.integers(columns, a, 0);
             ZoneClock clock = new ZoneClock(zone);
-            return Kernels.strings(n, (row, out) -> {
+            return Kernels.joinedStrings(n, (row, out) -> {
                 long local = type instanceof DateType ? in.at(row) * 86_400
                         : clock.toWall(Math.clamp(Math.floorDiv(in.at(row), ticks), -MAX_SECONDS, MAX_SECONDS));
                 LocalDateTime time = LocalDateTime.ofEpochSecond(local,
@@ -109,7 +111,8 @@ public final class JodaFormatFunctions implements FunctionFamily {
     }
 
     private static Piece text(String text) {
-        return (time, out) -> out.put(text);
+        byte[] bytes = ByteText.encode(text);
+        return bytes.length == 1 ? (time, out) -> out.put(bytes[0]) : (time, out) -> out.put(bytes);
     }
 
     private static Piece number(TemporalField field, int width) {
@@ -117,6 +120,10 @@ public final class JodaFormatFunctions implements FunctionFamily {
     }
 
     private static void putAtLeast(int width, long value, ByteSink out) {
+        if (value >= 0 && width <= MOST_PADDED_DIGITS && value < Integers.powerOfTen(width)) {
+            out.putPadded(value, width);
+            return;
+        }
         String digits = Long.toString(value);
         out.repeat("0", Math.max(0, width - digits.length()));
         out.put(digits);

@@ -18,6 +18,7 @@ import io.millrace.sql.function.conversion.ConversionFunctions;
 import io.millrace.sql.function.number.ArithmeticFunctions;
 import io.millrace.sql.time.Weeks;
 import io.millrace.values.calendar.CivilDate;
+import io.millrace.values.calendar.LocalDays;
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
@@ -40,6 +41,8 @@ import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.LongUnaryOperator;
 
 /** Now, parts of dates and times, unix timestamps. */
 public final class TimeFunctions implements FunctionFamily {
@@ -56,32 +59,32 @@ public final class TimeFunctions implements FunctionFamily {
         r.add("today", List.of("current_date", "CURRENT_DATE", "curdate"), (a, c) -> day(a, c, 0), Trait.PER_QUERY,
                 Trait.ANY_CASE);
         r.add("yesterday", (a, c) -> day(a, c, -1), Trait.PER_QUERY);
-        part(r, "toYear", List.of("YEAR"), NumberType.UINT16, (day, second) -> CivilDate.of(day).year());
-        part(r, "toQuarter", List.of("QUARTER"), NumberType.UINT8,
-                (day, second) -> (CivilDate.of(day).month() + 2) / 3);
-        part(r, "toMonth", List.of("MONTH"), NumberType.UINT8, (day, second) -> CivilDate.of(day).month());
-        part(r, "toDayOfMonth", List.of("DAY", "DAYOFMONTH"), NumberType.UINT8,
-                (day, second) -> CivilDate.of(day).day());
-        part(r, "toDayOfYear", List.of("DAYOFYEAR"), NumberType.UINT16, (day, second) -> CivilDate.of(day).dayOfYear());
+        dayPart(r, "toYear", List.of("YEAR"), NumberType.UINT16, day -> CivilDate.of(day).year());
+        dayPart(r, "toQuarter", List.of("QUARTER"), NumberType.UINT8,
+                day -> (CivilDate.of(day).month() + 2) / 3);
+        dayPart(r, "toMonth", List.of("MONTH"), NumberType.UINT8, day -> CivilDate.of(day).month());
+        dayPart(r, "toDayOfMonth", List.of("DAY", "DAYOFMONTH"), NumberType.UINT8,
+                day -> CivilDate.of(day).day());
+        dayPart(r, "toDayOfYear", List.of("DAYOFYEAR"), NumberType.UINT16, day -> CivilDate.of(day).dayOfYear());
         part(r, "toHour", List.of("HOUR"), NumberType.UINT8, (day, second) -> second / 3600);
         part(r, "toMinute", List.of("MINUTE"), NumberType.UINT8, (day, second) -> second / 60 % 60);
         part(r, "toSecond", List.of("SECOND"), NumberType.UINT8, (day, second) -> second % 60);
-        part(r, "toYYYYMM", List.of(), NumberType.UINT32, (day, second) -> {
+        dayPart(r, "toYYYYMM", List.of(), NumberType.UINT32, day -> {
             CivilDate d = CivilDate.of(day);
             return d.year() * 100L + d.month();
         });
-        part(r, "toYYYYMMDD", List.of(), NumberType.UINT32, (day, second) -> yearMonthDay(day));
+        dayPart(r, "toYYYYMMDD", List.of(), NumberType.UINT32, day -> yearMonthDay(day));
         part(r, "toYYYYMMDDhhmmss", List.of(), NumberType.UINT64,
                 (day, second) -> yearMonthDay(day) * 1_000_000 + second / 3600
                         * 10_000L + second / 60 % 60 * 100L + second % 60);
-        part(r, "toRelativeYearNum", List.of(), NumberType.UINT16, (day, second) -> CivilDate.of(day).year());
-        part(r, "toRelativeMonthNum", List.of(), NumberType.UINT32,
-                (day, second) -> CivilDate.of(day).year() * 12L + CivilDate.of(day)
+        dayPart(r, "toRelativeYearNum", List.of(), NumberType.UINT16, day -> CivilDate.of(day).year());
+        dayPart(r, "toRelativeMonthNum", List.of(), NumberType.UINT32,
+                day -> CivilDate.of(day).year() * 12L + CivilDate.of(day)
                         .month());
-        part(r, "toRelativeWeekNum", List.of(), NumberType.UINT32, (day, second) -> (day + 3) / 7);
-        part(r, "toRelativeDayNum", List.of(), NumberType.UINT32, (day, second) -> day);
-        part(r, "toISOYear", List.of(), NumberType.UINT16, (day, second) -> isoYear(day));
-        part(r, "toISOWeek", List.of(), NumberType.UINT8, (day, second) -> isoWeek(day));
+        dayPart(r, "toRelativeWeekNum", List.of(), NumberType.UINT32, day -> (day + 3) / 7);
+        dayPart(r, "toRelativeDayNum", List.of(), NumberType.UINT32, day -> day);
+        dayPart(r, "toISOYear", List.of(), NumberType.UINT16, day -> isoYear(day));
+        dayPart(r, "toISOWeek", List.of(), NumberType.UINT8, day -> isoWeek(day));
         r.add("toDayOfWeek", List.of("DAYOFWEEK"), (a, c) -> dayOfWeek(a, c), Trait.ANY_CASE);
         r.add("toWeek", List.of("week"), (a, c) -> week("toWeek", a, c, NumberType.UINT8, Weeks::week), Trait.ANY_CASE);
         r.add("toYearWeek", List.of("yearweek"),
@@ -186,9 +189,27 @@ public final class TimeFunctions implements FunctionFamily {
         return ColumnShapes.ofLongs(result, values, n);
     }
 
-    /** {@link #parts} of the first argument. */
-    static Resolved ofLocalTime(DataType from, ZoneId zone, DataType result, LocalPart part) {
-        return new Resolved(result, (columns, n) -> parts(columns[0], from, zone, result, n, part));
+    /** As {@link #parts}, of the local day alone. Rows of one day mostly follow each other, and then share the work. */
+    static Column dayParts(Column column, DataType type, ZoneId zone, DataType result, LongUnaryOperator part) {
+        LongInput in = LongInput.of(column, type);
+        LocalDays days = type instanceof DateType ? null : new LocalDays(zone, ticksPerSecond(type));
+        long[] values = new long[column.rowCount()];
+        long lastDay = Long.MIN_VALUE;
+        long value = 0;
+        for (int row = 0; row < values.length; row++) {
+            long day = days == null ? in.at(row) : days.of(in.at(row));
+            if (day != lastDay) {
+                lastDay = day;
+                value = part.applyAsLong(day);
+            }
+            values[row] = value;
+        }
+        return ColumnShapes.ofLongs(result, values, values.length);
+    }
+
+    /** {@link #dayParts} of the first argument. */
+    static Resolved ofLocalDay(DataType from, ZoneId zone, DataType result, LongUnaryOperator part) {
+        return new Resolved(result, (columns, n) -> dayParts(columns[0], from, zone, result, part));
     }
 
     private static void localSeconds(LongInput times, long ticks, ZoneClock clock, long[] out) {
@@ -204,12 +225,24 @@ public final class TimeFunctions implements FunctionFamily {
         }
     }
 
-    static void part(FunctionRegistry.Registration r, String name, List<String> aliases, DataType type,
+    private static void part(FunctionRegistry.Registration r, String name, List<String> aliases, DataType type,
             LocalPart part) {
+        add(r, name, aliases,
+                (from, zone) -> new Resolved(type, (columns, n) -> parts(columns[0], from, zone, type, n, part)));
+    }
+
+    static void dayPart(FunctionRegistry.Registration r, String name, List<String> aliases, DataType type,
+            LongUnaryOperator part) {
+        add(r, name, aliases, (from, zone) -> ofLocalDay(from, zone, type, part));
+    }
+
+    /** A function of a time, which a zone may follow. */
+    private static void add(FunctionRegistry.Registration r, String name, List<String> aliases,
+            BiFunction<DataType, ZoneId, Resolved> function) {
         r.add(name, aliases, (a, c) -> {
             Signatures.count(name, a, 1, 2);
             time(name, a, 0);
-            return ofLocalTime(a.getFirst().type(), zone(name, a, 1, c), type, part);
+            return function.apply(a.getFirst().type(), zone(name, a, 1, c));
         }, aliases.isEmpty() ? new Trait[0] : new Trait[] {Trait.ANY_CASE});
     }
 
@@ -238,7 +271,7 @@ public final class TimeFunctions implements FunctionFamily {
         Signatures.count("toDayOfWeek", a, 1, 3);
         time("toDayOfWeek", a, 0);
         long mode = a.size() > 1 ? Signatures.constantInteger("toDayOfWeek", a, 1) : 0;
-        return ofLocalTime(a.getFirst().type(), zone("toDayOfWeek", a, 2, c), NumberType.UINT8, (day, second) -> {
+        return ofLocalDay(a.getFirst().type(), zone("toDayOfWeek", a, 2, c), NumberType.UINT8, day -> {
             int monday = CivilDate.dayOfWeek(day);
             return switch ((int) mode & 3) {
                 case 0 -> monday;
@@ -264,7 +297,7 @@ public final class TimeFunctions implements FunctionFamily {
         if (mode < 0) {
             throw Signatures.illegal(name, a, 1);
         }
-        return ofLocalTime(a.getFirst().type(), zone(name, a, 2, c), type, (day, _) -> number.of(day, (int) mode));
+        return ofLocalDay(a.getFirst().type(), zone(name, a, 2, c), type, day -> number.of(day, (int) mode));
     }
 
     private static Resolved unixTimestamp(List<Argument> a, FunctionContext c) {

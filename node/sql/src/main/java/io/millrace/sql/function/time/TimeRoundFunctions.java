@@ -8,7 +8,6 @@ import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernel;
-import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
@@ -142,9 +141,8 @@ public final class TimeRoundFunctions implements FunctionFamily {
 
     private static Column startOf(Column column, DataType from, ZoneId zone, int n, long unit) {
         ZoneClock clock = new ZoneClock(zone);
-        if (from instanceof DateType) {
-            LongInput in = LongInput.of(column, from);
-            return Kernels.longs(NumberType.INT64, n, row -> clock.startOfDay(in.at(row)));
+        if (unit == DAY) {
+            return TimeFunctions.dayParts(column, from, zone, NumberType.INT64, clock::startOfDay);
         }
         long ticks = TimeFunctions.ticksPerSecond(from);
         LongInput in = LongInput.of(column, from);
@@ -152,9 +150,7 @@ public final class TimeRoundFunctions implements FunctionFamily {
         double inverse = 1.0 / unit;
         for (int row = 0; row < n; row++) {
             long second = ticks == 1 ? in.at(row) : Math.floorDiv(in.at(row), ticks);
-            long local = clock.toWall(second);
-            long rest = remainder(local, unit, inverse);
-            out[row] = unit >= DAY ? clock.firstFrom(local - rest) : second - rest;
+            out[row] = second - remainder(clock.toWall(second), unit, inverse);
         }
         return new LongColumn(out, 0, n);
     }
@@ -226,9 +222,8 @@ public final class TimeRoundFunctions implements FunctionFamily {
                 if (unit == TimeUnit.DAY) {
                     yield toDateTime(type, c, (columns, n) -> {
                         ZoneClock clock = new ZoneClock(zone);
-                        return TimeFunctions.parts(columns[0], from, zone, NumberType.INT64, n,
-                                (day, second) -> clock.startOfDay(Math
-                                        .floorDiv(day, count) * count));
+                        return TimeFunctions.dayParts(columns[0], from, zone, NumberType.INT64,
+                                day -> clock.startOfDay(Math.floorDiv(day, count) * count));
                     });
                 }
                 yield toDateTime(type, c, unit == TimeUnit.HOUR ? hours(from, zone, count)
@@ -268,8 +263,8 @@ public final class TimeRoundFunctions implements FunctionFamily {
 
     /** A day that Date does not have becomes its first or last. */
     static Resolved toDate(DataType from, ZoneId zone, LongUnaryOperator operator) {
-        return TimeFunctions.ofLocalTime(from,
-                zone, DateType.DATE, (day, _) -> Math.clamp(operator.applyAsLong(day), 0, CivilDate.MAX_DATE));
+        return TimeFunctions.ofLocalDay(from, zone, DateType.DATE,
+                day -> Math.clamp(operator.applyAsLong(day), 0, CivilDate.MAX_DATE));
     }
 
     private static Resolved truncate(List<Argument> a, FunctionContext c) {

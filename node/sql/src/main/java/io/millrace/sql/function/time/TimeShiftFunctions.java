@@ -14,7 +14,6 @@ import io.millrace.values.calendar.CivilDate;
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
-import io.millrace.values.text.Integers;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.LongBinaryOperator;
+import java.util.function.LongUnaryOperator;
 
 /** addDays, subtractHours and related functions; dateDiff. */
 public final class TimeShiftFunctions implements FunctionFamily {
@@ -139,6 +139,15 @@ public final class TimeShiftFunctions implements FunctionFamily {
         ZoneId given = ConversionFunctions.zone(name, a, 3);
         ZoneId leftZone = given == null ? TimeFunctions.zone(left, c) : given;
         ZoneId rightZone = given == null ? TimeFunctions.zone(right, c) : given;
+        if (!whole && unit.isDayOrLonger()) {
+            Function<Column, LongInput> leftUnits = calendarUnits(unit, left, leftZone);
+            Function<Column, LongInput> rightUnits = calendarUnits(unit, right, rightZone);
+            return new Resolved(NumberType.INT64, (columns, n) -> {
+                LongInput x = leftUnits.apply(columns[1]);
+                LongInput y = rightUnits.apply(columns[2]);
+                return Kernels.longs(NumberType.INT64, n, row -> y.at(row) - x.at(row));
+            });
+        }
         Function<Column, IntFunction<Instant>> lefts = instants(left, leftZone);
         Function<Column, IntFunction<Instant>> rights = instants(right, rightZone);
         return new Resolved(NumberType.INT64, (columns, n) -> {
@@ -154,9 +163,8 @@ public final class TimeShiftFunctions implements FunctionFamily {
 
     /** Instants, because a long of nanoseconds ends in 2262. */
     private static Function<Column, IntFunction<Instant>> instants(DataType type, ZoneId zone) {
-        int digits = TimeType.isTime(type) ? TimeFunctions.fractionDigits(type) : 9;
-        Conversion toTicks = Casts.of(type, new DateTime64Type(digits, null), zone);
-        long perSecond = Integers.powerOfTen(digits);
+        Conversion toTicks = Casts.of(type, ticksOf(type), zone);
+        long perSecond = TimeFunctions.ticksPerSecond(ticksOf(type));
         return column -> {
             LongInput ticks = LongInput.of(toTicks.apply(column), true);
             return row -> Instant.ofEpochSecond(
@@ -171,7 +179,7 @@ public final class TimeShiftFunctions implements FunctionFamily {
                 : Math.floorDiv(seconds, unit.nanos() / SECOND_NANOS);
     }
 
-    /** How many starts of the unit lie before the time. */
+    /** How many starts of a unit of less than a day lie before the time. */
     private static long boundaries(TimeUnit unit, Instant time, ZoneClock clock) {
         long second = time.getEpochSecond();
         int nanos = time.getNano();
@@ -179,11 +187,15 @@ public final class TimeShiftFunctions implements FunctionFamily {
             // Hours count elapsed time, whatever the clock shows; only their boundaries follow the zone.
             return Math.floorDiv(second + Math.floorMod(clock.offsetAt(second), 3600), 3600L);
         }
-        if (!unit.isDayOrLonger()) {
-            return wholeUnits(unit, second, nanos);
-        }
-        long day = clock.localDay(second);
-        return switch (unit) {
+        return wholeUnits(unit, second, nanos);
+    }
+
+    /** How many starts of a unit of at least a day lie before each time. */
+    private static Function<Column, LongInput> calendarUnits(TimeUnit unit, DataType type, ZoneId zone) {
+        // A zone that changes its clocks may have skipped a whole day, whose start is then on the next.
+        DataType ticks = type == DateType.DATE && zone.getRules().isFixedOffset() ? type : ticksOf(type);
+        Conversion toTicks = Casts.of(type, ticks, zone);
+        LongUnaryOperator ofDay = day -> switch (unit) {
             case DAY -> day;
             case WEEK -> Math.floorDiv(day + 3, 7L);
             default -> {
@@ -191,6 +203,13 @@ public final class TimeShiftFunctions implements FunctionFamily {
                 yield (d.year() * 12L + d.month() - 1) / unit.months();
             }
         };
+        return column -> LongInput
+                .of(TimeFunctions.dayParts(toTicks.apply(column), ticks, zone, NumberType.INT64, ofDay), true);
+    }
+
+    /** A text is read with nanoseconds. */
+    private static DateTime64Type ticksOf(DataType type) {
+        return new DateTime64Type(TimeType.isTime(type) ? TimeFunctions.fractionDigits(type) : 9, null);
     }
 
     private static long complete(TimeUnit unit, Instant x, Instant y, ZoneClock leftClock, ZoneClock rightClock) {

@@ -68,18 +68,29 @@ class ByteSearchTest {
     }
 
     /** Between other bytes, which would complete its stray ones. */
-    private static RegularExpression.Search search(RegularExpression pattern, String text) {
-        byte[] bytes = ByteText.encode("a\uDCC3" + text + "\uDCA9a");
-        return pattern.in(bytes, 2, bytes.length - 2);
+    private static byte[] framed(String text) {
+        return ByteText.encode("a\uDCC3" + text + "\uDCA9a");
     }
 
-    private static List<String> pieces(RegularExpression.Search search) {
+    private static RegularExpression.Search search(RegularExpression pattern, String text) {
+        return pattern.in(framed(text), 2, framed(text).length - 2);
+    }
+
+    private static String group(RegularExpression.Search search, int group, byte[] bytes) {
+        return ByteText.decode(bytes, search.start(group), search.end(group));
+    }
+
+    private static List<String> pieces(RegularExpression pattern, String text) {
+        RegularExpression.Search search = search(pattern, text);
+        byte[] bytes = framed(text);
         List<String> pieces = new ArrayList<>();
+        int taken = 2;
         while (search.find()) {
-            pieces.add(ByteText.decode(search.takeBefore()));
-            pieces.add(ByteText.decode(search.group(0)) + search.isEmpty() + search.startsAtEnd());
+            pieces.add(ByteText.decode(bytes, taken, search.start(0)));
+            pieces.add(group(search, 0, bytes) + search.isEmpty() + search.startsAtEnd());
+            taken = search.end(0);
         }
-        pieces.add(ByteText.decode(search.rest()));
+        pieces.add(ByteText.decode(bytes, taken, bytes.length - 2));
         return pieces;
     }
 
@@ -95,8 +106,8 @@ class ByteSearchTest {
             byte[] truths = new byte[8];
             for (int row = 0; row < truths.length; row++) {
                 String text = text(BYTES);
-                List<String> expected = pieces(search(plain, text));
-                assertThat(pieces(search(quick, text))).as("seed %d: %s in %s", SEED, regexp, text).isEqualTo(expected);
+                List<String> expected = pieces(plain, text);
+                assertThat(pieces(quick, text)).as("seed %d: %s in %s", SEED, regexp, text).isEqualTo(expected);
                 texts.append(text);
                 truths[row] = (byte) (expected.size() > 1 ? 1 : 0);
                 matchCount += search(quick, text) instanceof ByteSearch ? truths[row] : 0;
@@ -139,10 +150,10 @@ class ByteSearchTest {
             String what) {
         RegularExpression.Search search = pattern.in(texts, row);
         assertThat(search.find()).as(what).isTrue();
-        assertThat(greedy.start(0, row) - texts.start(row)).as(what).isEqualTo(search.takeBefore().length);
+        assertThat(greedy.start(0, row)).as(what).isEqualTo(search.start(0));
         for (int group = 0; group <= pattern.groupCount(); group++) {
             assertThat(Arrays.copyOfRange(texts.bytes(), greedy.start(group, row), greedy.end(group, row))).as(what)
-                    .isEqualTo(search.group(group));
+                    .isEqualTo(Arrays.copyOfRange(texts.bytes(), search.start(group), search.end(group)));
         }
     }
 
@@ -161,7 +172,7 @@ class ByteSearchTest {
             }
             assertThat(search.find()).isTrue();
             for (int group = 1; group <= expected.groupCount(); group++, groupCount++) {
-                assertThat(ByteText.decode(search.group(group))).as("seed %d: %s in %s", SEED, regexp, text)
+                assertThat(group(search, group, framed(text))).as("seed %d: %s in %s", SEED, regexp, text)
                         .isEqualTo(expected.group(group) == null ? "" : expected.group(group));
             }
         }
@@ -170,16 +181,17 @@ class ByteSearchTest {
 
     @Test
     void aLongCharacterIsOne() {
-        assertThat(pieces(search(new RegularExpression("^.*(.)[^a]$"), "a🦔🦔"))).hasSize(3);
-        assertThat(pieces(search(new RegularExpression("^.*.[^a]$"), "🦔"))).containsExactly("🦔");
+        assertThat(pieces(new RegularExpression("^.*(.)[^a]$"), "a🦔🦔")).hasSize(3);
+        assertThat(pieces(new RegularExpression("^.*.[^a]$"), "🦔")).containsExactly("🦔");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"a*a*a*a*a*a*[bc]", "(a|aa)+[bc]", "(a+)+[bc]", ".*.*.*?.*[bc]"})
     void hopelessWaysAreTriedOnce(String regexp) {
-        RegularExpression.Search search = search(new RegularExpression(regexp + "|(x)"), "a".repeat(20_000) + "x");
+        String text = "a".repeat(20_000) + "x";
+        RegularExpression.Search search = search(new RegularExpression(regexp + "|(x)"), text);
 
         assertThat(search.find()).isTrue();
-        assertThat(search.group(0)).containsExactly('x');
+        assertThat(group(search, 0, framed(text))).isEqualTo("x");
     }
 }

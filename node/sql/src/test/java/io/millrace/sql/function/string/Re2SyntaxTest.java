@@ -48,7 +48,7 @@ class Re2SyntaxTest {
             Matcher expected = Pattern.compile(regexp, Pattern.DOTALL).matcher(text);
             byte[] bytes = ByteText.encode(text);
             RegularExpression.Search search = new RegularExpression(regexp).in(bytes, 0, bytes.length);
-            String found = search.find() ? ByteText.decode(search.group(0)) : null;
+            String found = search.find() ? ByteText.decode(bytes, search.start(0), search.end(0)) : null;
 
             assertThat(found).as("seed %d: %s in %s", SEED, regexp, text)
                     .isEqualTo(expected.find() ? expected.group() : null);
