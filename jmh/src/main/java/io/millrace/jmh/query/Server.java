@@ -35,8 +35,16 @@ interface Server {
 
     /** A new ClickHouse, which {@code teardown} ends. */
     static Server startClickHouse(Scratch scratch, Teardown teardown) throws IOException, InterruptedException {
-        MeasuredProcess process = teardown
+        return of(startClickHouseProcess(scratch, teardown));
+    }
+
+    static MeasuredProcess startClickHouseProcess(Scratch scratch, Teardown teardown)
+            throws IOException, InterruptedException {
+        return teardown
                 .add(ClickHouse.installed(System.err::println, teardown).startAnswering(scratch.sub("clickhouse")));
+    }
+
+    static Server of(MeasuredProcess process) {
         return sql -> {
             process.tell(sql);
             String[] answer = (process.line("answer ") + " ").split(" ", -1);

@@ -1,0 +1,1 @@
+INSERT INTO orders SELECT cityHash64(number, $version, 5) % $rows AS id, cityHash64(id, 1) % 1000000, 'returned', toDateTime('2026-01-01 00:00:00', 'UTC') + intDiv(id * 90 * 86400, $rows), cityHash64(id, $version) % 100000, $version FROM numbers(intDiv($rows, 400))
