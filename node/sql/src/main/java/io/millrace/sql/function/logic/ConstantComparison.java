@@ -5,6 +5,9 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.ShortColumn;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 
 /**
  * Compares integers with a constant, without widening the column and without a branch. Each comparison holds for one
@@ -14,6 +17,10 @@ import io.millrace.values.column.ShortColumn;
  * @param ifLess whether it holds for a value that is less than the constant; likewise the others
  */
 record ConstantComparison(long constant, boolean ifLess, boolean ifEqual, boolean ifGreater) {
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final long ONES = 0x0101010101010101L;
+    private static final long HIGHEST = ONES << 7;
+
     private record Range(long first, long length) {}
 
     /** Returns false, and does nothing, for any other column. */
@@ -43,16 +50,33 @@ record ConstantComparison(long constant, boolean ifLess, boolean ifEqual, boolea
     private static void bytes(byte[] values, int from, Range range, byte[] out) {
         int first = (int) range.first();
         int length = (int) range.length();
-        for (int i = 0; i < out.length; i++) {
+        int whole = length == 0 ? 0 : out.length & -Long.BYTES;
+        long firsts = (first & 0xFF) * ONES;
+        long lasts = (length - 1) * ONES;
+        for (int i = 0; i < whole; i += Long.BYTES) {
+            WORDS.set(out, i, within((long) WORDS.get(values, from + i), firsts, lasts));
+        }
+        for (int i = whole; i < out.length; i++) {
             out[i] = (byte) ((((values[from + i] - first) & 0xFF) - length) >>> 31);
         }
     }
 
+    /**
+     * For eight bytes at once: 1 for each that is at most the byte of {@code lasts} beyond that of {@code firsts}.
+     * The highest bits are subtracted apart, so that no borrow reaches the next byte.
+     */
+    private static long within(long values, long firsts, long lasts) {
+        long distances = ((values | HIGHEST) - (firsts & ~HIGHEST)) ^ ((values ^ ~firsts) & HIGHEST);
+        long lowerBitsFit = (lasts | HIGHEST) - (distances & ~HIGHEST);
+        return ((lasts & ~distances) | (~(lasts ^ distances) & lowerBitsFit)) >>> 7 & ONES;
+    }
+
+    /** It computes in longs, because the JIT vectorizes no loop that narrows ints. */
     private static void shorts(short[] values, int from, Range range, byte[] out) {
-        int first = (int) range.first();
-        int length = (int) range.length();
+        long first = range.first();
+        long length = range.length();
         for (int i = 0; i < out.length; i++) {
-            out[i] = (byte) ((((values[from + i] - first) & 0xFFFF) - length) >>> 31);
+            out[i] = (byte) ((((values[from + i] - first) & 0xFFFF) - length) >>> 63);
         }
     }
 
