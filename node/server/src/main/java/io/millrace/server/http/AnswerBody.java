@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class AnswerBody extends OutputStream {
     private static final int CHUNK_BYTES = 1 << 16;
+    /** Most answers are small, so the first chunk grows to its size. */
+    private static final int FIRST_BYTES = 1 << 11;
 
     /** Makes the head when it is known what kind of answer it becomes. */
     interface Head {
@@ -45,7 +47,7 @@ final class AnswerBody extends OutputStream {
     private boolean waitForEnd;
 
     private final List<byte[]> heldBack = new ArrayList<>();
-    private byte[] chunk = new byte[CHUNK_BYTES];
+    private byte[] chunk = new byte[FIRST_BYTES];
     private int chunkLength;
     private long totalBytes;
     private boolean streaming;
@@ -87,7 +89,7 @@ final class AnswerBody extends OutputStream {
             return;
         }
         if (chunkLength == chunk.length) {
-            endChunk();
+            makeRoom();
         }
         chunk[chunkLength++] = (byte) b;
         totalBytes++;
@@ -99,7 +101,7 @@ final class AnswerBody extends OutputStream {
         int left = count;
         while (left > 0 && !isReleased) {
             if (chunkLength == chunk.length) {
-                endChunk();
+                makeRoom();
             }
             int step = Math.min(left, chunk.length - chunkLength);
             System.arraycopy(source, at, chunk, chunkLength, step);
@@ -114,6 +116,14 @@ final class AnswerBody extends OutputStream {
     @Override
     public void close() {
         // see above
+    }
+
+    private void makeRoom() throws IOException {
+        if (chunk.length < CHUNK_BYTES) {
+            chunk = Arrays.copyOf(chunk, Math.min(4 * chunk.length, CHUNK_BYTES));
+        } else {
+            endChunk();
+        }
     }
 
     private void endChunk() throws IOException {

@@ -20,7 +20,6 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 
@@ -40,6 +39,10 @@ final class AnswerHeaders {
     private static final int TAG_LETTERS = 16;
     /** Older Java clients decompress the errors with these statuses, and no others. */
     private static final Set<Integer> FRAMED_STATUSES = Set.of(400, 404, 500);
+    /** The answers of one second share its text. */
+    private static volatile FormattedSecond lastDate = new FormattedSecond(Long.MIN_VALUE, "");
+
+    private record FormattedSecond(long second, String text) {}
 
     private final HttpServerOptions options;
     private String queryId = "";
@@ -140,8 +143,7 @@ final class AnswerHeaders {
                 ? new HeadOnlyResponse(status)
                 : new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
         response.headers()
-                .set(HttpHeaderNames.DATE,
-                        DateTimeFormatter.RFC_1123_DATE_TIME.format(Instant.now().atOffset(ZoneOffset.UTC)))
+                .set(HttpHeaderNames.DATE, date())
                 .set(DISPLAY_NAME, options.displayName());
         if (exchange.keepAlive() && !exchange.isContinueOwed()) {
             response.headers()
@@ -153,13 +155,25 @@ final class AnswerHeaders {
         return response;
     }
 
+    private static String date() {
+        long second = Instant.now().getEpochSecond();
+        FormattedSecond known = lastDate;
+        if (known.second() != second) {
+            known = new FormattedSecond(second,
+                    DateTimeFormatter.RFC_1123_DATE_TIME
+                            .format(Instant.ofEpochSecond(second).atOffset(ZoneOffset.UTC)));
+            lastDate = known;
+        }
+        return known.text();
+    }
+
     /** One flat object of texts, as clients cut it at commas and colons. */
     static String summary(QueryProgress p, long rowsSent, long rowsToRead) {
-        return String.format(Locale.ROOT,
-                "{\"read_rows\":\"%d\",\"read_bytes\":\"%d\",\"written_rows\":\"%d\",\"written_bytes\":\"%d\","
-                        + "\"total_rows_to_read\":\"%d\",\"result_rows\":\"%d\",\"result_bytes\":\"%d\","
-                        + "\"elapsed_ns\":\"%d\",\"memory_usage\":\"%d\"}",
-                p.readRows(), p.readBytes(), p.writtenRows(), p.writtenBytes(), rowsToRead,
-                Math.max(p.resultRows(), rowsSent), p.resultBytes(), p.elapsedNs(), p.peakMemoryBytes());
+        return "{\"read_rows\":\"" + p.readRows() + "\",\"read_bytes\":\"" + p.readBytes()
+                + "\",\"written_rows\":\"" + p.writtenRows() + "\",\"written_bytes\":\"" + p.writtenBytes()
+                + "\",\"total_rows_to_read\":\"" + rowsToRead
+                + "\",\"result_rows\":\"" + Math.max(p.resultRows(), rowsSent)
+                + "\",\"result_bytes\":\"" + p.resultBytes() + "\",\"elapsed_ns\":\"" + p.elapsedNs()
+                + "\",\"memory_usage\":\"" + p.peakMemoryBytes() + "\"}";
     }
 }

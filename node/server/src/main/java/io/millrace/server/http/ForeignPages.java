@@ -61,9 +61,11 @@ final class ForeignPages {
         }
         // Over plain HTTP to another machine, a browser tells only this.
         String page = headers.get(HttpHeaderNames.ORIGIN, headers.get(HttpHeaderNames.REFERER, ""));
+        if (page.isEmpty()) {
+            return false;
+        }
         String authority = page.replaceFirst("^https?://([^/]*).*", "$1");
-        return !page.isEmpty()
-                && Stream.of("Host", "X-Forwarded-Host").map(headers::get).noneMatch(authority::equalsIgnoreCase);
+        return Stream.of("Host", "X-Forwarded-Host").map(headers::get).noneMatch(authority::equalsIgnoreCase);
     }
 
     /**

@@ -18,7 +18,8 @@ import java.time.ZoneId;
 
 /** ClickHouse's output formats. Immutable. */
 public final class FormatEncodings implements OutputEncodings {
-    private static final int SINK_BYTES = 1 << 16;
+    /** Most answers are small, and a sink grows. */
+    private static final int SINK_BYTES = 1 << 11;
     /** A sink that one huge block made grow is not kept. */
     private static final int SINK_KEEP_BYTES = 1 << 22;
 
