@@ -106,8 +106,9 @@ public final class StatementRunner implements QueryService {
         Principals principals = tables.principals();
         Principal admitted = principals.admit(request.principal());
         ClientFacts client = request.session().client();
+        DatabaseConfig node = config.get();
         if (client.door() != ClientFacts.Interface.LOCAL) { // a forwarded statement was counted on the node that received it
-            life.chargeTo(activity.quotas().open(principals::directory, admitted, client, config.get().zone()));
+            life.chargeTo(activity.quotas().open(principals::directory, admitted, client, node.zone()));
         }
         StatementSettings merged = new StatementSettings(principals.profiles(), admitted, request.session().settings());
         SentStatement text = read(request, merged, life);
@@ -122,7 +123,7 @@ public final class StatementRunner implements QueryService {
         }
         SyntaxLimits.check(parsed.statement(), settings);
         activity.idleLimits().note(settings);
-        QueryContext context = context(request, principal, settings, merged.limits());
+        QueryContext context = context(request, node, principal, settings, merged.limits());
         merged.noticeUnknown(context);
         life.tracked().settings(RowsResult.settingsOf(context));
         life.begin(parsed.statement(), context);
@@ -215,20 +216,20 @@ public final class StatementRunner implements QueryService {
         }
     }
 
-    private QueryContext context(QueryRequest request, Principal principal, SettingValues settings,
+    private QueryContext context(QueryRequest request, DatabaseConfig node, Principal principal, SettingValues settings,
             ProfileLimits limits) {
         String zone = settings.text(FormatSetting.SESSION_TIMEZONE);
         return resources.newContext(principal, settings)
                 .now(Instant.now())
-                .serverZone(zone.isEmpty() ? config.get().zone() : ZoneId.of(zone))
-                .nodeZone(config.get().zone())
+                .serverZone(zone.isEmpty() ? node.zone() : ZoneId.of(zone))
+                .nodeZone(node.zone())
                 .currentDatabase(request.session().database())
-                .hostName(config.get().nodeName())
+                .hostName(node.nodeName())
                 .queryId(request.queryId())
                 .uptimeSeconds(Duration.between(startedAt, Instant.now()).toSeconds())
                 .parameters(request.parameters())
                 .temporaryTables(request.temporaryTables())
-                .macros(config.get().macros())
+                .macros(node.macros())
                 .userFunctions(catalog.catalog().functions())
                 .profileLimits(limits)
                 .build()

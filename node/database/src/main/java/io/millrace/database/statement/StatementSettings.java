@@ -121,6 +121,9 @@ public final class StatementSettings {
         Set<Setting> checked = Collections.newSetFromMap(new IdentityHashMap<>());
         checked.addAll(taken);
         List<Setting> inner = InnerSettings.of(parsed.statement()).filter(each -> !checked.contains(each)).toList();
+        if (inner.isEmpty()) {
+            return;
+        }
         if (isNewText) {
             SettingValues ofRun = InnerSettings.ofRun(parsed.statement(), values);
             inner.forEach(setting -> InnerSettings.check(setting, ofRun));

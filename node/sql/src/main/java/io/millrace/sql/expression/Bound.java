@@ -35,6 +35,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -146,9 +147,9 @@ public sealed interface Bound {
                     ? CallFormats.of(function, bound.arguments(), type, bound.settings())
                     : Map.of();
             this.mayThrow = function.has(Trait.MAY_THROW) || failsInThisForm(function.name(), arguments, type)
-                    || this.arguments.stream().anyMatch(a -> a.mayThrow() || a.type() instanceof MixedType);
+                    || isAny(this.arguments, a -> a.mayThrow() || a.type() instanceof MixedType);
             this.isVolatile = function.has(Trait.VOLATILE) && !function.name().equals("materialize")
-                    || this.arguments.stream().anyMatch(Bound::isVolatile);
+                    || isAny(this.arguments, Bound::isVolatile);
             this.hash = Objects.hash(function.name(), this.arguments);
         }
 
@@ -261,12 +262,22 @@ public sealed interface Bound {
 
     /** Whether evaluation may fail for some rows. */
     default boolean mayThrow() {
-        return children().stream().anyMatch(Bound::mayThrow);
+        return isAny(children(), Bound::mayThrow);
     }
 
     /** Whether two evaluations differ. */
     default boolean isVolatile() {
-        return children().stream().anyMatch(Bound::isVolatile);
+        return isAny(children(), Bound::isVolatile);
+    }
+
+    /** Planning asks this of each part of each expression, and a stream would take most of the time. */
+    private static boolean isAny(List<Bound> expressions, Predicate<Bound> test) {
+        for (Bound expression : expressions) {
+            if (test.test(expression)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     default boolean isCall(String function) {

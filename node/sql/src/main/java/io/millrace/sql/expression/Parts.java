@@ -20,8 +20,18 @@ public final class Parts {
     }
 
     private static boolean any(Bound expression, Predicate<Bound> predicate, Set<Bound> visited) {
-        return visited.add(expression) && (predicate.test(expression)
-                || expression.children().stream().anyMatch(c -> any(c, predicate, visited)));
+        if (!visited.add(expression)) {
+            return false;
+        }
+        if (predicate.test(expression)) {
+            return true;
+        }
+        for (Bound child : expression.children()) {
+            if (any(child, predicate, visited)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public static boolean readsOnly(Bound expression, Predicate<Bound.Slot> isAllowed) {

@@ -109,13 +109,13 @@ final class ExpressionReader {
     }
 
     private Expression disjunction(DisjunctionContext context) {
-        List<Expression> members = context.conjunction().stream().map(this::conjunction).toList();
-        return members.size() == 1 ? members.getFirst() : FunctionCall.of("or", members);
+        return context.getChildCount() == 1 ? conjunction(context.conjunction(0))
+                : FunctionCall.of("or", context.conjunction().stream().map(this::conjunction).toList());
     }
 
     private Expression conjunction(ConjunctionContext context) {
-        List<Expression> members = context.inversion().stream().map(this::inversion).toList();
-        return members.size() == 1 ? members.getFirst() : FunctionCall.of("and", members);
+        return context.getChildCount() == 1 ? inversion(context.inversion(0))
+                : FunctionCall.of("and", context.inversion().stream().map(this::inversion).toList());
     }
 
     private Expression inversion(InversionContext context) {

@@ -3,7 +3,6 @@ package io.millrace.sql.plan;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A step of a query. Immutable; may be run any number of times. */
@@ -37,7 +36,11 @@ public sealed interface PlanNode
     @SuppressWarnings("ReferenceEquality") // equals would walk all that is below
     default PlanNode withInputs(List<PlanNode> others) {
         List<PlanNode> present = inputs();
-        if (IntStream.range(0, present.size()).allMatch(i -> present.get(i) == others.get(i))) {
+        int sameCount = 0;
+        while (sameCount < present.size() && present.get(sameCount) == others.get(sameCount)) {
+            sameCount++;
+        }
+        if (sameCount == present.size()) {
             return this;
         }
         PlanNode first = others.getFirst();

@@ -22,11 +22,17 @@ public final class SyntaxTrees {
 
     /** Whether the test holds for the root or a node below it. */
     public static boolean any(@Nullable Object tree, Predicate<Record> test) {
-        return switch (tree) {
-            case List<?> list -> list.stream().anyMatch(element -> any(element, test));
-            case Record node -> test.test(node) || any(components(node), test);
-            case null, default -> false;
-        };
+        if (tree instanceof Record node) {
+            return test.test(node) || any(components(node), test);
+        }
+        if (tree instanceof List<?> list) {
+            for (Object element : list) {
+                if (any(element, test)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Whether an identifier in the tree begins with this name. */

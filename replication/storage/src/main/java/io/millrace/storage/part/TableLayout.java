@@ -87,6 +87,11 @@ public record TableLayout(int schemaVersion, List<TableColumn> columns, List<Str
     }
 
     public @Nullable TableColumn column(String name) {
-        return columns.stream().filter(c -> c.name().equals(name)).findFirst().orElse(null);
+        for (TableColumn column : columns) {
+            if (column.name().equals(name)) {
+                return column;
+            }
+        }
+        return null;
     }
 }

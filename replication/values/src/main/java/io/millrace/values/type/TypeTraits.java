@@ -40,7 +40,15 @@ public final class TypeTraits {
 
     /** Whether the type, or one inside it at any depth, passes {@code test}. */
     public static boolean contains(DataType type, Predicate<DataType> test) {
-        return test.test(type) || type.innerTypes().stream().anyMatch(inner -> contains(inner, test));
+        if (test.test(type)) {
+            return true;
+        }
+        for (DataType inner : type.innerTypes()) {
+            if (contains(inner, test)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Types kept as integers of at most 8 bytes: what {@link LongInput} can read. */

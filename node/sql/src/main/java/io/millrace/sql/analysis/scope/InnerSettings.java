@@ -16,6 +16,7 @@ import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSetting;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -31,11 +32,15 @@ public final class InnerSettings {
 
     /** All that have a value, in a syntax tree. */
     public static Stream<Setting> of(Object tree) {
-        return SyntaxTrees.nodes(tree).flatMap(node -> switch (node) {
-            case Query.Select select -> select.settings().stream();
-            case DictionaryClauses dictionary -> ofDictionary(dictionary);
-            default -> Stream.<Setting> empty();
-        }).filter(setting -> setting.value() != null);
+        List<Setting> all = new ArrayList<>();
+        SyntaxTrees.nodes(tree).forEach(node -> {
+            if (node instanceof Query.Select select) {
+                all.addAll(select.settings());
+            } else if (node instanceof DictionaryClauses dictionary) {
+                ofDictionary(dictionary).forEach(all::add);
+            }
+        });
+        return all.stream().filter(setting -> setting.value() != null);
     }
 
     private static Stream<Setting> ofDictionary(DictionaryClauses dictionary) {
