@@ -10,6 +10,9 @@ import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.UserException;
+import io.millrace.values.sort.SortColumn;
+import io.millrace.values.sort.WordSort;
+import io.millrace.values.type.Bisection;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
@@ -79,6 +82,7 @@ public final class RangePredicate implements ScanPredicate {
     private record AtEnds(Bound.Slot slot, Bound value, Bound ofLeast, Bound ofGreatest,
             boolean both) implements Condition {}
 
+    /** @param members ascending */
     private record Members(Bound.Slot slot, Bound value, Column members, DataType type) implements Condition {}
 
     private record Unknown() implements Condition {}
@@ -110,7 +114,8 @@ public final class RangePredicate implements ScanPredicate {
             Bound value = m.values().getFirst();
             Bound.Slot slot = monotone(value, names);
             return slot == null || !isOfOwnType(m) || hasNan(m.set().values(0)) ? new Unknown()
-                    : new Members(slot, value, m.set().values(0), m.set().types().getFirst());
+                    : new Members(slot, value, sorted(m.set().types().getFirst(), m.set().values(0)),
+                            m.set().types().getFirst());
         }
         if (!(filter instanceof Bound.Call call)) {
             return new Unknown();
@@ -132,6 +137,11 @@ public final class RangePredicate implements ScanPredicate {
                 comparison(call, names, calls);
             default -> new Unknown();
         };
+    }
+
+    private static Column sorted(DataType type, Column values) {
+        int[] order = WordSort.sort(List.of(new SortColumn(type, Columns.full(values), false)), values.rowCount());
+        return order == null ? values : values.gather(order, values.rowCount());
     }
 
     /** A set of another type may have another order, and a member may stand for several values. */
@@ -314,8 +324,16 @@ public final class RangePredicate implements ScanPredicate {
                             ends -> atEnds(e, ends.slice(0, 1), ends.slice(1, 2)).get(0));
                 }
             }
-            case Members m ->
-                narrowEach(left, m.slot(), m.value(), ranges.get(name(m.slot())), ends -> members(m, ends));
+            case Members m -> {
+                Ranges known = ranges.get(name(m.slot()));
+                if (known != null && m.value() instanceof Bound.Slot) {
+                    BitSet matching = withMember(m, known.least(), known.greatest());
+                    matching.or(known.unknown());
+                    left.and(matching);
+                } else {
+                    narrowEach(left, m.slot(), m.value(), known, ends -> members(m, ends));
+                }
+            }
             case Unknown u -> {
                 // any granule may match
             }
@@ -381,13 +399,21 @@ public final class RangePredicate implements ScanPredicate {
     private static boolean members(Members m, Column range) {
         Column ends = ColumnShapes
                 .withoutDictionary(Columns.full(new Evaluator(m.slot(), range).evaluate(m.value())));
-        RowComparator order = RowComparator.of(m.type(), m.members(), ends);
-        for (int i = 0; i < m.members().rowCount(); i++) {
-            if (order.compare(i, 0) >= 0 && order.compare(i, 1) <= 0) {
-                return true;
-            }
+        return withMember(m, ends.slice(0, 1), ends.slice(1, 2)).get(0);
+    }
+
+    /** The ranges in which a member lies. */
+    private static BitSet withMember(Members m, Column least, Column greatest) {
+        RowComparator toLeast = RowComparator.of(m.type(), m.members(), least);
+        RowComparator toGreatest = RowComparator.of(m.type(), m.members(), greatest);
+        int count = m.members().rowCount();
+        BitSet matching = new BitSet();
+        for (int i = 0; i < least.rowCount(); i++) {
+            int range = i;
+            int first = Bisection.first(0, count, member -> toLeast.compare(member, range) >= 0);
+            matching.set(range, first < count && toGreatest.compare(first, range) <= 0);
         }
-        return false;
+        return matching;
     }
 
     @Override
