@@ -53,10 +53,7 @@ final class BitPacking {
             return value == 0 && count > 0;
         }
         int perLoad = bits == 64 ? 1 : 56 / bits;
-        long ones = 0;
-        for (int i = 0; i < perLoad; i++) {
-            ones |= 1L << i * bits;
-        }
+        long ones = ones(perLoad, bits);
         long highBits = ones << (bits - 1);
         long repeated = ones * value;
         // A load at the last few would read past the array.
@@ -75,6 +72,59 @@ final class BitPacking {
             }
         }
         return false;
+    }
+
+    /** One of the packed values, without a base. */
+    static long valueAt(byte[] bytes, int at, int place, int bits) {
+        if (bits == 0) {
+            return 0;
+        }
+        long bit = (long) place * bits;
+        int position = at + (int) (bit >>> 3);
+        long value = (bit & 7) + bits <= Long.SIZE && position <= bytes.length - Long.BYTES
+                ? (long) LONG.get(bytes, position) >>> (bit & 7)
+                : slowValue(bytes, at, bit, bits);
+        return value & -1L >>> (Long.SIZE - bits);
+    }
+
+    /** The sum of some neighbouring values, without a base. It may wrap around. */
+    static long sum(byte[] bytes, int at, int fromPlace, int endPlaceExclusive, int bits) {
+        if (bits == 0) {
+            return 0;
+        }
+        long sum = 0;
+        int place = fromPlace;
+        // A load at the last few would read past the array, and one of more bits may need nine bytes.
+        int loadable = bits > 56 ? 0 : (int) Math.min(endPlaceExclusive, 8L * (bytes.length - at - Long.BYTES) / bits);
+        if (bits < Byte.SIZE && loadable - place >= Long.SIZE) {
+            // A load has more values than each has bits, so it is quicker to count the set bits of each weight.
+            int perLoad = 56 / bits;
+            long ones = ones(perLoad, bits);
+            for (; place + perLoad <= loadable; place += perLoad) {
+                long bit = (long) place * bits;
+                long values = (long) LONG.get(bytes, at + (int) (bit >>> 3)) >>> (bit & 7);
+                for (int weight = 0; weight < bits; weight++) {
+                    sum += (long) Long.bitCount(values & ones << weight) << weight;
+                }
+            }
+        }
+        long mask = -1L >>> (Long.SIZE - bits);
+        for (long bit = (long) place * bits; place < loadable; place++, bit += bits) {
+            sum += (long) LONG.get(bytes, at + (int) (bit >>> 3)) >>> (bit & 7) & mask;
+        }
+        for (; place < endPlaceExclusive; place++) {
+            sum += valueAt(bytes, at, place, bits);
+        }
+        return sum;
+    }
+
+    /** So many packed values that are 1. */
+    private static long ones(int count, int bits) {
+        long ones = 0;
+        for (int i = 0; i < count; i++) {
+            ones |= 1L << i * bits;
+        }
+        return ones;
     }
 
     /** The bits above the value are undefined. */

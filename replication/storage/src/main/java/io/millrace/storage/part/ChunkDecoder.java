@@ -26,9 +26,10 @@ import java.util.function.Function;
 /** The reverse of {@link ChunkEncoder}. Owned by one thread. */
 public final class ChunkDecoder {
     /** More elements than any granule has: damaged lengths must not take all memory. */
-    private static final int MAX_ELEMENTS = 1 << 28;
+    static final int MAX_ELEMENTS = 1 << 28;
 
     private final IntDecoder numbers = new IntDecoder();
+    private final SparseDecoder sparse = new SparseDecoder(numbers);
 
     /**
      * Reads a whole chunk. The column may share its bytes, so nobody may write them any more.
@@ -43,6 +44,20 @@ public final class ChunkDecoder {
     Column decodeCoded(DataType type, byte[] chunk, int rowCount) {
         return type.shape() instanceof Shape.OfBytes ? whole(chunk, in -> strings(in, rowCount))
                 : decode(type, chunk, rowCount);
+    }
+
+    /** As {@link #decodeCoded}, but only these rows, which ascend. */
+    Column decodeRows(DataType type, byte[] chunk, int rowCount, int[] rows) {
+        return whole(chunk, in -> type.shape() instanceof Shape.OfBytes ? sparse.strings(in, rowCount, rows)
+                : sparse.decode(type.shape(), in, rowCount, rows));
+    }
+
+    /** The same for a {@link TextChunk}. */
+    Column decodeTextRows(byte[] chunk, byte[] stream, int rowCount, int[] rows) {
+        return whole(chunk, in -> {
+            in.skip(1);
+            return sparse.decodeText(in, stream, rowCount, rows);
+        });
     }
 
     /** The lengths of the strings of a whole chunk, as 4-byte integers. It may be a {@link TextChunk}. */
@@ -67,7 +82,7 @@ public final class ChunkDecoder {
     /** Reads a {@link TextChunk}. The column shares the bytes of its stream. */
     Column decodeText(byte[] chunk, byte[] stream, int rowCount) {
         int[] offsets = textLengths(chunk, rowCount);
-        addUp(0, offsets);
+        addUp(0, offsets, offsets.length);
         require(offsets[rowCount] == stream.length, "the lengths do not fit the bytes");
         return new StringColumn(stream, offsets, 0, rowCount);
     }
@@ -112,7 +127,7 @@ public final class ChunkDecoder {
             }
             case Shape.OfArray s -> {
                 int[] offsets = lengths(in, count);
-                addUp(0, offsets);
+                addUp(0, offsets, offsets.length);
                 require(offsets[count] <= MAX_ELEMENTS, "too many array elements");
                 yield new ArrayColumn(offsets, 0, count, decode(s.element(), in, offsets[count]));
             }
@@ -165,9 +180,9 @@ public final class ChunkDecoder {
     }
 
     /** Turns lengths into offsets. */
-    private static void addUp(int first, int[] lengths) {
+    static void addUp(int first, int[] lengths, int count) {
         long total = first;
-        for (int i = 0; i < lengths.length; i++) {
+        for (int i = 0; i < count; i++) {
             long length = Integer.toUnsignedLong(lengths[i]);
             lengths[i] = (int) total;
             total += length;
@@ -193,7 +208,7 @@ public final class ChunkDecoder {
     private StringColumn plainStrings(ByteReader in, int count) {
         int[] offsets = lengths(in, count);
         int from = in.skip(0);
-        addUp(from, offsets);
+        addUp(from, offsets, offsets.length);
         int sizeBytes = offsets[count] - from;
         in.skip(sizeBytes);
         if (sizeBytes >= in.bytes().length - in.bytes().length / 4) {
@@ -213,7 +228,7 @@ public final class ChunkDecoder {
     }
 
     /** Also checks that no code is negative. */
-    private static boolean areBelow(int end, int[] codes) {
+    static boolean areBelow(int end, int[] codes) {
         int signs = 0;
         for (int code : codes) {
             signs |= code | (end - 1 - code);
@@ -233,7 +248,7 @@ public final class ChunkDecoder {
         return new DictionaryColumn(decode(shape.entries(), in, distinct), nullable, codes, 0, count);
     }
 
-    private static CorruptionException unknown(int encoding) {
+    static CorruptionException unknown(int encoding) {
         return new CorruptionException("unknown encoding of a column " + encoding
                 + "; the data is damaged or was written by a newer version");
     }

@@ -138,18 +138,22 @@ final class IntDecoder {
                 addUp(first, out, count);
             }
             case IntCodec.RUNS -> {
-                long[] values = runValues(in, count);
+                int[] values = new int[runCount(in, count)];
+                unpack(in, values.length, 4, MemorySegment.ofArray(values));
                 spread(values, runLengths(in, values.length, count), out, count);
             }
-            default -> {
-                if (longs.length < count) {
-                    longs = new long[count];
-                }
-                summed(encoding, in, count, width, longs);
-                narrow(longs, out, count);
-            }
+            default -> narrow(summed(encoding, in, count, width), out, count);
         }
         return out;
+    }
+
+    /** For an encoding of deltas or planes. The array may be longer, and holds the values until the next call. */
+    long[] summed(int encoding, ByteReader in, int count, int width) {
+        if (longs.length < count) {
+            longs = new long[count];
+        }
+        summed(encoding, in, count, width, longs);
+        return longs;
     }
 
     /** @param out all zeros, if the values are runs */
@@ -178,16 +182,22 @@ final class IntDecoder {
         return ints;
     }
 
-    private long[] runValues(ByteReader in, int count) {
+    /** Reads up to the packed values of the runs. */
+    static int runCount(ByteReader in, int count) {
         int runCount = in.count();
         require(runCount > 0 && runCount <= count, "no runs, or more than values");
         require(in.u8() == IntCodec.PACKED, "the values of runs are not packed");
+        return runCount;
+    }
+
+    private long[] runValues(ByteReader in, int count) {
+        int runCount = runCount(in, count);
         long[] values = new long[runCount];
         unpack(in, runCount, 8, MemorySegment.ofArray(values));
         return values;
     }
 
-    private int[] runLengths(ByteReader in, int runCount, int count) {
+    int[] runLengths(ByteReader in, int runCount, int count) {
         int[] lengths = ints(in, runCount);
         long total = 0;
         int least = 1;
@@ -201,13 +211,13 @@ final class IntDecoder {
     }
 
     /** As differences, because filling each short run would cost a branch misprediction at its end. */
-    private static void spread(long[] values, int[] lengths, int[] out, int count) {
+    private static void spread(int[] values, int[] lengths, int[] out, int count) {
         Arrays.fill(out, 0, count, 0);
         for (int run = 1, at = -1; run < values.length; run++) {
             at += lengths[run - 1];
-            out[at] = (int) (values[run] - values[run - 1]);
+            out[at] = values[run] - values[run - 1];
         }
-        addUp((int) values[0], out, count);
+        addUp(values[0], out, count);
     }
 
     private static void spread(long[] values, int[] lengths, long[] out) {

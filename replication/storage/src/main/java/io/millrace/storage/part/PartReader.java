@@ -104,6 +104,24 @@ public final class PartReader {
         }
     }
 
+    /**
+     * Some rows of what {@link #readCoded} gives. It decodes little more than these.
+     *
+     * @param rows places in the granule, ascending
+     * @throws CorruptionException when the chunk is missing or damaged
+     */
+    public Column readRows(int columnId, int granule, int[] rows) {
+        ManifestColumn column = require(columnId);
+        if (column.type() instanceof JsonType) {
+            return read(columnId, granule, false).gather(rows, rows.length);
+        }
+        int rowCount = manifest.granuleRows(granule);
+        return fromChunk(column, granule, chunk -> column.type() == StringType.STRING && TextChunk.isOne(chunk)
+                ? decoder.decodeTextRows(chunk,
+                        source.chunk(manifest.partId(), columnId, granule, TextChunk.BYTES_STREAM), rowCount, rows)
+                : decoder.decodeRows(column.type(), chunk, rowCount, rows));
+    }
+
     /** The lengths of a column of the type String, as 4-byte integers. It reads the strings only if they are in the same chunk. */
     public Column readLengths(int columnId, int granule) {
         return fromChunk(require(columnId), granule,

@@ -133,8 +133,20 @@ public final class GranuleList {
 
     /** @param column its place in the request */
     public Column read(int number, int column) {
-        cold.before(number, request.columns().get(column), ReadAhead.WHOLE);
-        return withReader(number, reader -> request.read(reader, request.columns().get(column), placeInPart(number)));
+        return read(number, request.columns().get(column));
+    }
+
+    /** @param wanted any column of the table */
+    public Column read(int number, TableColumn wanted) {
+        cold.before(number, wanted, ReadAhead.WHOLE);
+        return withReader(number, reader -> request.read(reader, wanted, placeInPart(number)));
+    }
+
+    /** Some rows of what {@link #readCoded} gives. They are places in the granule, and ascend. */
+    public Column readRows(int number, int column, int[] rows) {
+        TableColumn wanted = request.columns().get(column);
+        cold.before(number, wanted, ReadAhead.WHOLE);
+        return withReader(number, reader -> request.readRows(reader, wanted, placeInPart(number), rows));
     }
 
     /** As {@link #read}, but plain strings may keep the dictionary that they were written with. */

@@ -4,11 +4,14 @@ import io.millrace.storage.part.ManifestColumn;
 import io.millrace.storage.part.PartReader;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.Shape;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * What to read.
@@ -26,13 +29,34 @@ public record ReadRequest(List<TableColumn> columns, GranulePruner pruner, Defau
     }
 
     Block read(PartReader from, int granule) {
+        return blockOf(column -> read(from, column, granule), from.manifest().granuleRows(granule));
+    }
+
+    /** @param rows places in the granule, ascending */
+    Block readRows(PartReader from, int granule, int[] rows) {
+        return blockOf(column -> {
+            Column values = readRows(from, column, granule, rows);
+            return column.type().shape() instanceof Shape.OfBytes ? ColumnShapes.flat(values) : values;
+        }, rows.length);
+    }
+
+    private Block blockOf(Function<TableColumn, Column> read, int rowCount) {
         List<Field> fields = new ArrayList<>(columns.size());
         List<Column> values = new ArrayList<>(columns.size());
         for (TableColumn column : columns) {
             fields.add(new Field(column.name(), column.type()));
-            values.add(read(from, column, granule));
+            values.add(read.apply(column));
         }
-        return new Block(new Schema(fields), values, from.manifest().granuleRows(granule));
+        return new Block(new Schema(fields), values, rowCount);
+    }
+
+    /** Plain strings may keep the dictionary that they were written with. */
+    Column readRows(PartReader from, TableColumn column, int granule, int[] rows) {
+        if (rows.length == 0) {
+            return column.type().newBuilder(0).build();
+        }
+        return column.isCurrentIn(from.manifest()) ? from.readRows(column.id(), granule, rows)
+                : read(from, column, granule).gather(rows, rows.length);
     }
 
     /** One granule of a column, as the table defines it today. */

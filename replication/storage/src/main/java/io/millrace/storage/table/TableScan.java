@@ -46,8 +46,13 @@ public final class TableScan {
         return request.read(part.stored().newReader(), granule);
     }
 
+    /** The same for some rows of the granule, given in ascending order. */
+    public static Block readRows(ReadRequest request, VisiblePart part, int granule, int[] rows) {
+        return request.readRows(part.stored().newReader(), granule, rows);
+    }
+
     /**
-     * The same for a merge or a mutation, whose reads are not cached, and are checked because their values are stored again.
+     * As {@link #readGranule}, for a merge or a mutation, whose reads are not cached, and are checked because their values are stored again.
      *
      * @param check the same for all granules of the part
      */

@@ -20,8 +20,11 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.string.StringType;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +49,61 @@ class ChunkCodecTest {
                         .isEqualTo(plainValues(column));
             }
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("types")
+    void someRowsAreThoseOfTheWholeChunk(DataType type) {
+        Random random = new Random(18);
+        for (Draw draw : Draw.values()) {
+            for (int rowCount : new int[] {1, 65, 700}) {
+                ByteWriter out = new ByteWriter(16);
+                encoder.encode(column(type, rowCount, draw, random), out);
+                Column whole = decoder.decode(type, out.copyBytes(), rowCount);
+                for (int oneIn : new int[] {1, 3, 100}) {
+                    int[] rows = IntStream.range(0, rowCount).filter(_ -> random.nextInt(oneIn) == 0).toArray();
+                    assertThat(plainValues(decoder.decodeRows(type, out.copyBytes(), rowCount, rows)))
+                            .as("%s, one in %d of %d", draw, oneIn, rowCount)
+                            .isEqualTo(plainValues(whole.gather(rows, rows.length)));
+                }
+            }
+        }
+    }
+
+    @Test
+    void someNumbersAreThoseThatWereWrittenInEveryEncoding() {
+        Random random = new Random(19);
+        Set<Integer> encodings = new HashSet<>();
+        for (int round = 0; round < 1500; round++) {
+            int width = 1 << round % 4;
+            int unusedBits = Long.SIZE - Byte.SIZE * width;
+            long[] values = new long[1 + random.nextInt(400)];
+            int shift = unusedBits + random.nextInt(Long.SIZE - unusedBits);
+            int kind = random.nextInt(4);
+            long value = random.nextLong();
+            for (int i = 0; i < values.length; i++) {
+                long drawn = random.nextLong() >>> shift;
+                value = kind == 0 ? value + drawn : kind == 1 && random.nextInt(30) > 0 ? value : drawn - 7;
+                values[i] = value << unusedBits >> unusedBits;
+            }
+            ByteWriter out = new ByteWriter(16);
+            new IntCodec().encode(values, values.length, width, out);
+            byte[] bytes = kind == 3 ? BytePlanes.encode(ColumnCodec.Transform.DELTA, values, values.length, width)
+                    : out.copyBytes();
+            encodings.add((int) bytes[0]);
+            int oneIn = random.nextBoolean() ? 5 : 150;
+            int[] rows = IntStream.range(0, values.length).filter(_ -> random.nextInt(oneIn) == 0).toArray();
+            ByteReader in = new ByteReader(bytes);
+
+            long[] some = new SparseInts(new IntDecoder()).read(in, values.length, width, rows);
+
+            in.expectEnd();
+            assertThat(Arrays.stream(some).map(each -> each << unusedBits >> unusedBits).toArray())
+                    .as("round %d", round)
+                    .containsExactly(Arrays.stream(rows).mapToLong(row -> values[row]).toArray());
+        }
+        assertThat(encodings).containsExactlyInAnyOrder(IntCodec.PLAIN, IntCodec.CONST, IntCodec.PACKED, IntCodec.DELTA,
+                IntCodec.RUNS, IntCodec.PLANES);
     }
 
     private Column roundTrip(DataType type, Column column) {
@@ -80,6 +138,11 @@ class ChunkCodecTest {
             }
             try {
                 assertThat(decoder.decode(type, damaged, 300).rowCount()).isEqualTo(300);
+            } catch (CorruptionException expected) {
+                assertThat(expected).hasMessageMatching("(?s).*(fetch|newer version).*");
+            }
+            try {
+                assertThat(decoder.decodeRows(type, damaged, 300, new int[] {0, 7, 299}).rowCount()).isEqualTo(3);
             } catch (CorruptionException expected) {
                 assertThat(expected).hasMessageMatching("(?s).*(fetch|newer version).*");
             }

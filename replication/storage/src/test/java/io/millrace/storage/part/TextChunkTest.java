@@ -11,6 +11,7 @@ import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.string.StringType;
@@ -85,6 +86,11 @@ class TextChunkTest {
             splitCount += chunks.size() - reader.manifest().granuleCount();
             assertThat(reader.manifest().contentChecksum()).isEqualTo(whole);
             reader.verify();
+            int[] some = IntStream.range(0, reader.manifest().granuleRows(0))
+                    .filter(_ -> random.nextInt(9) == 0)
+                    .toArray();
+            assertThat(textsOf(ColumnShapes.flat(reader.readRows(0, 0, some))))
+                    .isEqualTo(texts(some.length, i -> texts.get(some[i])));
             for (int granule = 0; granule < reader.manifest().granuleCount(); granule++) {
                 int from = granule * PartLayout.GRANULE_ROWS;
                 List<String> expected = texts.subList(from, from + reader.manifest().granuleRows(granule));
