@@ -113,6 +113,11 @@ final class SampleTable implements TableSource {
         }
 
         @Override
+        public Column readRows(int granule, int column, int[] rows) {
+            return newReader().readRows(columns.get(column).id(), granule, rows);
+        }
+
+        @Override
         public Optional<IntFunction<Column>> lengths(int column) {
             return Optional.of(granule -> newReader().readLengths(columns.get(column).id(), granule));
         }

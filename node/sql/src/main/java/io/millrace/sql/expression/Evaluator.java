@@ -42,6 +42,9 @@ public final class Evaluator {
     /** Of more arguments hardly two are equal, and remembering all takes longer than computing one twice. */
     private static final int MANY = 64;
 
+    /** Up to this part of the rows, decoding only those is quicker than decoding all. */
+    private static final int FEW_ROWS_PART = 16;
+
     private static final Set<String> LAZY = Set.of("if", "multiIf", "and", "or", "coalesce", "ifNull");
 
     private final SlotValues batch;
@@ -113,6 +116,14 @@ public final class Evaluator {
             known.put(expression, found);
         }
         return found;
+    }
+
+    /** Some rows of {@link #evaluateCoded}, which ascend. Of a column that is not read yet, few rows are read by themselves. */
+    public Column evaluateAt(Bound expression, int[] rows) {
+        return expression instanceof Bound.Slot slot && outer == null && batch.someRows() != null
+                && rows.length <= rowCount() / FEW_ROWS_PART && !known.containsKey(slot)
+                        ? batch.someRows().apply(slot, rows)
+                        : evaluateCoded(expression).gather(rows, rows.length);
     }
 
     /** Null unless it has been computed, here or before a filter. */

@@ -3,7 +3,10 @@ package io.millrace.sql.expression;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.function.logic.Truths;
 import io.millrace.values.column.Column;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The rows that meet a condition. Owned by one thread. */
@@ -40,17 +43,31 @@ public final class RowSieve {
             }
         }
         return filter.count == all.rowCount() ? all
-                : new Evaluator(new SlotValues(filter.count, slot -> filter.narrow().evaluateCoded(slot)),
+                : new Evaluator(new SlotValues(filter.count, slot -> filter.narrow().evaluateCoded(slot),
+                        (slot, some) -> filter.narrow().evaluateAt(slot, some)),
                         expression -> filter.narrow().ifComputed(expression));
     }
 
-    /** Copies a column only when it is asked for. */
+    /**
+     * Copies a column only when it is asked for.
+     *
+     * @param rows ascending
+     */
     public static Evaluator pick(Evaluator all, int[] rows) {
-        return new Evaluator(picked(all, rows));
+        return new Evaluator(picked(all, rows, _ -> null));
     }
 
-    private static SlotValues picked(Evaluator all, int[] rows) {
-        return new SlotValues(rows.length, slot -> all.evaluateCoded(slot).gather(rows, rows.length));
+    /** @param computed gives these rows of a column that has been read for more rows, or null */
+    private static SlotValues picked(Evaluator all, int[] rows, Function<Bound, @Nullable Column> computed) {
+        return new SlotValues(rows.length,
+                slot -> Objects.requireNonNullElseGet(computed.apply(slot), () -> all.evaluateAt(slot, rows)),
+                (slot, some) -> all.evaluateAt(slot, among(rows, some)));
+    }
+
+    private static int[] among(int[] rows, int[] places) {
+        int[] picked = new int[places.length];
+        Arrays.setAll(picked, i -> rows[places[i]]);
+        return picked;
     }
 
     private void require(Bound term) {
@@ -67,19 +84,16 @@ public final class RowSieve {
     private Evaluator narrow() {
         if (truths != null) {
             int[] kept = Truths.rows(truths, count);
-            int[] earlier = rows;
-            int[] ofAll = earlier == null ? kept : new int[kept.length];
-            for (int i = 0; earlier != null && i < kept.length; i++) {
-                ofAll[i] = earlier[kept[i]];
-            }
+            int[] ofAll = rows == null ? kept : among(rows, kept);
             rows = ofAll;
             truths = null;
             Evaluator before = narrowed;
+            Function<Bound, @Nullable Column> computed = expression -> {
+                Column column = before.ifComputed(expression);
+                return column == null ? null : column.gather(kept, kept.length);
+            };
             narrowed = ++copyCount > MAX_LINKED_COPIES ? pick(all, ofAll)
-                    : new Evaluator(picked(all, ofAll), expression -> {
-                        Column computed = before.ifComputed(expression);
-                        return computed == null ? null : computed.gather(kept, kept.length);
-                    });
+                    : new Evaluator(picked(all, ofAll, computed), computed);
         }
         return narrowed;
     }

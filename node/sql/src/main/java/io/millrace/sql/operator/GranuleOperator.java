@@ -22,7 +22,7 @@ final class GranuleOperator implements Operator {
 
     /** Empty if the plan is not one for {@link GranuleSteps}. */
     static Optional<Operator> open(PlanNode plan, Run run) {
-        return GranuleSteps.open(plan, run.context()).map(steps -> new GranuleOperator(steps, plan.layout(), run));
+        return GranuleSteps.open(plan, run).map(steps -> new GranuleOperator(steps, plan.layout(), run));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.millrace.sql.table.ReadLimits;
 import io.millrace.sql.table.Workers;
 import java.util.Optional;
 import java.util.PrimitiveIterator;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +42,10 @@ final class GranuleReader implements AutoCloseable {
         this.context = context;
         this.limits = new ReadLimits(context);
         PrimitiveIterator.OfInt left = IntStream.of(order).iterator();
-        this.results = context.workers()
-                .inOrder(() -> left.hasNext() ? new Task(steps, layout, left.nextInt(), step) : null, Read::sizeBytes);
+        Supplier<@Nullable Supplier<Read>> tasks = () -> left.hasNext() ? new Task(steps, layout, left.nextInt(), step)
+                : null;
+        this.results = steps.isLookup() ? context.workers().inOrder(1, tasks, Read::sizeBytes)
+                : context.workers().inOrder(tasks, Read::sizeBytes);
     }
 
     private record Task(GranuleSteps steps, Layout layout, int granule, Step step) implements Workers.PureTask<Read> {

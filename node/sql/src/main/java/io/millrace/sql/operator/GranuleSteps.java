@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,14 +35,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param steps from the scan upwards
  * @param lengths see {@link MeasuredStrings}
+ * @param isLookup whether the scan seeks a few keys. That takes less time than waking a thread, or naming its filter for the cache
  */
 record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, GranuleSkips skips,
-        Map<Integer, IntFunction<Column>> lengths) {
+        Map<Integer, IntFunction<Column>> lengths, boolean isLookup) {
+    private static final int MAX_LOOKUP_GRANULES = 32;
+
     /** What a granule gave. Without rows it has no columns. */
     record Piece(List<Column> columns, int rowCount, long readBytes) {}
 
     /** Empty for any other plan, and for a table without granules. The caller closes the granules. */
-    static Optional<GranuleSteps> open(PlanNode plan, QueryContext context) {
+    static Optional<GranuleSteps> open(PlanNode plan, Run run) {
         List<PlanNode> steps = new ArrayList<>();
         PlanNode node = plan;
         for (; isPure(node); node = node.inputs().getFirst()) {
@@ -51,20 +55,20 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Gra
                     : node);
         }
         return node instanceof ScanNode scan
-                ? scan.table()
-                        .granules(scan.request(), context)
-                        .map(granules -> over(granules, scan.layout(), steps, context))
+                ? run.granulesOf(scan).map(granules -> over(granules, scan.layout(), steps, run.context()))
                 : Optional.empty();
     }
 
     private static GranuleSteps over(Granules granules, Layout scanned, List<PlanNode> steps, QueryContext context) {
         try {
             context.usage().expectRows(IntStream.range(0, granules.count()).mapToLong(granules::rowCount).sum());
-            GranuleSkips skips = !steps.isEmpty() && steps.getFirst() instanceof FilterNode first
+            boolean isLookup = granules.count() <= MAX_LOOKUP_GRANULES
+                    && IntStream.range(0, granules.count()).allMatch(granules::isSoughtIn);
+            GranuleSkips skips = !isLookup && !steps.isEmpty() && steps.getFirst() instanceof FilterNode first
                     ? GranuleSkips.of(first.condition(), scanned, granules, context)
                     : GranuleSkips.none(granules);
             MeasuredStrings measured = MeasuredStrings.in(steps, scanned, granules);
-            return new GranuleSteps(granules, scanned, measured.steps(), skips, measured.readers());
+            return new GranuleSteps(granules, scanned, measured.steps(), skips, measured.readers(), isLookup);
         } catch (RuntimeException | Error e) {
             granules.close();
             throw e;
@@ -109,21 +113,19 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Gra
 
     /** @param keepsCodes see {@link Evaluator#evaluateCoded} */
     Piece apply(int granule, List<Bound.Slot> outputs, int @Nullable [] picked, boolean keepsCodes) {
-        if (skips.skips(granule)) {
+        int[] candidates = skips.whole().hasNoRow(granule) ? null : granules.candidates(granule);
+        if (candidates == null ? skips.skips(granule) : candidates.length == 0) {
             return new Piece(List.of(), 0, 0);
         }
         long[] readBytes = {0};
-        Evaluator stored = new Evaluator(new SlotValues(granules.rowCount(granule), slot -> {
-            IntFunction<Column> measure = lengths.get(slot.id());
-            Column column = measure != null ? measure.apply(granule)
-                    : granules.readCoded(granule, scanned.positionOf(slot.id()));
-            readBytes[0] += column.sizeBytes();
-            return column;
-        }));
+        Evaluator stored = stored(granule, readBytes);
         int split = afterLastFilter();
         int afterFirst = Math.min(1, split);
-        Evaluator first = through(stored, 0, afterFirst);
-        skips.whole().note(granule, first.rowCount() > 0);
+        Evaluator first = through(candidates == null ? stored : RowSieve.pick(stored, candidates), 0, afterFirst);
+        // A later filter may have chosen the candidates, so other rows may pass the first.
+        if (candidates == null || first.rowCount() > 0) {
+            skips.whole().note(granule, first.rowCount() > 0);
+        }
         Evaluator passed = through(first, afterFirst, split);
         if (passed.rowCount() > 0) {
             granules.expect(granule, () -> columnsOf(outputs));
@@ -134,6 +136,23 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Gra
             columns.add(keepsCodes ? rows.evaluateCoded(outputs.get(c)) : rows.evaluate(outputs.get(c)));
         }
         return new Piece(columns, rows.rowCount(), readBytes[0]);
+    }
+
+    /** All rows of a granule. The sizes of the columns that are read are added to {@code readBytes[0]}. */
+    private Evaluator stored(int granule, long[] readBytes) {
+        UnaryOperator<Column> counted = column -> {
+            readBytes[0] += column.sizeBytes();
+            return column;
+        };
+        return new Evaluator(new SlotValues(granules.rowCount(granule), slot -> {
+            IntFunction<Column> measure = lengths.get(slot.id());
+            return counted.apply(measure != null ? measure.apply(granule)
+                    : granules.readCoded(granule, scanned.positionOf(slot.id())));
+        }, (slot, rows) -> {
+            IntFunction<Column> measure = lengths.get(slot.id());
+            return counted.apply(measure != null ? measure.apply(granule).gather(rows, rows.length)
+                    : granules.readRows(granule, scanned.positionOf(slot.id()), rows));
+        }));
     }
 
     /** The scanned columns that the outputs are computed from. */
@@ -168,7 +187,8 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Gra
             Evaluator below = rows;
             rows = steps.get(i) instanceof ProjectNode project
                     ? new Evaluator(
-                            new SlotValues(below.rowCount(), slot -> below.evaluateCoded(expressionOf(project, slot))))
+                            new SlotValues(below.rowCount(), slot -> below.evaluateCoded(expressionOf(project, slot)),
+                                    (slot, some) -> below.evaluateAt(expressionOf(project, slot), some)))
                     : RowSieve.where(below, ((FilterNode) steps.get(i)).condition());
         }
         return rows;

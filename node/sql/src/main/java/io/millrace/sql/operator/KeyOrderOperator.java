@@ -61,7 +61,7 @@ public final class KeyOrderOperator implements Operator {
 
     /** Whether the sort, if it ran now, would take its granules in their order: by this operator, or by a {@link TopOperator}. */
     public static boolean isPossible(SortNode node, QueryContext context) {
-        GranuleSteps steps = GranuleSteps.open(node.input(), context.withoutGuards()).orElse(null);
+        GranuleSteps steps = GranuleSteps.open(node.input(), new Run(context.withoutGuards())).orElse(null);
         if (steps == null) {
             return false;
         }

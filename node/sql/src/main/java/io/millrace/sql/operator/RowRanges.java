@@ -45,7 +45,7 @@ interface RowRanges extends AutoCloseable {
     static RowRanges open(PlanNode plan, Cut cut, Run run) {
         // A limit on what is read ends a scan at an exact granule, which only a reader that goes in order can find.
         GranuleSteps steps = new ReadLimits(run.context()).limitsSize() ? null
-                : GranuleSteps.open(plan, run.context()).orElse(null);
+                : GranuleSteps.open(plan, run).orElse(null);
         if (steps != null) {
             return new GranuleRanges(steps, plan.layout(), cut, run.context());
         }

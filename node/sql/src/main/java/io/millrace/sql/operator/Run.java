@@ -3,12 +3,15 @@ package io.millrace.sql.operator;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.plan.GroupingNode;
 import io.millrace.sql.plan.JoinNode;
+import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.plan.SettingsNode;
+import io.millrace.sql.table.Granules;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.allowance.Allowance;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** One execution of a plan. Owned by the thread that runs the query. */
@@ -18,6 +21,8 @@ public final class Run {
     private final @Nullable Run whole;
     private final @Nullable SubqueryRuns subquery;
     private final IdentityHashMap<GroupingNode, Batch> totals;
+    /** The scan that was last refused its granules. Each step above it would ask again, which costs as much as planning the scan. */
+    private @Nullable ScanNode withoutGranules;
     private long rowsBeforeLimit = -1;
 
     public Run(QueryContext context) {
@@ -47,6 +52,17 @@ public final class Run {
 
     Operator join(JoinNode node) {
         return subquery == null ? new HashJoin(node, this, true) : subquery.join(node, this);
+    }
+
+    /** Empty if the table cannot give its rows so. The caller closes them. */
+    @SuppressWarnings("ReferenceEquality") // the very same step of the plan
+    Optional<Granules> granulesOf(ScanNode scan) {
+        if (scan == withoutGranules) {
+            return Optional.empty();
+        }
+        Optional<Granules> granules = scan.table().granules(scan.request(), context);
+        withoutGranules = granules.isEmpty() ? scan : null;
+        return granules;
     }
 
     List<Batch> outerRows() {

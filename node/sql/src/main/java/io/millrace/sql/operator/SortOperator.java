@@ -69,7 +69,7 @@ final class SortOperator implements Operator {
     /** The quickest operator for this sort. All give the same rows in the same order. */
     static Operator open(SortNode node, Run run) {
         boolean isTop = node.limit() <= TopOperator.MAX_LIMIT;
-        GranuleSteps steps = isTop || node.readsInOrder() ? GranuleSteps.open(node.input(), run.context()).orElse(null)
+        GranuleSteps steps = isTop || node.readsInOrder() ? GranuleSteps.open(node.input(), run).orElse(null)
                 : null;
         if (steps == null) {
             return new SortOperator(node, RowRanges.open(node.input(), run), run);

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of a scan as numbered granules, whose columns can be read one by one, in any order and by any thread. Columns are numbered as
@@ -30,6 +31,28 @@ public interface Granules extends AutoCloseable {
     /** As {@link #read}, but a column of plain strings may come as a {@code DictionaryColumn}, if it is stored so. */
     default Column readCoded(int granule, int column) {
         return read(granule, column);
+    }
+
+    /**
+     * Some rows of what {@link #readCoded} gives. If they are few, a table of parts decodes only these.
+     *
+     * @param rows ascending, none twice
+     */
+    default Column readRows(int granule, int column, int[] rows) {
+        return readCoded(granule, column).gather(rows, rows.length);
+    }
+
+    /**
+     * The rows that have a sorting key which the {@linkplain ScanRequest#filter filter of the scan} asks for, ascending. Null if the table
+     * cannot tell, or they are most of the granule. The filter must still be applied to them.
+     */
+    default int @Nullable [] candidates(int granule) {
+        return null;
+    }
+
+    /** Whether the keys that the filter asks for are known to be only a part of this granule's. It reads nothing. */
+    default boolean isSoughtIn(int granule) {
+        return false;
     }
 
     /**

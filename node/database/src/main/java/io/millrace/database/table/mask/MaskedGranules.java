@@ -84,6 +84,24 @@ public final class MaskedGranules implements Granules {
     }
 
     @Override
+    public Column readRows(int granule, int column, int[] rows) {
+        return stored.readRows(granule, column,
+                isWhole(granule) ? rows : masks.of(list.partOf(granule)).storedRows(list.placeInPart(granule), rows));
+    }
+
+    @Override
+    public int @Nullable [] candidates(int granule) {
+        int[] rows = stored.candidates(granule);
+        return rows == null || isWhole(granule) ? rows
+                : masks.of(list.partOf(granule)).placesAmongShown(list.placeInPart(granule), rows);
+    }
+
+    @Override
+    public boolean isSoughtIn(int granule) {
+        return stored.isSoughtIn(granule);
+    }
+
+    @Override
     public Optional<IntFunction<Column>> lengths(int column) {
         return stored.lengths(column).map(reader -> granule -> shown(granule, reader.apply(granule)));
     }

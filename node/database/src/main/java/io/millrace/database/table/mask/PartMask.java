@@ -68,6 +68,44 @@ final class PartMask {
         return rows;
     }
 
+    /** For ascending rows of a granule that has a hidden one: the numbers that the shown ones have among all shown rows. */
+    int[] placesAmongShown(int granule, int[] rows) {
+        long[] words = Objects.requireNonNull(hidden[granule]);
+        int[] places = new int[rows.length];
+        int found = 0;
+        int word = 0;
+        int hiddenBefore = 0;
+        for (int row : rows) {
+            for (; word < row / Long.SIZE; word++) {
+                hiddenBefore += Long.bitCount(words[word]);
+            }
+            if ((words[word] & 1L << row) == 0) {
+                places[found++] = row - hiddenBefore - Long.bitCount(words[word] & ~(-1L << row));
+            }
+        }
+        return Arrays.copyOf(places, found);
+    }
+
+    /** The reverse of {@link #placesAmongShown}. */
+    int[] storedRows(int granule, int[] places) {
+        long[] words = Objects.requireNonNull(hidden[granule]);
+        int[] rows = new int[places.length];
+        int word = 0;
+        // The shown rows of the word that are not passed yet, and the place of the first of them.
+        long left = ~words[0];
+        int place = 0;
+        for (int i = 0; i < places.length; i++) {
+            for (; place + Long.bitCount(left) <= places[i]; left = ~words[++word]) {
+                place += Long.bitCount(left);
+            }
+            for (; place < places[i]; place++) {
+                left &= left - 1;
+            }
+            rows[i] = word * Long.SIZE + Long.numberOfTrailingZeros(left);
+        }
+        return rows;
+    }
+
     /** Copies only the granules that it changes. Owned by one thread. */
     static final class Builder {
         private final PartMask before;

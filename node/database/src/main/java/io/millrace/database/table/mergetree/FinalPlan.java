@@ -5,6 +5,7 @@ import io.millrace.database.table.index.IndexPruner;
 import io.millrace.database.table.mergetree.variant.KeyRule;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ScanPredicate;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.RowOrder;
@@ -20,12 +21,14 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.number.NumberRules;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -48,19 +51,26 @@ final class FinalPlan {
     private final GranulePruner byKeptValues;
     private final GranulePruner byAll;
 
-    FinalPlan(MergeTreeDefinition table, KeyRule rule, ScanRequest request, QueryContext context) {
+    FinalPlan(MergeTreeDefinition table, KeyRule rule, ScanRequest request, KeySeek seek, QueryContext context) {
         this.table = table;
+        TableLayout layout = table.layout();
+        Set<String> judged = request.predicate().map(ScanPredicate::columns).orElse(Set.of());
+        // Where the ranges of the same columns decide, they are searched only once.
+        Map<List<String>, GranulePruner> byRanges = new HashMap<>();
+        Function<Predicate<String>, GranulePruner> pruner = isUsable -> withIndexes(
+                byRanges.computeIfAbsent(judged.stream().filter(isUsable).toList(),
+                        _ -> MergeTreeSource.pruner(request, layout, seek, isUsable)),
+                request, layout, context, isUsable);
         // A row that fails the filter may replace one that passes it. Only the key is the same in both.
-        this.byKey = pruner(request, table.layout(), context,
-                name -> table.sortingKey().contains(Expression.Identifier.of(name)));
-        this.byKeptValues = pruner(request, table.layout(), context, name -> !rule.computes(name));
-        this.byAll = pruner(request, table.layout(), context, name -> true);
+        this.byKey = pruner.apply(name -> table.sortingKey().contains(Expression.Identifier.of(name)));
+        this.byKeptValues = pruner.apply(name -> !rule.computes(name));
+        this.byAll = pruner.apply(name -> true);
     }
 
     /** Indexes of float keys are not used: 0.0 and -0.0 are one key, but an expression can tell them apart. */
-    private static GranulePruner pruner(ScanRequest request, TableLayout layout, QueryContext context,
-            Predicate<String> isUsable) {
-        return new IndexPruner(MergeTreeSource.pruner(request, layout, isUsable), layout, request, context,
+    private static GranulePruner withIndexes(GranulePruner first, ScanRequest request, TableLayout layout,
+            QueryContext context, Predicate<String> isUsable) {
+        return new IndexPruner(first, layout, request, context,
                 column -> isUsable.test(column.name()) && !(layout.sortingKey().contains(column.name())
                         && TypeTraits.contains(column.type(), NumberRules::isFloating)));
     }

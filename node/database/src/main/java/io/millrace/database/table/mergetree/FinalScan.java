@@ -37,7 +37,6 @@ import java.util.Optional;
 import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -46,7 +45,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a table with FINAL, one group of overlapping parts after the other. It holds one granule of each part of a group. If these are
  * too large together, it holds a piece of each, and reads the granule again for the next piece. Where there is room, several threads each
- * combine a {@link KeyRange} instead, with the same result. Owned by the query's thread.
+ * combine a {@link KeyRange} instead, with the same result. All versions of a row have the same sorting key, so each granule is first cut to
+ * the keys that the filter asks for. Owned by the query's thread.
  */
 final class FinalScan implements BlockStream {
     private static final long MAX_TARGET_BYTES = 256L << 20;
@@ -59,6 +59,7 @@ final class FinalScan implements BlockStream {
     private final KeyRule rule;
     private final PartSnapshot snapshot;
     private final PendingDeletes deletes;
+    private final KeySeek seek;
     private final QueryContext context;
     private final Schema schema;
     /** The wanted columns, and the rule's flag. */
@@ -75,8 +76,13 @@ final class FinalScan implements BlockStream {
     private SortedRows rows = () -> null;
     private long heldBytes;
 
+    /** Takes the rows of each granule that is opened, and the bytes that were decoded of it. */
+    private interface ReadCounts {
+        void add(long rowCount, long sizeBytes);
+    }
+
     /** Takes ownership of the snapshot, unless it throws. */
-    FinalScan(MergeTreeSource table, PartSnapshot snapshot, PendingDeletes deletes, ScanRequest request,
+    FinalScan(MergeTreeSource table, PartSnapshot snapshot, PendingDeletes deletes, ScanRequest request, KeySeek seek,
             QueryContext context) {
         this.table = table;
         this.keys = table.keys().get();
@@ -85,6 +91,7 @@ final class FinalScan implements BlockStream {
                         () -> new UserException(ErrorCode.ILLEGAL_FINAL, "Storage MergeTree doesn't support FINAL"));
         this.snapshot = snapshot;
         this.deletes = deletes;
+        this.seek = seek;
         this.context = context;
         this.schema = new ScannedColumns(table.meaning().layout(), request.columns()).schema();
         Set<String> names = new LinkedHashSet<>(request.columns());
@@ -93,7 +100,7 @@ final class FinalScan implements BlockStream {
         names.addAll(keys.sortingColumns());
         names.addAll(rule.columnsFor(shown));
         this.merged = List.copyOf(names);
-        List<Group> all = groups(table, snapshot, request, context);
+        List<Group> all = groups(table, snapshot, request, seek, context);
         new ScanGuards(table, context).checkPartitions(
                 () -> all.stream().flatMap(group -> group.parts().stream()).map(each -> each.part()));
         context.usage().expectRows(FinalPlan.rowCount(all));
@@ -141,7 +148,7 @@ final class FinalScan implements BlockStream {
         List<KeyRange> all = cut(planned);
         int next = firstRange;
         for (boolean wantsMore = true; wantsMore && next < all.size(); next++) {
-            for (Block block : combine(all.get(next), read -> context.addRead(read.rowCount(), read.sizeBytes()))) {
+            for (Block block : combine(all.get(next), context::addRead)) {
                 wantsMore &= takes.test(block);
             }
         }
@@ -153,13 +160,12 @@ final class FinalScan implements BlockStream {
         AtomicBoolean isCounted = new AtomicBoolean();
         return Workers.PureTask.of(0, () -> {
             boolean isFirst = !isCounted.getAndSet(true);
-            return combine(range,
-                    read -> context.addRead(isFirst ? read.rowCount() : 0, isFirst ? read.sizeBytes() : 0));
+            return combine(range, isFirst ? context::addRead : (_, _) -> {});
         });
     }
 
     /** Any thread. */
-    private List<Block> combine(KeyRange range, Consumer<Block> counts) {
+    private List<Block> combine(KeyRange range, ReadCounts counts) {
         List<SortedRows> parts = range.parts().stream().map(part -> rowsIn(range, part, counts)).toList();
         SortedRows combined = range.isMerged() ? parts.getFirst() : rule.apply(MergedRows.inLevels(parts));
         List<Block> blocks = new ArrayList<>();
@@ -169,29 +175,38 @@ final class FinalScan implements BlockStream {
         return blocks;
     }
 
-    private SortedRows rowsIn(KeyRange range, Selection selection, Consumer<Block> counts) {
+    private SortedRows rowsIn(KeyRange range, Selection selection, ReadCounts counts) {
         VisiblePart part = selection.part();
         ScannedColumns columns = new ScannedColumns(table.meaning().layout(), range.isMerged() ? shown : merged);
         ReadRequest request = table.added().readRequest(columns.stored(), List.of(part), GranulePruner.NONE);
         PrimitiveIterator.OfInt granules = Arrays.stream(selection.granules()).iterator();
+        KeyedBlock marks = SnapshotKeys.marksOf(table, part);
         return () -> !granules.hasNext() ? null : Allowance.leaving(kept -> kept.block().sizeBytes(), () -> {
             context.checkRunning();
             int granule = granules.nextInt();
-            Block stored = TableScan.readGranule(request, part, granule);
-            KeyedBlock all = keyed(stored, columns, part, granule, 0, !range.isMerged());
-            int fromRow = range.fromRow(all);
-            if (fromRow == 0) { // else an earlier range has counted it
-                counts.accept(stored);
+            int[] sought = soughtRows(part, granule);
+            Block stored = sought == null ? TableScan.readGranule(request, part, granule)
+                    : TableScan.readRows(request, part, granule, sought);
+            if (range.fromRow(marks) <= granule) { // else an earlier range has counted it
+                counts.add(part.manifest().granuleRows(granule), stored.sizeBytes());
             }
-            return all.slice(fromRow, range.endRowExclusive(all));
+            KeyedBlock all = keyed(stored, columns, part, granule, sought, 0, !range.isMerged());
+            return all.slice(range.fromRow(all), range.endRowExclusive(all));
         });
     }
 
-    private KeyedBlock keyed(Block stored, ScannedColumns columns, VisiblePart part, int granule, int fromRow,
-            boolean isForMerge) {
-        GranuleSlice complete = deletes.apply(table.added().complete(stored, part.manifest(), columns.stored()), part,
-                granule,
-                fromRow);
+    /** Null for all rows. A pending mutation is applied to neighbouring rows, so its part is read by whole granules. */
+    private int @Nullable [] soughtRows(VisiblePart part, int granule) {
+        return deletes.changes(part) ? null
+                : seek.rows(part, granule, column -> part.stored().newReader().read(column.id(), granule));
+    }
+
+    /** @param sought the places of the stored rows; null if they are neighbours that begin at {@code fromRow} */
+    private KeyedBlock keyed(Block stored, ScannedColumns columns, VisiblePart part, int granule,
+            int @Nullable [] sought, int fromRow, boolean isForMerge) {
+        Block rows = table.added().complete(stored, part.manifest(), columns.stored());
+        GranuleSlice complete = sought == null ? deletes.apply(rows, part, granule, fromRow)
+                : new GranuleSlice(rows, granule, row -> sought[row]);
         return new KeyedBlock(columns.complete(complete, part.fact()),
                 isForMerge ? keys.sortKey(complete.rows()) : SortKey.NONE);
     }
@@ -203,7 +218,7 @@ final class FinalScan implements BlockStream {
     }
 
     /** What a scan reads of these parts. */
-    static List<Group> groups(MergeTreeSource table, PartSnapshot parts, ScanRequest request,
+    static List<Group> groups(MergeTreeSource table, PartSnapshot parts, ScanRequest request, KeySeek seek,
             QueryContext context) {
         MergeTreeRows keys = table.keys().get();
         boolean isByPartition = isByPartition(table, context);
@@ -212,7 +227,8 @@ final class FinalScan implements BlockStream {
                     "FINAL with defer_partition_pruning_after_final = 0 is not supported for table "
                             + table.definition().fullName() + ". Use do_not_merge_across_partitions_select_final = 1");
         }
-        return new FinalPlan(table.meaning(), keys.rule().orElseThrow(), request, context).groups(parts, isByPartition);
+        return new FinalPlan(table.meaning(), keys.rule().orElseThrow(), request, seek, context).groups(parts,
+                isByPartition);
     }
 
     /** Whether no row is combined with one of another table partition. */
@@ -371,8 +387,17 @@ final class FinalScan implements BlockStream {
 
         private KeyedBlock readPiece() {
             cold.before(firstNumber + at, request.columns());
-            Block block = TableScan.readGranule(request, selection.part(), selection.granules()[at]);
-            int rowCount = block.rowCount();
+            VisiblePart part = selection.part();
+            int granule = selection.granules()[at];
+            int rowCount = part.manifest().granuleRows(granule);
+            int[] sought = fromRow == 0 ? soughtRows(part, granule) : null;
+            if (sought != null && sought.length <= rowCount / pieces) {
+                Block few = TableScan.readRows(request, part, granule, sought);
+                context.addRead(rowCount, few.sizeBytes());
+                at++;
+                return keyed(few, columns, part, granule, sought, 0, isForMerge);
+            }
+            Block block = TableScan.readGranule(request, part, granule);
             if (fromRow == 0) {
                 context.addRead(rowCount, block.sizeBytes());
             }
@@ -381,7 +406,7 @@ final class FinalScan implements BlockStream {
                 // A copy, because a slice would keep the granule in memory.
                 block = block.gather(IntStream.range(fromRow, endRow).toArray(), endRow - fromRow);
             }
-            KeyedBlock piece = keyed(block, columns, selection.part(), selection.granules()[at], fromRow, isForMerge);
+            KeyedBlock piece = keyed(block, columns, part, granule, null, fromRow, isForMerge);
             fromRow = endRow % rowCount;
             at += fromRow == 0 ? 1 : 0;
             return piece;

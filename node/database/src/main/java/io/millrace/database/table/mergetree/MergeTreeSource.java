@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -93,10 +94,11 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
             guards.requireKeys(asked, !snapshot.parts().isEmpty());
             PendingDeletes deletes = new PendingDeletes(this, snapshot, context);
             ScanRequest request = deletes.adjust(asked);
-            IndexPruner pruner = indexPruner(request, !snapshot.parts().isEmpty() && request.equals(asked), context);
-
+            KeySeek seek = KeySeek.of(meaning, request, context);
+            IndexPruner pruner = indexPruner(request, seek, !snapshot.parts().isEmpty() && request.equals(asked),
+                    context);
             if (request.isFinal()) {
-                return new FinalScan(this, snapshot, deletes, request, context);
+                return new FinalScan(this, snapshot, deletes, request, seek, context);
             }
             guards.checkPartitions(pruner.parts(snapshot), pruner);
             ScannedColumns columns = new ScannedColumns(meaning.layout(), request.columns());
@@ -165,7 +167,8 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         // With more threads, the scan would begin to combine the first ranges.
         QueryContext alone = context.withNodesSettings(SettingValues.DEFAULTS.with(QuerySettings.MAX_THREADS, "1"));
         try (PartSnapshot own = parts.share();
-                FinalScan scan = new FinalScan(this, own, new PendingDeletes(this, own, alone), request, alone)) {
+                FinalScan scan = new FinalScan(this, own, new PendingDeletes(this, own, alone), request, KeySeek.NONE,
+                        alone)) {
             return scan.readFrom(firstRange, takes);
         }
     }
@@ -200,7 +203,8 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         if (!new PendingDeletes(this, snapshot, context).isEmpty()) {
             return Optional.empty();
         }
-        IndexPruner pruner = indexPruner(request, !snapshot.parts().isEmpty(), context);
+        KeySeek seek = KeySeek.of(meaning, request, context);
+        IndexPruner pruner = indexPruner(request, seek, !snapshot.parts().isEmpty(), context);
         List<VisiblePart> parts = pruner.parts(snapshot);
         if (added.computesAny(request.columns(), parts)) {
             return Optional.empty();
@@ -208,7 +212,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         ScanGuards guards = new ScanGuards(this, context);
         guards.requireKeys(request, !snapshot.parts().isEmpty());
         guards.checkPartitions(parts, pruner);
-        Optional<TableMasks> hiding = request.isFinal() ? SnapshotKeys.masksFor(this, snapshot, request, context)
+        Optional<TableMasks> hiding = request.isFinal() ? SnapshotKeys.masksFor(this, snapshot, request, seek, context)
                 : Optional.empty();
         if (request.isFinal() && hiding.isEmpty()) {
             return Optional.empty();
@@ -217,13 +221,14 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
                 .scan(added.readRequest(request.columns(), parts,
                         hiding.map(each -> each.narrowing(pruner)).orElse(pruner)))
                 .granules();
-        PartGranules stored = new PartGranules(snapshot, list);
+        PartGranules stored = new PartGranules(snapshot, list, seek);
         Granules all = paths.isEmpty() ? stored : new PathGranules(stored, paths);
         return Optional.of(hiding.<Granules> map(each -> new MaskedGranules(all, list, each)).orElse(all));
     }
 
-    private IndexPruner indexPruner(ScanRequest request, boolean checksForced, QueryContext context) {
-        IndexPruner indexes = new IndexPruner(pruner(request, meaning.layout(), _ -> true), meaning.layout(), request,
+    private IndexPruner indexPruner(ScanRequest request, KeySeek seek, boolean checksForced, QueryContext context) {
+        IndexPruner indexes = new IndexPruner(pruner(request, meaning.layout(), seek, _ -> true), meaning.layout(),
+                request,
                 context, _ -> true);
         if (checksForced && context.hasGuards()) {
             indexes.requireForced(request, context);
@@ -292,19 +297,19 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
     }
 
     /** @param isUsable whether the ranges of a column may decide */
-    static GranulePruner pruner(ScanRequest request, TableLayout layout, Predicate<String> isUsable) {
-        if (request.predicate().isEmpty()) {
+    static GranulePruner pruner(ScanRequest request, TableLayout layout, KeySeek seek, Predicate<String> isUsable) {
+        if (request.predicate().isEmpty() && seek.equals(KeySeek.NONE)) {
             return GranulePruner.NONE;
         }
-        ScanPredicate predicate = request.predicate().get();
+        Set<String> judged = request.predicate().map(ScanPredicate::columns).orElse(Set.of());
         List<TableColumn> looked = layout.columns()
                 .stream()
-                .filter(c -> predicate.columns().contains(c.name()) && isUsable.test(c.name()))
+                .filter(c -> judged.contains(c.name()) && isUsable.test(c.name()))
                 .toList();
         // With FINAL, a row of a part that is not wanted may replace a row of one that is.
         List<String> virtual = ScannedColumns.VIRTUAL.stream()
-                .filter(name -> !request.isFinal() && predicate.columns().contains(name) && layout.column(name) == null)
+                .filter(name -> !request.isFinal() && judged.contains(name) && layout.column(name) == null)
                 .toList();
-        return new RangePruner(predicate, looked, virtual);
+        return new RangePruner(request.predicate().orElse(null), seek, looked, virtual);
     }
 }

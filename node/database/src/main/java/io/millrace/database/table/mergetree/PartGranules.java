@@ -10,9 +10,10 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The granules of a scan, and the snapshot that keeps their parts readable. Any thread. */
-record PartGranules(PartSnapshot snapshot, GranuleList list) implements Granules {
+record PartGranules(PartSnapshot snapshot, GranuleList list, KeySeek seek) implements Granules {
     @Override
     public int count() {
         return list.count();
@@ -41,6 +42,21 @@ record PartGranules(PartSnapshot snapshot, GranuleList list) implements Granules
     @Override
     public Column readCoded(int granule, int column) {
         return list.readCoded(granule, column);
+    }
+
+    @Override
+    public Column readRows(int granule, int column, int[] rows) {
+        return list.readRows(granule, column, rows);
+    }
+
+    @Override
+    public int @Nullable [] candidates(int granule) {
+        return seek.rows(list.partOf(granule), list.placeInPart(granule), column -> list.read(granule, column));
+    }
+
+    @Override
+    public boolean isSoughtIn(int granule) {
+        return seek.searches(list.partOf(granule), list.placeInPart(granule));
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The granules of a scan that asks for paths of JSON columns. Any thread. */
 final class PathGranules implements Granules {
@@ -71,6 +72,23 @@ final class PathGranules implements Granules {
         return paths.pathOf(column)
                 .map(path -> path.codedFrom(stored.list().readPaths(granule, place)))
                 .orElseGet(() -> byPath.get(place) ? read(granule, column) : stored.readCoded(granule, place));
+    }
+
+    @Override
+    public Column readRows(int granule, int column, int[] rows) {
+        int place = paths.placeOf(column);
+        return byPath.get(place) ? Granules.super.readRows(granule, column, rows)
+                : stored.readRows(granule, place, rows);
+    }
+
+    @Override
+    public int @Nullable [] candidates(int granule) {
+        return stored.candidates(granule);
+    }
+
+    @Override
+    public boolean isSoughtIn(int granule) {
+        return stored.isSoughtIn(granule);
     }
 
     @Override

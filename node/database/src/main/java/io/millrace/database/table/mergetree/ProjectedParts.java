@@ -71,7 +71,7 @@ record ProjectedParts(MergeTreeSource table, CompiledProjection projection) impl
             Map<PartId, ProjectionRows> found = new LinkedHashMap<>();
             Set<PartId> others = new HashSet<>();
             for (VisiblePart part : MergeTreeSource
-                    .pruner(deletes.adjust(replaced), table.meaning().layout(), _ -> true)
+                    .pruner(deletes.adjust(replaced), table.meaning().layout(), KeySeek.NONE, _ -> true)
                     .parts(all)) {
                 context.checkRunning();
                 part.readProjection(projection)
@@ -174,7 +174,8 @@ record ProjectedParts(MergeTreeSource table, CompiledProjection projection) impl
             List<VisiblePart> all = Stream.concat(with.parts().stream(), without.parts().stream()).toList();
             ScanGuards guards = new ScanGuards(of.table, context);
             guards.requireKeys(replaced, hasParts);
-            guards.checkPartitions(all, MergeTreeSource.pruner(replaced, of.table.meaning().layout(), _ -> true));
+            guards.checkPartitions(all, MergeTreeSource.pruner(replaced, of.table.meaning().layout(),
+                    KeySeek.of(of.table.meaning(), replaced, context), _ -> true));
             List<Field> columns = request.columns().stream().map(of::stored).toList();
             List<ProjectionGranules.Place> places = chosen(request.predicate());
             if (!found.isEmpty()) {

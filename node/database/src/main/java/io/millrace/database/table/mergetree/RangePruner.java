@@ -14,21 +14,25 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Skips parts, and then granules, by their least and greatest values. In both it searches a {@link BoundsTree} from the top, so a narrow
- * filter costs the same in a long history. It loads the manifest of a part only when it is asked about its granules. Owned by the query's
+ * filter costs the same in a long history. Granules must also have a key that the {@link KeySeek} wants. It loads the manifest of a part only when it is asked about its granules. Owned by the query's
  * thread.
  */
 final class RangePruner implements GranulePruner {
-    private final ScanPredicate predicate;
+    /** Null if ranges tell nothing. */
+    private final @Nullable ScanPredicate predicate;
+    private final KeySeek seek;
     private final List<TableColumn> columns;
     private final List<String> virtual;
     private final Map<PartSnapshot, List<VisiblePart>> matchingParts = new HashMap<>();
     private final Map<PartId, int[]> matchingGranules = new HashMap<>();
 
-    RangePruner(ScanPredicate predicate, List<TableColumn> columns, List<String> virtual) {
+    RangePruner(@Nullable ScanPredicate predicate, KeySeek seek, List<TableColumn> columns, List<String> virtual) {
         this.predicate = predicate;
+        this.seek = seek;
         this.columns = columns;
         this.virtual = virtual;
     }
@@ -74,7 +78,9 @@ final class RangePruner implements GranulePruner {
         }
         Map<String, Column> constants = new HashMap<>();
         virtual.forEach(name -> constants.put(name, ScannedColumns.virtual(name, part.fact(), 1)));
-        return search(trees, constants, PartLayout.granuleCount(part.fact().rowCount()));
+        int[] sought = seek.fewGranules(part);
+        return sought != null ? matching(trees, constants, 0, sought)
+                : seek.among(part, search(trees, constants, PartLayout.granuleCount(part.fact().rowCount())));
     }
 
     /** @param constants one row each: the columns that have the same value in all entries */
@@ -92,7 +98,7 @@ final class RangePruner implements GranulePruner {
     }
 
     private int[] matching(Map<String, BoundsTree> trees, Map<String, Column> constants, int level, int[] entries) {
-        if (entries.length == 0) {
+        if (entries.length == 0 || predicate == null) {
             return entries;
         }
         Map<String, ScanPredicate.Ranges> ranges = new HashMap<>();

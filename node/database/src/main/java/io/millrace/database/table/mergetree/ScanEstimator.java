@@ -16,16 +16,21 @@ import java.util.TreeSet;
 /** Counts what the indexes leave of a table, for EXPLAIN. It reads no rows. */
 record ScanEstimator(MergeTreeSource table, PartSnapshot parts, QueryContext context) {
     ScanEstimate estimate(ScanRequest request) {
+        KeySeek seek = KeySeek.of(table.meaning(), request, context);
         return new ScanEstimate(amount(GranulePruner.NONE),
-                request.isFinal() ? List.of(finalStage(request)) : stages(request));
+                request.isFinal() ? List.of(finalStage(request, seek)) : stages(request, seek));
     }
 
-    private List<ScanEstimate.Stage> stages(ScanRequest request) {
+    private List<ScanEstimate.Stage> stages(ScanRequest request, KeySeek seek) {
         TableLayout layout = table.meaning().layout();
-        GranulePruner byRanges = MergeTreeSource.pruner(request, layout, _ -> true);
-        IndexPruner byIndexes = new IndexPruner(byRanges, layout, request, context, _ -> true);
+        GranulePruner byRanges = MergeTreeSource.pruner(request, layout, KeySeek.NONE, _ -> true);
+        GranulePruner byKeys = MergeTreeSource.pruner(request, layout, seek, _ -> true);
+        IndexPruner byIndexes = new IndexPruner(byKeys, layout, request, context, _ -> true);
         List<ScanEstimate.Stage> stages = new ArrayList<>();
         request.predicate().ifPresent(predicate -> stages.add(stage("Min-Max", predicate.columns(), byRanges)));
+        if (!amount(byKeys).equals(amount(byRanges))) {
+            stages.add(stage("PrimaryKey", seek.columnNames(), byKeys));
+        }
         if (!byIndexes.usedNames().isEmpty()) {
             stages.add(stage("Skip", byIndexes.usedNames(), byIndexes));
         }
@@ -36,8 +41,8 @@ record ScanEstimator(MergeTreeSource table, PartSnapshot parts, QueryContext con
         return new ScanEstimate.Stage(kind + " (" + String.join(", ", new TreeSet<>(names)) + ")", amount(pruner));
     }
 
-    private ScanEstimate.Stage finalStage(ScanRequest request) {
-        return new ScanEstimate.Stage("Final", FinalScan.groups(table, parts, request, context)
+    private ScanEstimate.Stage finalStage(ScanRequest request, KeySeek seek) {
+        return new ScanEstimate.Stage("Final", FinalScan.groups(table, parts, request, seek, context)
                 .stream()
                 .flatMap(group -> group.parts().stream())
                 .map(selection -> amount(selection.part(), selection.granules()))

@@ -10,6 +10,7 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ReadLimits;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.storage.merge.KeyedBlock;
+import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.table.ColdGranules;
@@ -35,18 +36,26 @@ import java.util.stream.Stream;
 /** The keys, versions and delete markers of a snapshot of a ReplacingMergeTree. Any thread; valid while the snapshot is open. */
 record SnapshotKeys(MergeTreeSource table, PartSnapshot snapshot, KeyRule rule,
         QueryContext context) implements KeyedParts {
+    /** Merging only the versions of single keys takes about as long for so many granules as merging one whole. */
+    private static final int GRANULES_SOUGHT_PER_MERGED = 8;
+
     /** Empty where FINAL has to merge, or that is cheaper. */
     static Optional<TableMasks> masksFor(MergeTreeSource table, PartSnapshot snapshot, ScanRequest request,
-            QueryContext context) {
+            KeySeek seek, QueryContext context) {
         MergeTreeRows keys = table.keys().get();
         KeyRule rule = keys.rule().filter(KeyRule::isReplacing).orElse(null);
         long leastRows = context.settings().get(QuerySettings.MIN_ROWS_FOR_FINAL_MASKS);
         // A merge reads only as far as a limit lets it, and masks need all keys.
         long wantedRows = Math.min(snapshot.rowCount(), request.limitHint().orElse(Long.MAX_VALUE));
+        int saving = seek.keyCount().isPresent() ? GRANULES_SOUGHT_PER_MERGED : 1;
+        if (seek.keyCount().isPresent()) { // a key is in about one granule of each part
+            wantedRows = Math.min(wantedRows,
+                    (long) seek.keyCount().getAsInt() * snapshot.parts().size() * PartLayout.GRANULE_ROWS / saving);
+        }
         if (rule == null || Long.compareUnsigned(wantedRows, leastRows) < 0 || new ReadLimits(context).limitsSize()) {
             return Optional.empty();
         }
-        long rowCount = FinalPlan.rowCount(FinalScan.groups(table, snapshot, request, context));
+        long rowCount = FinalPlan.rowCount(FinalScan.groups(table, snapshot, request, seek, context)) / saving;
         if (rowCount < leastRows
                 || snapshot.parts().stream().anyMatch(part -> part.fact().rowCount() > Integer.MAX_VALUE)) {
             return Optional.empty();
@@ -62,7 +71,9 @@ record SnapshotKeys(MergeTreeSource table, PartSnapshot snapshot, KeyRule rule,
 
     @Override
     public List<List<VisiblePart>> groups() {
-        return FinalScan.groups(table, snapshot, ScanRequest.of(table.meaning().layout().schema().names()), context)
+        return FinalScan
+                .groups(table, snapshot, ScanRequest.of(table.meaning().layout().schema().names()), KeySeek.NONE,
+                        context)
                 .stream()
                 .map(group -> group.parts().stream().map(FinalPlan.Selection::part).toList())
                 .toList();
