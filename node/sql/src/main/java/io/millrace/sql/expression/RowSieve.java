@@ -3,6 +3,7 @@ package io.millrace.sql.expression;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.function.logic.Truths;
 import io.millrace.values.column.Column;
+import io.millrace.values.type.number.NumberRules;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -18,7 +19,7 @@ public final class RowSieve {
     /** Rows of {@link #all} that {@link #narrowed} has; null for all of them. */
     private int @Nullable [] rows;
     private Evaluator narrowed;
-    /** Of the rows of {@link #narrowed}; null while none of them has failed. */
+    /** Of the rows of {@link #narrowed}; null while none of them has failed. It may be a column's array. */
     private byte @Nullable [] truths;
     private int count;
     private int copyCount;
@@ -73,7 +74,10 @@ public final class RowSieve {
     private void require(Bound term) {
         // While many rows remain, it is cheaper to test all than to copy those.
         Evaluator tested = term.mayThrow() || count < narrowed.rowCount() / 4 ? narrow() : narrowed;
-        byte[] passed = LogicFunctions.truths(tested.evaluate(term), term.type(), tested.rowCount());
+        Column outcomes = tested.evaluate(term);
+        // Earlier outcomes are merged into a copy. Without them none is needed.
+        byte[] shared = truths == null && NumberRules.isNumber(term.type()) ? Truths.sharedWith(outcomes) : null;
+        byte[] passed = shared != null ? shared : LogicFunctions.truths(outcomes, term.type(), tested.rowCount());
         if (truths != null) {
             Truths.intersect(passed, truths);
         }

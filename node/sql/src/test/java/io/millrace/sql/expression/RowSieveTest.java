@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
+import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.number.NumberType;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -34,6 +37,31 @@ class RowSieveTest {
     private static Column column(LongStream values) {
         long[] all = values.toArray();
         return ColumnShapes.ofLongs(NumberType.INT64, all, all.length);
+    }
+
+    @Test
+    void bytesAreTrueUnlessZeroAndStayAsTheyAre() {
+        Random random = new Random(1);
+        List<Bound> terms = List.of(new Bound.Slot(0, NumberType.UINT8, "a"), new Bound.Slot(1, NumberType.UINT8, "b"));
+        Bound both = new Bound.Call(BuiltInFunctions.registry().find("and"), terms, NumberType.UINT8, (_, _) -> null);
+        for (int round = 0; round < 500; round++) {
+            int count = 1 + random.nextInt(30);
+            int from = random.nextInt(2);
+            byte[][] values = new byte[2][from + count];
+            for (byte[] column : values) {
+                IntStream.range(0, column.length).forEach(row -> column[row] = (byte) random.nextInt(2));
+                column[random.nextInt(column.length)] = (byte) (random.nextInt(2) << random.nextInt(8));
+            }
+            String before = Arrays.deepToString(values);
+
+            Evaluator passed = RowSieve.where(
+                    new Evaluator(new SlotValues(count, slot -> new ByteColumn(values[slot.id()], from, count))), both);
+
+            assertThat(Arrays.deepToString(values)).isEqualTo(before);
+            assertThat(passed.rowCount()).as(before)
+                    .isEqualTo(
+                            IntStream.range(from, from + count).filter(i -> values[0][i] * values[1][i] != 0).count());
+        }
     }
 
     @Test

@@ -1,8 +1,11 @@
 package io.millrace.sql.function.logic;
 
+import io.millrace.values.column.ByteColumn;
+import io.millrace.values.column.Column;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
 
 /** Works on {@linkplain LogicFunctions#truths truth values}, eight at a time. Only a true one has its lowest bit set. */
 public final class Truths {
@@ -22,6 +25,23 @@ public final class Truths {
         for (int i = whole; i < out.length; i++) {
             out[i] = (byte) (values[from + i] == 0 ? 0 : 1);
         }
+    }
+
+    /** The column's own array, which nobody may write, if that has exactly its rows and only 0 and 1. Null otherwise. */
+    public static byte @Nullable [] sharedWith(Column column) {
+        if (!(column instanceof ByteColumn bytes) || bytes.values().length != column.rowCount()) {
+            return null;
+        }
+        byte[] values = bytes.values();
+        int whole = values.length & -Long.BYTES;
+        long bits = 0;
+        for (int i = 0; i < whole; i += Long.BYTES) {
+            bits |= (long) WORDS.get(values, i);
+        }
+        for (int i = whole; i < values.length; i++) {
+            bits |= values[i];
+        }
+        return (bits & ~ONES) == 0 ? values : null;
     }
 
     /** Leaves true only what is true in both. Does not tell false from NULL. */
