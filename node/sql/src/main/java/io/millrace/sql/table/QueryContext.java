@@ -128,6 +128,11 @@ public final class QueryContext implements FunctionContext {
         return made.principal.isNode() && !acting.principal().isNode();
     }
 
+    /** Whether a row policy, or a view with a definer, may keep rows of this table from the user who sent the statement. */
+    public boolean mayHideRowsOf(String database, String table) {
+        return !made.principal.isNode() && (acting.stored() != null || principal().rowFilter(database, table).isPresent());
+    }
+
     /**
      * The context of a condition of the principal's row policies. It has nothing of the session or the statement but these settings. Tables
      * are read as the definer, while functions still tell the name, roles and profile of whom the policy limits.

@@ -44,7 +44,12 @@ final class KeySeek {
         this.keyNames = keyNames;
     }
 
-    static KeySeek of(MergeTreeDefinition table, ScanRequest request, QueryContext context) {
+    static KeySeek of(MergeTreeSource source, ScanRequest request, QueryContext context) {
+        // The bytes that a search decodes would tell the user whether a hidden row has some key.
+        if (context.mayHideRowsOf(source.definition().database(), source.definition().name())) {
+            return NONE;
+        }
+        MergeTreeDefinition table = source.meaning();
         // A volatile function may count the rows that the filter sees.
         return request.filter()
                 .filter(filter -> !filter.condition().isVolatile())

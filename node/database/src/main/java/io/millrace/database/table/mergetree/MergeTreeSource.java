@@ -94,7 +94,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
             guards.requireKeys(asked, !snapshot.parts().isEmpty());
             PendingDeletes deletes = new PendingDeletes(this, snapshot, context);
             ScanRequest request = deletes.adjust(asked);
-            KeySeek seek = KeySeek.of(meaning, request, context);
+            KeySeek seek = KeySeek.of(this, request, context);
             IndexPruner pruner = indexPruner(request, seek, !snapshot.parts().isEmpty() && request.equals(asked),
                     context);
             if (request.isFinal()) {
@@ -203,7 +203,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         if (!new PendingDeletes(this, snapshot, context).isEmpty()) {
             return Optional.empty();
         }
-        KeySeek seek = KeySeek.of(meaning, request, context);
+        KeySeek seek = KeySeek.of(this, request, context);
         IndexPruner pruner = indexPruner(request, seek, !snapshot.parts().isEmpty(), context);
         List<VisiblePart> parts = pruner.parts(snapshot);
         if (added.computesAny(request.columns(), parts)) {

@@ -175,7 +175,7 @@ record ProjectedParts(MergeTreeSource table, CompiledProjection projection) impl
             ScanGuards guards = new ScanGuards(of.table, context);
             guards.requireKeys(replaced, hasParts);
             guards.checkPartitions(all, MergeTreeSource.pruner(replaced, of.table.meaning().layout(),
-                    KeySeek.of(of.table.meaning(), replaced, context), _ -> true));
+                    KeySeek.of(of.table, replaced, context), _ -> true));
             List<Field> columns = request.columns().stream().map(of::stored).toList();
             List<ProjectionGranules.Place> places = chosen(request.predicate());
             if (!found.isEmpty()) {

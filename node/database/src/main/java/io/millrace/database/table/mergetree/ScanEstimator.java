@@ -16,7 +16,7 @@ import java.util.TreeSet;
 /** Counts what the indexes leave of a table, for EXPLAIN. It reads no rows. */
 record ScanEstimator(MergeTreeSource table, PartSnapshot parts, QueryContext context) {
     ScanEstimate estimate(ScanRequest request) {
-        KeySeek seek = KeySeek.of(table.meaning(), request, context);
+        KeySeek seek = KeySeek.of(table, request, context);
         return new ScanEstimate(amount(GranulePruner.NONE),
                 request.isFinal() ? List.of(finalStage(request, seek)) : stages(request, seek));
     }

@@ -211,7 +211,7 @@ class KeySeekIT {
         assertThat(summed(answer, "read_rows")).isEqualTo(24 * 8192);
     }
 
-    /** The query's filter chooses the rows that the policy is tried on. It hides all of these in the first granule. */
+    /** The policy hides all rows that the query's filter asks for in the first granule, but not all rows of that granule. */
     @Test
     void aFilterThatSawOnlySomeRowsIsNotRememberedAsEmpty() throws Exception {
         node.run("CREATE TABLE noted ENGINE = MergeTree ORDER BY k AS SELECT number AS k FROM numbers(50000)",
@@ -219,6 +219,24 @@ class KeySeekIT {
 
         assertThat(node.ask("SELECT count() FROM noted WHERE k >= 8190 AND k < 30000")).isEqualTo("10900");
         assertThat(node.ask("SELECT count() FROM noted")).isEqualTo("25000");
+    }
+
+    @Test
+    void theBytesReadDoNotTellWhetherAHiddenKeyExists() throws Exception {
+        node.run("CREATE TABLE secret (k UInt64, owner UInt8) ENGINE = ReplacingMergeTree ORDER BY k",
+                "INSERT INTO secret SELECT 2 * number, 1 FROM numbers(5000)",
+                "CREATE ROW POLICY own ON secret USING owner % 2 = 0 TO ALL",
+                "CREATE TABLE behind AS secret", "INSERT INTO behind SELECT 2 * number, 1 FROM numbers(5000)",
+                "CREATE VIEW shown DEFINER = default SQL SECURITY DEFINER AS SELECT * FROM behind WHERE owner % 2 = 0");
+        for (String source : List.of("secret", "secret FINAL", "shown")) {
+            for (String masks : List.of("0", "1000000000")) {
+                String options = "wait_end_of_query=1&min_rows_for_final_masks=" + masks;
+                String query = "SELECT * FROM " + source + " WHERE k = ";
+
+                assertThat(summed(node.send(options, query + 100), "read_bytes")).as(source + masks)
+                        .isEqualTo(summed(node.send(options, query + 101), "read_bytes"));
+            }
+        }
     }
 
     @Test
