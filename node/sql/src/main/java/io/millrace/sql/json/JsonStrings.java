@@ -1,6 +1,5 @@
 package io.millrace.sql.json;
 
-import io.millrace.values.column.ShortBytes;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.JsonScan;
 import java.util.HexFormat;
@@ -28,8 +27,7 @@ final class JsonStrings {
             while (i < end && b[i] == '"') {
                 i = JsonScan.quoteOrBackslash(b, i + 1, end);
             }
-            ShortBytes.copy(b, plain, out.reserve(i - plain), out.length(), i - plain);
-            out.advance(i - plain);
+            out.put(b, plain, i - plain);
             if (i >= end) {
                 return;
             }
