@@ -17,7 +17,7 @@ public final class FloatText {
     /** False if no number starts here. Turns most other texts away without the cost of a failure. */
     public static boolean mayStart(byte[] b, int p, int end) {
         return p < end && (b[p] >= '+' && b[p] <= '9' || FieldText.afterWord("inf", b, p, end) >= 0
-                || FieldText.afterWord("nan", b, p, end) >= 0);
+                || FieldText.afterWord("infinity", b, p, end) >= 0 || FieldText.afterWord("nan", b, p, end) >= 0);
     }
 
     public static void write(double value, ByteSink out) {
