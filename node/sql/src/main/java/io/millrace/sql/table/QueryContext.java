@@ -130,7 +130,8 @@ public final class QueryContext implements FunctionContext {
 
     /** Whether a row policy, or a view with a definer, may keep rows of this table from the user who sent the statement. */
     public boolean mayHideRowsOf(String database, String table) {
-        return !made.principal.isNode() && (acting.stored() != null || principal().rowFilter(database, table).isPresent());
+        return !made.principal.isNode()
+                && (acting.stored() != null || principal().rowFilter(database, table).isPresent());
     }
 
     /**

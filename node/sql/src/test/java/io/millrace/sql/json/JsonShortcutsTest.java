@@ -58,7 +58,8 @@ class JsonShortcutsTest {
                         .stream()
                         .map(name -> name.getBytes(UTF_8))
                         .allMatch(name -> cursor.member(name, 0, name.length));
-                long expected = isThere ? JsonSpan.of(cursor.valueFrom() - from, cursor.valueEnd() - from) : JsonSpan.MISSING;
+                long expected = isThere ? JsonSpan.of(cursor.valueFrom() - from, cursor.valueEnd() - from)
+                        : JsonSpan.MISSING;
                 assertThat(search.span(p) & ~JsonSpan.BROKEN_ESCAPE).as("%s in %s", paths.get(p), shown)
                         .isEqualTo(expected);
                 foundCount += isThere && paths.get(p).size() == 2 ? 1 : 0;
