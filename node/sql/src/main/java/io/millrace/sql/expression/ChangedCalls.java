@@ -10,6 +10,7 @@ import io.millrace.values.column.StringInput;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.dynamic.JsonType;
+import io.millrace.values.type.number.NumberType;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 /** Finds the calls that release 0.4, with format level 8, may compute in another way. Nodes of that release must not be given them. Pure. */
 public final class ChangedCalls {
     private static final Pattern MULTI_LINE = Pattern.compile("\\(\\?[a-zA-Z]*m");
+    private static final Pattern EXTRACTS_JSON = Pattern.compile("(JSON|simpleJSON|visitParam)Extract");
 
     private ChangedCalls() {}
 
@@ -31,8 +33,15 @@ public final class ChangedCalls {
         boolean isOtherCast = call.function().has(Trait.CONVERTS) && (origin.settings()
                 .get(QuerySettings.CAST_KEEP_NULLABLE)
                 || TypeTraits.contains(call.type(), type -> type instanceof JsonType json && json.hasTypedParents()));
-        return hasTokenizer || isOtherCast || !call.formats().isEmpty() || isCorrected(call.function().name())
+        return hasTokenizer || isOtherCast || extractsFloat(call) || !call.formats().isEmpty()
+                || isCorrected(call.function().name())
                 || origin.arguments().stream().flatMap(ChangedCalls::textsOf).anyMatch(ChangedCalls::isMultiLine);
+    }
+
+    /** That release did not take the JSON string "Infinity" for a number. */
+    private static boolean extractsFloat(Bound.Call call) {
+        return EXTRACTS_JSON.matcher(call.function().name()).lookingAt()
+                && TypeTraits.contains(call.type(), type -> type == NumberType.FLOAT32 || type == NumberType.FLOAT64);
     }
 
     /** That release found other parameters in URLs. */

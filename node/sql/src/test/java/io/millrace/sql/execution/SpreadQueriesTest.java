@@ -74,7 +74,10 @@ class SpreadQueriesTest {
     void whatAnOlderNodeWouldComputeInAnotherWayStaysWithTheAsker() {
         for (String condition : List.of("extractURLParameter(concat('?a=', toString(id)), 'a') = '7'",
                 "match(toString(id), '(?m)^7\\\\z')", "multiMatchAny(toString(id), ['x', '(?m)^7\\\\z'])",
-                "hasAnyTokens(toString(id), '7', 'array')",
+                "hasAnyTokens(toString(id), '7', 'array')", "JSONExtractFloat(toString(id)) = 7",
+                "JSONExtract(concat('[', toString(id), ']'), 'Array(Float32)')[1] = 7",
+                "simpleJSONExtractFloat(concat('\"a\":', toString(id)), 'a') = 7",
+                "JSONExtractFloat(concat('{\"a\":', toString(id), '}'), 'a') + JSONHas(concat('{\"a\":', toString(id), '}'), 'a') = 8",
                 "CAST(id AS String) = '7' SETTINGS cast_keep_nullable = 1",
                 "toJSONString(id) = '\"7\"' SETTINGS output_format_json_quote_64bit_integers = 1")) {
             shards.hasOlderNode = false;
