@@ -211,13 +211,21 @@ class KeySeekIT {
         assertThat(summed(answer, "read_rows")).isEqualTo(24 * 8192);
     }
 
-    /** The policy hides all rows that the query's filter asks for in the first granule, but not all rows of that granule. */
+    /**
+     * A refresh is the node's own work, so it seeks keys also under a row policy. The policy is then tried only on the sought rows, and
+     * hides all of these in the first granule.
+     */
     @Test
     void aFilterThatSawOnlySomeRowsIsNotRememberedAsEmpty() throws Exception {
+        String some = "SELECT count() AS n FROM noted WHERE k >= 8190 AND k < 30000";
         node.run("CREATE TABLE noted ENGINE = MergeTree ORDER BY k AS SELECT number AS k FROM numbers(50000)",
-                "CREATE ROW POLICY half ON noted USING k % 100 < 50 TO ALL");
+                "CREATE ROW POLICY half ON noted USING k % 100 < 50 TO ALL",
+                "CREATE MATERIALIZED VIEW refreshed REFRESH EVERY 1 YEAR ENGINE = MergeTree ORDER BY n"
+                        + " DEFINER = default SQL SECURITY DEFINER AS " + some,
+                "SYSTEM WAIT VIEW refreshed");
 
-        assertThat(node.ask("SELECT count() FROM noted WHERE k >= 8190 AND k < 30000")).isEqualTo("10900");
+        assertThat(node.ask("SELECT n FROM refreshed")).isEqualTo("10900");
+        assertThat(node.ask(some)).isEqualTo("10900");
         assertThat(node.ask("SELECT count() FROM noted")).isEqualTo("25000");
     }
 
