@@ -1,6 +1,7 @@
 package io.millrace.sql.json;
 
 import io.millrace.values.column.ArrayColumnBuilder;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.column.TupleColumnBuilder;
@@ -12,8 +13,9 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.ValueText;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.tuple.TupleType;
-import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +26,18 @@ public final class JsonReader {
     private final boolean isNullable;
     private final List<JsonReader> inner;
     private final boolean isMap;
-    /** Of the elements of a named tuple; null for anything else. */
+    /** The names of a named tuple's elements. It is empty for any other type. */
+    private final List<String> elementNames;
+    /** The same names as a table; null if there are none. */
     private final @Nullable MemberNames names;
     private final ValueText values;
     private final ByteSink text = new ByteSink(64);
+    /** Has found the members for a named tuple's elements already; null if the reader must look for them. */
+    private @Nullable MemberSearch search;
+    /** The number of the tuple's path in that search. */
+    private int ownPath;
+    /** The number of the first element's path. Those of the other elements follow it. */
+    private int firstPath;
     private int nextPlace;
     private boolean anyElementFits;
 
@@ -36,10 +46,35 @@ public final class JsonReader {
         this.isNullable = type.isNullable();
         this.inner = plain.innerTypes().stream().map(t -> new JsonReader(t, settings)).toList();
         this.isMap = plain instanceof MapType;
-        this.names = plain instanceof TupleType tuple && !tuple.names().isEmpty()
-                ? new MemberNames(tuple.names().stream().map(n -> n.getBytes(StandardCharsets.UTF_8)).toList())
-                : null;
+        this.elementNames = plain instanceof TupleType tuple ? tuple.names() : List.of();
+        this.names = elementNames.isEmpty() ? null
+                : new MemberNames(elementNames.stream().map(ByteText::encode).toList());
         this.values = new ValueText(plain, settings, true);
+    }
+
+    /**
+     * Returns a search whose first path is the given one. It also finds the members that named tuples take from the value there, which saves
+     * a second pass over that value. From now on, this reader must be given only the value that the search has found last.
+     */
+    public MemberSearch searchFor(List<String> path) {
+        List<List<String>> paths = new ArrayList<>(List.of(path));
+        List<JsonReader> tuples = new ArrayList<>();
+        addPaths(0, paths, tuples);
+        MemberSearch shared = new MemberSearch(new MemberTree(paths));
+        tuples.forEach(tuple -> tuple.search = shared);
+        return shared;
+    }
+
+    private void addPaths(int path, List<List<String>> paths, List<JsonReader> tuples) {
+        if (names != null) {
+            tuples.add(this);
+            ownPath = path;
+            firstPath = paths.size();
+            elementNames.forEach(name -> paths.add(Stream.concat(paths.get(path).stream(), Stream.of(name)).toList()));
+            for (int i = 0; i < inner.size(); i++) {
+                inner.get(i).addPaths(firstPath + i, paths, tuples);
+            }
+        }
     }
 
     /** Appends one row: the cursor's current value, or the default. Tells whether the value fitted. The cursor may move. */
@@ -110,6 +145,33 @@ public final class JsonReader {
 
     /** By name if both sides have names, else by place. A tuple fits if any of its elements does. */
     private boolean tuple(JsonCursor cursor, TupleColumnBuilder out) {
+        // An element takes the first value of its name that fits, and the search knows only the first of all. The search also finds
+        // nothing inside arrays, whose values a tuple takes by place.
+        MemberSearch found = search;
+        boolean anyFits = found != null && !found.hasRepeatedName() && found.isObjectAt(ownPath, cursor)
+                ? readFound(found, cursor, out)
+                : readMembers(cursor, out);
+        if (!anyFits) {
+            return false;
+        }
+        for (ColumnBuilder element : out.elements()) {
+            if (element.rowCount() == out.rowCount()) {
+                element.appendDefault();
+            }
+        }
+        out.endRow();
+        return true;
+    }
+
+    private boolean readFound(MemberSearch found, JsonCursor cursor, TupleColumnBuilder out) {
+        boolean anyFits = false;
+        for (int i = 0; i < inner.size(); i++) {
+            anyFits |= found.moveTo(firstPath + i, cursor) && inner.get(i).tryRead(cursor, out.elements().get(i));
+        }
+        return anyFits;
+    }
+
+    private boolean readMembers(JsonCursor cursor, TupleColumnBuilder out) {
         List<ColumnBuilder> elements = out.elements();
         nextPlace = 0;
         anyElementFits = false;
@@ -121,16 +183,7 @@ public final class JsonReader {
                 anyElementFits |= inner.get(place).tryRead(cursor, elements.get(place));
             }
         });
-        if (!anyElementFits) {
-            return false;
-        }
-        for (ColumnBuilder element : elements) {
-            if (element.rowCount() == out.rowCount()) {
-                element.appendDefault();
-            }
-        }
-        out.endRow();
-        return true;
+        return anyElementFits;
     }
 
     private boolean array(JsonCursor cursor, ArrayColumnBuilder out) {

@@ -50,7 +50,7 @@ final class JsonSkipper {
     }
 
     int afterString(byte[] b, int from, int end) {
-        int p = JsonScan.quoteOrBackslash(b, from + 1, end);
+        int p = JsonScan.quoteOrBackslashOrBeyond(b, from + 1, end);
         return p < end && b[p] == '"' ? p + 1 : afterEscapes(b, p, end);
     }
 

@@ -20,6 +20,7 @@ public final class MemberSearch {
     private final long[] spans;
     private long flags;
     private int textFrom;
+    private boolean hasRepeatedName;
 
     public MemberSearch(MemberTree tree) {
         this.tree = tree;
@@ -30,6 +31,7 @@ public final class MemberSearch {
     public void search(byte[] b, int from, int end) {
         Arrays.fill(spans, JsonSpan.MISSING);
         textFrom = from;
+        hasRepeatedName = false;
         int stop = afterValue(MemberTree.ROOT, b, afterSpace(b, from, end), end, 0);
         flags = skipper.takeBrokenEscape() ? JsonSpan.BROKEN_ESCAPE : 0;
         if (stop == INVALID || afterSpace(b, stop, end) != end) {
@@ -40,6 +42,23 @@ public final class MemberSearch {
     /** The {@link JsonSpan} of a path's value in the last text. */
     public long span(int path) {
         return spans[tree.nodeOf(path)] | flags;
+    }
+
+    /** Whether an object of the last text had one of the wanted names twice. */
+    boolean hasRepeatedName() {
+        return hasRepeatedName;
+    }
+
+    /** Whether a cursor in the last text stands on a path's value, and that value is an object. */
+    boolean isObjectAt(int path, JsonCursor cursor) {
+        return cursor.kind() == '{' && textFrom + JsonSpan.endExclusive(span(path)) == cursor.valueEnd();
+    }
+
+    /** Puts a cursor that is in the last text on a path's value, and returns whether there is one. */
+    boolean moveTo(int path, JsonCursor cursor) {
+        long span = span(path);
+        cursor.enter(textFrom + JsonSpan.from(span), textFrom + JsonSpan.endExclusive(span));
+        return JsonSpan.isFound(span);
     }
 
     private int afterValue(int node, byte[] b, int from, int end, int depth) {
@@ -57,7 +76,7 @@ public final class MemberSearch {
             return p + 1;
         }
         while (p < end && b[p] == '"') {
-            int nameEnd = JsonScan.quoteOrBackslash(b, p + 1, end);
+            int nameEnd = JsonScan.quoteOrBackslashOrBeyond(b, p + 1, end);
             int name;
             if (nameEnd < end && b[nameEnd] == '"') {
                 name = wanted.names().find(b, p + 1, nameEnd);
@@ -74,9 +93,12 @@ public final class MemberSearch {
             if ((p = afterColon(b, nameEnd + 1, end)) == INVALID) {
                 return INVALID;
             }
-            p = name != MemberNames.NONE && spans[wanted.children()[name]] == JsonSpan.MISSING
-                    ? afterValue(wanted.children()[name], b, p, end, depth + 1)
-                    : skipper.afterValue(b, p, end, depth + 1);
+            if (name != MemberNames.NONE && spans[wanted.children()[name]] == JsonSpan.MISSING) {
+                p = afterValue(wanted.children()[name], b, p, end, depth + 1);
+            } else {
+                hasRepeatedName |= name != MemberNames.NONE;
+                p = skipper.afterValue(b, p, end, depth + 1);
+            }
             if (p == INVALID || (p = afterSpace(b, p, end)) >= end) {
                 return INVALID;
             }

@@ -142,6 +142,22 @@ class ParseJsonOnceTest {
         assertThat(Blocks.text(view("SELECT " + pairs + " FROM t", rows, "").apply(rows))).containsOnly("1");
     }
 
+    /** A place or a key that is not constant makes JSONExtract look for the elements in a pass of its own. */
+    @ParameterizedTest
+    @ValueSource(strings = {"Tuple(a String, b Int64)", "Tuple(String, Int64)",
+        "Tuple(b Nullable(Float64), a Tuple(a Tuple(b Int8, a String), b Array(Tuple(a Int64))))"})
+    void aTupleHasTheSameElementsIfTheCheckOfItsTextFindsThem(String type) {
+        for (long seed = 0; seed < 30; seed++) {
+            Block rows = randomRows(seed, "s");
+            String sql = "SELECT JSONExtract(raw, '%s'), JSONExtract(raw, 'a', '%1$s') FROM t".formatted(type);
+            String plain = "SELECT JSONExtract('[' || raw || ']', 1, '%s'), JSONExtract(raw, materialize('a'), '%1$s') FROM t"
+                    .formatted(type);
+            String whole = " WHERE isValidJSON(raw) = isValidJSON('[' || raw || ']')";
+            assertThat(Blocks.text(view(sql + whole, rows, PLAINLY).apply(rows))).as("seed %d", seed)
+                    .isEqualTo(Blocks.text(view(plain + whole, rows, PLAINLY).apply(rows)));
+        }
+    }
+
     private CompiledView view(String sql, Block rows, String settings) {
         return CompiledView.compile(Blocks.query(sql), tableOf(rows), new MemoryTables(),
                 () -> machine.context(settings));

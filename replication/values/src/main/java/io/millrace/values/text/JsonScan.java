@@ -41,6 +41,14 @@ public final class JsonScan {
 
     /** The first quote or backslash at or after {@code p}, or {@code end}. */
     public static int quoteOrBackslash(byte[] b, int p, int end) {
+        return Math.min(end, quoteOrBackslashOrBeyond(b, p, end));
+    }
+
+    /**
+     * As {@link #quoteOrBackslash}, but if there is none, the result may also lie beyond {@code end}. The search for the next string has to
+     * wait for this result, so it pays for a caller that compares the result with {@code end} anyway.
+     */
+    public static int quoteOrBackslashOrBeyond(byte[] b, int p, int end) {
         if (p > b.length - 2 * Long.BYTES) {
             return inLoop(b, p, end);
         }
@@ -54,7 +62,7 @@ public final class JsonScan {
                 return inLoop(b, q + Long.BYTES, end);
             }
         }
-        return Math.min(end, q + (Long.numberOfTrailingZeros(hits) >>> 3));
+        return q + (Long.numberOfTrailingZeros(hits) >>> 3);
     }
 
     private static int inLoop(byte[] b, int p, int end) {
@@ -147,7 +155,7 @@ public final class JsonScan {
         byte c = (byte) word;
         int q;
         if (c == '"') {
-            q = quoteOrBackslash(b, p + 1, end);
+            q = quoteOrBackslashOrBeyond(b, p + 1, end);
             return q < end && b[q] == '"' ? q + 1 : -1;
         } else if (isDigit(c) || c == '-' && isDigit((byte) (word >>> 8))) {
             q = afterPlainNumber(b, p, word);

@@ -44,6 +44,7 @@ import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.tuple.TupleType;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -75,7 +76,9 @@ public final class JsonFunctions implements FunctionFamily {
         r.add("JSONExtractBool", (a, c) -> extract("JSONExtractBool", a, NumberType.UINT8, () -> truthReader(c)));
         r.addTyped("JSONExtract", (a, c) -> {
             DataType type = namedType("JSONExtract", a);
-            return extract("JSONExtract", a.subList(0, a.size() - 1), type, true, c);
+            List<Argument> path = a.subList(0, a.size() - 1);
+            return type instanceof TupleType && constantKeys(path).size() == path.size() - 1 ? tuples(path, type, c)
+                    : extract("JSONExtract", path, type, true, c);
         });
         r.addTyped("JSONExtractKeysAndValues", (a, c) -> {
             DataType type = namedType("JSONExtractKeysAndValues", a);
@@ -214,6 +217,22 @@ public final class JsonFunctions implements FunctionFamily {
             ColumnBuilder out = type.newBuilder(n);
             for (int i = 0; i < n; i++) {
                 if (!path.find(i) || !reader.test(path.cursor, out)) {
+                    out.appendDefault();
+                }
+            }
+            return out.build();
+        });
+    }
+
+    /** JSONExtract of a tuple whose keys are all constant. The pass that checks a text also finds the tuple's elements. */
+    private static Resolved tuples(List<Argument> a, DataType type, FunctionContext c) {
+        checkPath("JSONExtract", a);
+        return new Resolved(type, (columns, n) -> {
+            JsonReader reader = newReader(type, c);
+            JsonLocator locator = new JsonLocator(columns[0], () -> reader.searchFor(constantKeys(a)));
+            ColumnBuilder out = type.newBuilder(n);
+            for (int row = 0; row < n; row++) {
+                if (!locator.find(row) || !reader.tryRead(locator.cursor(), out)) {
                     out.appendDefault();
                 }
             }

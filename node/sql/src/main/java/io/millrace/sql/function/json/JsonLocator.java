@@ -8,6 +8,7 @@ import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.column.TupleColumn;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Puts a cursor on the value that some names of members lead to, in the text of one row after the other. Used by one thread. */
@@ -20,6 +21,11 @@ final class JsonLocator {
 
     /** @param argument the texts, or what {@link #located} has made of them */
     JsonLocator(Column argument, List<String> names) {
+        this(argument, () -> new MemberSearch(new MemberTree(List.of(names))));
+    }
+
+    /** @param searches makes a search whose first path is the wanted one; it is not called if the values have been found already */
+    JsonLocator(Column argument, Supplier<MemberSearch> searches) {
         if (argument instanceof TupleColumn located) {
             this.texts = StringInput.of(located.elements().getFirst());
             this.spans = (LongColumn) located.elements().getLast();
@@ -27,7 +33,7 @@ final class JsonLocator {
         } else {
             this.texts = StringInput.of(argument);
             this.spans = null;
-            this.search = new MemberSearch(new MemberTree(List.of(names)));
+            this.search = searches.get();
         }
     }
 
