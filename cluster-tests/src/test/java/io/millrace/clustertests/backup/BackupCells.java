@@ -9,7 +9,7 @@ final class BackupCells {
     private BackupCells() {}
 
     static List<SeriesCell<BackupRig>> all() {
-        return Stream.of(List.of(RecoveryPage.CELL), RestoreCells.all(), RebuildCells.all())
+        return Stream.of(List.of(RecoveryPage.CELL), RestoreCells.all(), ZkRecoveryCells.all())
                 .flatMap(List::stream)
                 .toList();
     }

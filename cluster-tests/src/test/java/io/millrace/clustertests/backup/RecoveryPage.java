@@ -47,7 +47,7 @@ final class RecoveryPage {
         floor.goOn(rig);
         rig.compare();
 
-        RebuildCells.empty(rig);
+        ZkRecoveryCells.empty(rig);
         LostZooKeeper.awaitRescueMode(rig.cluster());
         run(take("ZooKeeper has lost its data"));
         rig.compare();

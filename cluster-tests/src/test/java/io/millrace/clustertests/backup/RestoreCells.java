@@ -182,7 +182,7 @@ final class RestoreCells {
         rig.sql().run("BACKUP DATABASE shop TO " + base);
         Floor floor = Floor.of(rig);
         rig.killAt(step, _ -> rig.sql().run(increment + " ASYNC"));
-        awaitNoJob(rig);
+        awaitNoOperation(rig);
         try {
             rig.sql().run(increment);
         } catch (SqlException refused) {
@@ -214,7 +214,7 @@ final class RestoreCells {
         rig.sql().run("BACKUP TABLE shop.counters TO " + place);
         rig.sql().run(restore);
         rig.killAt(step, _ -> rig.sql().run(restore + " ASYNC"));
-        awaitNoJob(rig);
+        awaitNoOperation(rig);
         long copies = step.startsWith("load.7") ? 2 : 1;
         for (Node node : rig.nodes()) {
             Await.until(node + " has each row " + copies + " times", BackupRig.TIMEOUT,
@@ -234,7 +234,7 @@ final class RestoreCells {
         floor.leaveBehind(rig);
         List<List<String>> before = uuids(rig);
         rig.killAt(step, _ -> rig.sql().run("RESTORE DATABASE shop FROM " + place + REPLACE + " ASYNC"));
-        awaitNoJob(rig);
+        awaitNoOperation(rig);
         assertThat(uuids(rig).stream().filter(before::contains).count()).as("tables that were not replaced")
                 .isIn(0L, (long) before.size());
         floor.goOn(rig);
@@ -246,8 +246,8 @@ final class RestoreCells {
         return rig.sql().rows("SELECT uuid FROM system.tables WHERE database = 'shop' AND engine LIKE '%MergeTree'");
     }
 
-    private static void awaitNoJob(BackupRig rig) throws InterruptedException {
-        Await.until("the job has ended", BackupRig.TIMEOUT,
+    private static void awaitNoOperation(BackupRig rig) throws InterruptedException {
+        Await.until("the operation has ended", BackupRig.TIMEOUT,
                 () -> rig.sql()
                         .number("SELECT countIf(status IN ('CREATING_BACKUP', 'RESTORING')) FROM system.backups") == 0);
     }

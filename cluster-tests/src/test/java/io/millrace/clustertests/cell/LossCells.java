@@ -61,7 +61,7 @@ final class LossCells {
         }
     }
 
-    /** With a random column, so that its parts cannot be rebuilt from Kafka. It is so wide that no block is kept as a copy. */
+    /** With a random column, so that its parts cannot be repaired from Kafka. It is so wide that no block is kept as a copy. */
     private static String newTables(Rig rig, String prefix, RandomGenerator random) throws Exception {
         String table = KafkaCells.newTables(rig, prefix, random, 1, "");
         rig.nodes()

@@ -27,10 +27,10 @@ final class RecoveryCells {
     static List<Cell> all() {
         List<Cell> cells = new ArrayList<>();
         cells.add(new Cell("R1", "the only disk with some Kafka blocks is wiped", true,
-                (rig, random) -> rebuilt(rig, random, Optional.empty())));
+                (rig, random) -> repaired(rig, random, Optional.empty())));
         for (String failpoint : List.of("recover.1.after", "recover.2.after", "recover.4.before", "recover.4.after")) {
-            cells.add(new Cell("R2." + failpoint, "kill -9 at " + failpoint + " of a rebuild", false,
-                    (rig, random) -> rebuilt(rig, random, Optional.of(failpoint))));
+            cells.add(new Cell("R2." + failpoint, "kill -9 at " + failpoint + " of a repair", false,
+                    (rig, random) -> repaired(rig, random, Optional.of(failpoint))));
         }
         cells.add(new Cell("R3", "the only disk with an INSERT is wiped, and its replica is dropped", false,
                 RecoveryCells::lost));
@@ -38,7 +38,7 @@ final class RecoveryCells {
     }
 
     /** The rig compares its own tables afterwards. The one here adds failing messages, a rule at insert, and {@code now()}. */
-    private static void rebuilt(Rig rig, RandomGenerator random, Optional<String> failpoint) throws Exception {
+    private static void repaired(Rig rig, RandomGenerator random, Optional<String> failpoint) throws Exception {
         String table = "rebuilt_" + random.nextInt(1_000_000);
         boolean hasLetters = failpoint.isPresent();
         createTables(rig, table, hasLetters);

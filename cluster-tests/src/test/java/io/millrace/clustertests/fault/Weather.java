@@ -66,7 +66,7 @@ public final class Weather implements AutoCloseable {
         fired.addAndGet(hasHit ? 1 : 0);
     }
 
-    /** The cuts, delays and throttles that have met an open connection. Their ends do not count, nor do plans, which may never fire. */
+    /** The breaks, delays and throttles that have met an open connection. Their ends do not count, nor do plans, which may never fire. */
     public long firedCount() {
         return fired.get();
     }

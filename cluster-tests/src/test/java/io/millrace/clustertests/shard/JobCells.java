@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 
 /** A fault at each step of each kind of job, on two shards of two replicas. */
 final class JobCells {
-    private static final String BEFORE_CUT = "job.5.before";
-    private static final List<String> OF_ALL = List.of("job.1.after", "job.3.before", "job.3.after", BEFORE_CUT,
+    private static final String BEFORE_CUTOVER = "job.5.before";
+    private static final List<String> OF_ALL = List.of("job.1.after", "job.3.before", "job.3.after", BEFORE_CUTOVER,
             "job.5.after");
     private static final List<String> OF_ROUNDS = List.of("job.2.before", "job.4.after");
     private static final List<String> OF_SHADOWS = List.of("job.2.before", "job.4.before", "job.4.after");
@@ -47,7 +47,7 @@ final class JobCells {
         add(cells, "J5", "REPROCESS from a table, with CASCADE", faults(OF_SHADOWS, "/rebuilt/"),
                 JobCells::reprocessTable);
         add(cells, "J6", "ROLLBACK",
-                Stream.of("job.4.after", BEFORE_CUT, "job.5.after").flatMap(JobCells::blowsAt).toList(),
+                Stream.of("job.4.after", BEFORE_CUTOVER, "job.5.after").flatMap(JobCells::blowsAt).toList(),
                 JobCells::rollBack);
         return cells;
     }
@@ -60,7 +60,7 @@ final class JobCells {
         }
     }
 
-    /** @param ofBatch a path that a transaction of the job writes before its cut */
+    /** @param ofBatch a path that a transaction of the job writes before its cutover */
     private static List<Fault> faults(List<String> ownSteps, String ofBatch) {
         List<Fault> faults = new ArrayList<>(
                 Stream.concat(OF_ALL.stream(), ownSteps.stream()).sorted().flatMap(JobCells::blowsAt).toList());
@@ -68,8 +68,8 @@ final class JobCells {
             String name = CommitCells.name(kind);
             faults.add(new Fault("batch." + name, name + " at a batch",
                     (rig, start) -> loseMultiAfter(rig, "job.3.before", MultiFault.of(kind, ofBatch), start)));
-            faults.add(new Fault("end." + name, name + " at its cut or swap",
-                    (rig, start) -> loseMultiAfter(rig, BEFORE_CUT, MultiFault.of(kind, "/cluster/jobs/"), start)));
+            faults.add(new Fault("end." + name, name + " at its cutover or swap",
+                    (rig, start) -> loseMultiAfter(rig, BEFORE_CUTOVER, MultiFault.of(kind, "/cluster/jobs/"), start)));
         }
         return faults;
     }

@@ -34,7 +34,7 @@ final class KnownFailpoints {
         names.removeIf(name -> name.startsWith("cut.")); // only a BACKUP reaches them
         names.removeIf(name -> name.startsWith("load.")); // only a RESTORE reaches them
         names.removeIf(name -> name.startsWith("order.")); // ClusterQueueRunnerTest crashes at each
-        names.removeIf(name -> name.startsWith("rebuild.")); // they need whole nodes; RebuildIT fails at them
+        names.removeIf(name -> name.startsWith("rebuild.")); // they need whole nodes; ZkRecoveryIT fails at them
         return names;
     }
 

@@ -7,7 +7,7 @@ import io.millrace.coordination.log.IndexedEntry;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
-import io.millrace.storage.partrepair.NotRebuildableException;
+import io.millrace.storage.partrepair.NotReplayableException;
 import io.millrace.storage.table.PartIndex;
 import java.util.ArrayList;
 import java.util.List;
@@ -236,7 +236,7 @@ final class MutantAdvice {
         @Advice.OnMethodExit(onThrowable = RetriableException.class)
         static void exit(@Advice.Thrown(readOnly = false) Throwable thrown) {
             if (thrown != null) {
-                thrown = new NotRebuildableException("no answer", thrown);
+                thrown = new NotReplayableException("no answer", thrown);
             }
         }
     }

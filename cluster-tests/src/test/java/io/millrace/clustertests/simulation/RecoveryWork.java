@@ -10,7 +10,7 @@ import io.millrace.coordination.meter.Meters;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.mergescheduler.OptimizeRequest;
 import io.millrace.storage.partrepair.LostPartRepair;
-import io.millrace.storage.partrepair.NotRebuildableException;
+import io.millrace.storage.partrepair.NotReplayableException;
 import io.millrace.storage.partrepair.RepairFailpoints;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.ReplicaFailpoints;
@@ -64,7 +64,7 @@ final class RecoveryWork {
             throw new RetriableException("no broker answers");
         }
         if (!isInKafka(ranges)) {
-            throw new NotRebuildableException("the messages are gone");
+            throw new NotReplayableException("the messages are gone");
         }
         Tables.Target target = Tables.TARGETS.stream()
                 .filter(each -> each.id().equals(table))

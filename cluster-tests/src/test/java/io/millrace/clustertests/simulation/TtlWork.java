@@ -205,7 +205,7 @@ final class TtlWork {
     /** Judges a logged merge, and returns the rows that its result must have. A repair may bring back rows that an older rule removed. */
     List<Message> rowsOf(TableModel model, PartId result, List<TableModel.Part> sources) {
         if (!keptIds.containsKey(result)) {
-            return sources.getFirst().rows(); // rebuilt from Kafka, without a merge
+            return sources.getFirst().rows(); // repaired from Kafka, without a merge
         }
         List<Long> ids = new ArrayList<>(keptIds.get(result));
         List<Message> kept = sources.stream()

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The DDL log of a tree that is rebuilt: a snapshot, and one statement at its index, which nobody applies. Pure, but for the read. */
+/** The DDL log of a tree that is recovered: a snapshot, and one statement at its index, which nobody applies. Pure, but for the read. */
 public final class DdlSeed {
     /** The parents of sequential znodes. */
     public static final String LOG = DdlLog.LOG;

@@ -50,12 +50,12 @@ public record KnownWriter(String node, String installationId, String instanceId,
                 fenceVersion);
     }
 
-    /** The text of a node's fence in a tree that is rebuilt. No process has it. */
+    /** The text of a node's fence in a tree that is recovered. No process has it. */
     public static String unclaimed(String installationId) {
         return WriterRecord.CODEC.text(new WriterRecord(installationId, UNCLAIMED, FormatLevel.CURRENT));
     }
 
-    /** Whether the node has not started since the tree was rebuilt. */
+    /** Whether the node has not started since the tree was recovered. */
     public boolean isUnclaimed() {
         return instanceId.equals(UNCLAIMED);
     }

@@ -128,7 +128,7 @@ public sealed interface LogEntry {
         }
     }
 
-    /** A part's last copy is gone and cannot be rebuilt; {@code reason} is for people. */
+    /** A part's last copy is gone and cannot be repaired; {@code reason} is for people. */
     record PartLost(String token, String replica, PartId part, String reason) implements LogEntry {
         public PartLost {
             requireNames(token, replica);

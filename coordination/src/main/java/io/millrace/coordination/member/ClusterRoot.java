@@ -17,7 +17,7 @@ public sealed interface ClusterRoot {
      * @param savedOn the node that has a file with what was there before; empty if there was nothing to save
      * @param savedAs the name of that file
      */
-    record Rebuilding(String formerId, String savedOn, String savedAs) implements ClusterRoot {}
+    record Recovering(String formerId, String savedOn, String savedAs) implements ClusterRoot {}
 
     /** @param to servers and root, for people */
     record Moved(String formerId, String to) implements ClusterRoot {}
@@ -33,17 +33,18 @@ public sealed interface ClusterRoot {
             return new Live(fields.string("id"));
         }
         return fields.has("movedTo") ? new Moved(fields.string("former"), fields.string("movedTo"))
-                : new Rebuilding(fields.string("former"), fields.string("savedOn"), fields.string("savedAs"));
+                : new Recovering(fields.string("former"), fields.string("savedOn"), fields.string("savedAs"));
     }
 
     /** Uses the version that stops releases up to format level 6, because they would not compare the id with their disks. */
     default String encode() {
         return Members.CLOSED_FORMAT.encode(switch (this) {
             case Live live -> new Fields().with("id", live.id());
-            case Rebuilding rebuilding -> new Fields().with("id", "rebuilding")
-                    .with("former", rebuilding.formerId())
-                    .with("savedOn", rebuilding.savedOn())
-                    .with("savedAs", rebuilding.savedAs());
+            // "rebuilding" is the released text of this mark.
+            case Recovering recovering -> new Fields().with("id", "rebuilding")
+                    .with("former", recovering.formerId())
+                    .with("savedOn", recovering.savedOn())
+                    .with("savedAs", recovering.savedAs());
             case Moved moved ->
                 new Fields().with("id", "moved").with("former", moved.formerId()).with("movedTo", moved.to());
         });

@@ -7,7 +7,7 @@ import java.util.Locale;
  * Each is one label of the same histogram.
  */
 public enum BlockStage {
-    /** From the opening of the block to its cut, waiting for messages included. */
+    /** From the opening of the block until it is closed, waiting for messages included. */
     FILL,
     /** In that time: from bytes to columns. */
     DECODE,

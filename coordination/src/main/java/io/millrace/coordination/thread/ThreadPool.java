@@ -13,14 +13,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Threads that share the pieces of one job, for many callers at once. A caller whose job finds no free thread does the pieces itself, so
- * one job never waits for another. Threads start with the first job and end when idle. For any thread.
+ * Threads that share the pieces of one task, for many callers at once. A caller whose task finds no free thread does the pieces itself, so
+ * one task never waits for another. Threads start with the first task and end when idle. For any thread.
  */
 public final class ThreadPool implements AutoCloseable {
     /** Callers do all their work themselves. */
     public static final ThreadPool NONE = new ThreadPool("", 0);
 
-    /** How long a caller leaves its job to the pool before it begins itself. */
+    /** How long a caller leaves its task to the pool before it begins itself. */
     private static final long PICK_UP_MS = 5;
     private static final long IDLE_SECONDS = 30;
 
@@ -49,13 +49,13 @@ public final class ThreadPool implements AutoCloseable {
         if (threadCount == 0 || count < 2) {
             return IntStream.range(0, count).mapToObj(piece).toList();
         }
-        Job<T> job = new Job<>(count, piece);
+        Task<T> task = new Task<>(count, piece);
         for (int i = 0; i < Math.min(count, threadCount); i++) {
-            executor.execute(job);
+            executor.execute(task);
         }
-        job.await();
-        executor.getQueue().removeIf(entry -> entry == job);
-        return job.results();
+        task.await();
+        executor.getQueue().removeIf(entry -> entry == task);
+        return task.results();
     }
 
     /** As {@link #map}, for work without results. */
@@ -66,19 +66,19 @@ public final class ThreadPool implements AutoCloseable {
         });
     }
 
-    /** Running jobs are finished. Later ones are done by their callers. */
+    /** Running tasks are finished. Later ones are done by their callers. */
     @Override
     public void close() {
         executor.shutdown();
     }
 
-    private static final class Job<T> implements Runnable {
+    private static final class Task<T> implements Runnable {
         private final IntFunction<T> piece;
         private final List<CompletableFuture<T>> results;
         private final AtomicInteger next = new AtomicInteger();
         private final CountDownLatch pickedUp = new CountDownLatch(1);
 
-        Job(int count, IntFunction<T> piece) {
+        Task(int count, IntFunction<T> piece) {
             this.piece = piece;
             this.results = Stream.generate(CompletableFuture<T>::new).limit(count).toList();
         }

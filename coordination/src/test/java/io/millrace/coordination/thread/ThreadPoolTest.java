@@ -42,7 +42,7 @@ final class ThreadPoolTest {
     }
 
     @Test
-    void aCallerDoesItsJobItselfWhileAllThreadsAreBusyOrGone() throws InterruptedException {
+    void aCallerDoesItsTaskItselfWhileAllThreadsAreBusyOrGone() throws InterruptedException {
         Phaser held = new Phaser(4);
         Thread other = Thread.ofPlatform()
                 .start(() -> pool.map(3, _ -> held.arriveAndAwaitAdvance() + held.arriveAndAwaitAdvance()));
@@ -55,7 +55,7 @@ final class ThreadPoolTest {
     }
 
     @Test
-    void anInterruptStaysSetAndDoesNotCutTheJobShort() {
+    void anInterruptStaysSetAndDoesNotCutTheTaskShort() {
         Thread.currentThread().interrupt();
         List<Integer> results = pool.map(20, i -> i);
         assertThat(Thread.interrupted()).isTrue();

@@ -99,7 +99,7 @@ public final class ThreadUsage {
         return table;
     }
 
-    /** Threads with the same job share one line. */
+    /** Threads with the same purpose share one line. */
     static String group(String name) {
         String cut = name.length() > NAME_LENGTH ? name.substring(0, NAME_LENGTH) : name;
         return cut.replaceAll("[0-9]{2,}|(?<![A-Z])[0-9]", "*");

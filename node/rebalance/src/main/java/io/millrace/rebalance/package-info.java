@@ -1,4 +1,4 @@
-/** The feature that moves rows between shards. Start at {@code rebalance.job}. */
+/** The feature that moves rows between shards. Start at {@code rebalance.run}. */
 @NullMarked
 package io.millrace.rebalance;
 

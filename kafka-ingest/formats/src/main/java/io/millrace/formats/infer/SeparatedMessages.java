@@ -42,11 +42,12 @@ record SeparatedMessages(String separator, List<List<List<String>>> heads, int m
         // On a tie the first separator wins. The comma is last, because it is the likeliest to be part of a field.
         return (given.equals(",") ? Stream.of("\t", ";", "|", ",") : Stream.of(given))
                 .map(separator -> cut(separator, settings, messages))
-                .filter(cut -> cut.areMost(cut.heads.size()))
+                .filter(split -> split.areMost(split.heads.size()))
                 .max(Comparator.comparingLong(SeparatedMessages::valueCount)
                         .thenComparing(SeparatedMessages::isRegular)
-                        .thenComparingInt(cut -> cut.valueCount() > 0 ? 0 : cut.heads.getFirst().getFirst().size()))
-                .filter(cut -> cut.isRegular() && !(given.equals(",") && cut.areSentences()))
+                        .thenComparingInt(
+                                split -> split.valueCount() > 0 ? 0 : split.heads.getFirst().getFirst().size()))
+                .filter(split -> split.isRegular() && !(given.equals(",") && split.areSentences()))
                 .map(SeparatedMessages::format)
                 .orElse(LINES);
     }

@@ -280,9 +280,9 @@ final class PrettyTable {
         int end = Math.min(lineEnd(b, from), b.length);
         boolean wraps = end < b.length;
         int shownEnd = end;
-        boolean cut = false;
+        boolean isCutOff = false;
         if (maxValueWidth > 0 && width(b, from, end - from, prefix) > maxValueWidth) {
-            cut = true;
+            isCutOff = true;
             wraps = false;
             shownEnd = from;
             while (shownEnd < end && width(b, from, shownEnd + 1 - from, prefix) <= maxValueWidth) {
@@ -301,7 +301,7 @@ final class PrettyTable {
             out.put(b, from, shownEnd - from);
         }
         out.repeat(" ", right[i] ? 0 : padding);
-        out.put(cut ? grid.cut() : wraps ? grid.wrapEnd() : " ");
+        out.put(isCutOff ? grid.ellipsis() : wraps ? grid.wrapEnd() : " ");
         // A line feed at the very end opens no line of its own.
         return wraps && end + 1 < b.length ? end + 1 : -1;
     }

@@ -102,15 +102,15 @@ final class ParquetBounds {
         for (int next = 0; next < end;) {
             int at = width > 0 ? next : next + Integer.BYTES;
             next = at + (width > 0 ? width : (int) INT.get(b, next));
-            int cut = Math.min(next, at + MAX_BYTES + 1);
+            int boundEnd = Math.min(next, at + MAX_BYTES + 1);
             boolean isFirst = lowAt < 0;
-            if (isFirst || compareBytes(b, at, cut, b, lowAt, lowEnd) < 0) {
+            if (isFirst || compareBytes(b, at, boundEnd, b, lowAt, lowEnd) < 0) {
                 lowAt = at;
-                lowEnd = cut;
+                lowEnd = boundEnd;
             }
-            if (isFirst || compareBytes(b, at, cut, b, highAt, highEnd) > 0) {
+            if (isFirst || compareBytes(b, at, boundEnd, b, highAt, highEnd) > 0) {
                 highAt = at;
-                highEnd = cut;
+                highEnd = boundEnd;
             }
         }
         if (lowAt >= 0) {

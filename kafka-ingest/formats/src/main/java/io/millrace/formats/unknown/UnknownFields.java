@@ -121,7 +121,7 @@ public final class UnknownFields {
             tally.interest = !wantsShapes(tally) ? Interest.NONE
                     : JsonShapes.hasArray(tally.evidence.shapes()) ? Interest.UNLESS_EMPTY : Interest.UNLESS_NULL;
         } else if (!addsColumns || JsonShapes.hasType(shapes)) {
-            // A field without a value may become a column later. A part that is rebuilt then must get the same object.
+            // A field without a value may become a column later. A part that is repaired then must get the same object.
             keep(name, b, from, end);
         }
         return tally;

@@ -51,7 +51,7 @@ public final class LetterRows {
         this.letters = letters;
     }
 
-    /** Depends on nothing but its arguments, and on whole seconds only, so that a lost part can be rebuilt. */
+    /** Depends on nothing but its arguments, and on whole seconds only, so that a lost part can be repaired. */
     public static Block of(List<Rejection> letters, String database, String table, Instant now) {
         LetterRows rows = new LetterRows(letters);
         rows.text("table_engine", _ -> "Kafka");

@@ -98,7 +98,7 @@ final class ConsumerControl implements AutoCloseable {
     }
 
     /** Whether the open block is to be committed before it is full or due. */
-    boolean wantsCut() {
+    boolean wantsFlush() {
         return forbidsFetching() || isRefreshing && !seen.isHalted();
     }
 

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A consumer's status, counters and recent exceptions. Written by the consumer's two threads, read by any; the lock is held for copying
- * only. Outlives the Kafka client when that is rebuilt.
+ * only. Outlives the Kafka client when that is recreated.
  */
 final class ConsumerLog {
     private static final Logger LOG = LoggerFactory.getLogger(ConsumerLog.class);
@@ -54,7 +54,7 @@ final class ConsumerLog {
     private long blocksDropped;
     private long revocations;
     private long assigned;
-    private long rebuilds;
+    private long clientRecreations;
     private long datesChanged;
     private Instant nextDateWarning = Instant.MIN;
 
@@ -202,8 +202,8 @@ final class ConsumerLog {
         offsetsLost += offsets;
     }
 
-    synchronized void rebuilt() {
-        rebuilds++;
+    synchronized void clientRecreated() {
+        clientRecreations++;
     }
 
     synchronized void assigned() {
@@ -227,7 +227,8 @@ final class ConsumerLog {
                 List.copyOf(exceptions), lastPoll, lastCommit, lastRebalance, lastUsed,
                 new Counts(messagesRead, rowsRead, bytesRead, blocksCommitted, rowsCommitted,
                         messagesSkipped,
-                        messagesFiltered, errorRows, offsetsLost, blocksDropped, revocations, assigned, rebuilds,
+                        messagesFiltered, errorRows, offsetsLost, blocksDropped, revocations, assigned,
+                        clientRecreations,
                         messagesCommitted, datesChanged));
     }
 }

@@ -193,7 +193,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
     /** Hands the open block over if it is to be cut. True if something was handed over. */
     private boolean handOver(long nowNs) {
         OpenBlock open = filler.open();
-        boolean isCut = open.isFull() || open.isDue(nowNs) || steering.wantsCut() || hasGap() || turns.isYielding();
+        boolean isCut = open.isFull() || open.isDue(nowNs) || steering.wantsFlush() || hasGap() || turns.isYielding();
         if (!isCut) {
             return wantsEarlyFlush(nowNs) && submit(true);
         }

@@ -137,6 +137,6 @@ public record ConsumerStatus(String database, String table, int index, String co
     /** Sums since the table was attached. What is read again after a block was dropped counts as read again, but is committed once. */
     public record Counts(long messagesRead, long rowsRead, long bytesRead, long blocksCommitted, long rowsCommitted,
             long messagesSkipped, long messagesFiltered, long errorRows, long offsetsLost, long blocksDropped,
-            long rebalanceRevocations, long rebalanceAssignments, long clientRebuilds,
+            long rebalanceRevocations, long rebalanceAssignments, long clientRecreations,
             long messagesCommitted, long datesChanged) {}
 }

@@ -230,7 +230,7 @@ final class ConsumerThread implements Runnable {
             connection.fallBack(index);
             return;
         }
-        log.rebuilt();
+        log.clientRecreated();
         if (e instanceof InconsistentGroupProtocolException) {
             log.excluded(whyExcluded());
             log.become(ConsumerState.UNASSIGNED, "");

@@ -30,7 +30,7 @@ final class EarlyFlush {
     private final AwaitedOffsets awaited;
     private final Deque<FlushDelay> slowness = new ArrayDeque<>(Collections.nCopies(SLOW_BLOCKS, FlushDelay.NONE));
     private FlushDelay delay = FlushDelay.NONE;
-    private long cutNs;
+    private long closedNs;
     private long restEndNs;
     /** The topic partitions that have not been at their end since the flush became due; null before. */
     private @Nullable List<OwnedPartition> behind;
@@ -39,7 +39,7 @@ final class EarlyFlush {
         this.blocks = blocks;
         this.assignment = assignment;
         this.awaited = awaited;
-        this.cutNs = nowNs;
+        this.closedNs = nowNs;
         this.restEndNs = nowNs;
     }
 
@@ -63,12 +63,12 @@ final class EarlyFlush {
 
     /** Until a consumer that has caught up may flush. */
     long dueInNs(long nowNs) {
-        return blocks.commits().isEmpty() ? Long.MAX_VALUE : delay.period().toNanos() - (nowNs - cutNs);
+        return blocks.commits().isEmpty() ? Long.MAX_VALUE : delay.period().toNanos() - (nowNs - closedNs);
     }
 
     /** A block was cut, for whatever reason. */
     void cut(long nowNs) {
-        cutNs = nowNs;
+        closedNs = nowNs;
         behind = null;
         blocks.commits()
                 .filter(_ -> nowNs - restEndNs >= 0)
@@ -90,7 +90,7 @@ final class EarlyFlush {
     String describe(long nowNs) {
         long periodMs = Math.min(delay.period().toMillis(), blocks.limits().maxAge().toMillis());
         boolean isHeldBack = blocks.commits().isPresent() && periodMs > NOTICEABLE.toMillis()
-                && !delay.reason().isEmpty() && nowNs - cutNs < 2 * blocks.limits().maxAge().toNanos();
+                && !delay.reason().isEmpty() && nowNs - closedNs < 2 * blocks.limits().maxAge().toNanos();
         return !isHeldBack ? ""
                 : String.format(Locale.ROOT, "%s%.1f s, because %s", ConsumerStatus.HELD_BACK, periodMs / 1000.0,
                         delay.reason());

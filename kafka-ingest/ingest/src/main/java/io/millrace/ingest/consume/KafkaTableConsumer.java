@@ -255,7 +255,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
             if (!isStopped && slot.thread.isHanging()) {
                 slot.log.record("the Kafka client has not returned for " + setup.timing().tuning().hangTimeout()
                         + "; it was replaced with a new client");
-                slot.log.rebuilt();
+                slot.log.clientRecreated();
                 slot.thread.retire();
                 slot.generation++;
                 slot.thread = new ConsumerThread(setup, connection, slot.log, seeks, slot.index, slot.generation);

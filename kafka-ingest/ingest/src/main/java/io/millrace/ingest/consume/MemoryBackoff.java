@@ -43,7 +43,7 @@ final class MemoryBackoff {
     /** When it was last seen not to be halted. */
     private long runningNs;
     /** The size of the blocks that were cut during this grant. */
-    private long cutBytes;
+    private long closedBytes;
     /** Nothing was read during this grant yet. The response that it waited for may have timed out, and the known lag be older still. */
     private boolean expectsInput;
 
@@ -96,7 +96,7 @@ final class MemoryBackoff {
             return;
         }
         boolean hasInput = memory.hasFetched() || !filler.polled().isEmpty();
-        expectsInput &= cutBytes == 0 && !filler.open().hasProgress();
+        expectsInput &= closedBytes == 0 && !filler.open().hasProgress();
         boolean isCaughtUp = !hasInput && !expectsInput && !source.isAnswerWaiting() && !hasLag();
         if (isCaughtUp) {
             memory.caughtUp(filler.builderBytes());
@@ -115,7 +115,7 @@ final class MemoryBackoff {
             if (!hasInput || nowNs - phaseNs > (expectsInput ? FIRST_ANSWER_NS : FINISHING_NS)) {
                 become(Phase.RETURNING, nowNs);
             }
-        } else if (2 * cutBytes >= memory.blockRoomBytes() || nowNs - phaseNs > TURN_NS) {
+        } else if (2 * closedBytes >= memory.blockRoomBytes() || nowNs - phaseNs > TURN_NS) {
             become(hasInput ? Phase.FINISHING : Phase.RETURNING, nowNs);
         }
     }
@@ -154,7 +154,7 @@ final class MemoryBackoff {
     private void begin(long nowNs) {
         become(Phase.READING, nowNs);
         inputNs = nowNs;
-        cutBytes = 0;
+        closedBytes = 0;
         expectsInput = false;
     }
 
@@ -171,7 +171,7 @@ final class MemoryBackoff {
     }
 
     void handedOver(long blockBytes) {
-        cutBytes += blockBytes;
+        closedBytes += blockBytes;
     }
 
     /** Whether nothing may be read, and the open block is to be cut. */

@@ -18,7 +18,7 @@ import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.source.KafkaConnection;
 import io.millrace.ingest.source.RangeClient;
 import io.millrace.ingest.source.TopicIds;
-import io.millrace.storage.partrepair.NotRebuildableException;
+import io.millrace.storage.partrepair.NotReplayableException;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
@@ -76,7 +76,7 @@ public final class RangeReader {
     /**
      * The rows in the order of a {@link SourceBlock}.
      *
-     * @throws NotRebuildableException the brokers say that messages are gone
+     * @throws NotReplayableException the brokers say that messages are gone
      * @throws RetriableException      the brokers, or a service that the format needs, do not answer
      */
     public Block read(KafkaClientConfig config, String clientId, List<SourceRange> ranges) {
@@ -101,12 +101,12 @@ public final class RangeReader {
             if (topicIds.computeIfAbsent(range.topic(), topics::lookup)
                     .filter(id -> !TopicIds.areOfTwo(id, range.topicId()))
                     .isEmpty()) {
-                throw new NotRebuildableException("topic " + range.topic() + " was deleted");
+                throw new NotReplayableException("topic " + range.topic() + " was deleted");
             }
             try {
                 append(client, range);
             } catch (OffsetOutOfRangeException e) {
-                throw new NotRebuildableException("Kafka no longer has the offsets " + e.offsetOutOfRangePartitions(),
+                throw new NotReplayableException("Kafka no longer has the offsets " + e.offsetOutOfRangePartitions(),
                         e);
             }
         }
@@ -134,7 +134,7 @@ public final class RangeReader {
                 }
             }
             if (Math.max(rows.sizeBytes(), trace.sizeBytes()) > MAX_BYTES) {
-                throw new NotRebuildableException("its messages are too many for one block");
+                throw new NotReplayableException("its messages are too many for one block");
             }
         }
     }

@@ -75,7 +75,7 @@ final class StallReport implements AutoCloseable {
         for (ConsumerStatus consumer : consumers) {
             consumer.assignments().forEach(shown -> held.put(nameOf(shown), held(consumer, shown)));
             ConsumerStatus.Counts counts = consumer.counts();
-            changeCount += counts.clientRebuilds() + counts.rebalanceAssignments() + counts.rebalanceRevocations();
+            changeCount += counts.clientRecreations() + counts.rebalanceAssignments() + counts.rebalanceRevocations();
         }
         long nowMs = TimeUnit.NANOSECONDS.toMillis(timing.nowNs());
         Set<TopicPartition> elsewhere = new HashSet<>(seen.keySet());

@@ -165,7 +165,7 @@ final class ConsumerThreadTest {
         await("open 2");
         await("polled");
         assertThat(consumer.status().getFirst().exceptions().toString()).contains("has not returned");
-        assertThat(consumer.status().getFirst().counts().clientRebuilds()).isEqualTo(1);
+        assertThat(consumer.status().getFirst().counts().clientRecreations()).isEqualTo(1);
         forEver.countDown();
     }
 

@@ -9,7 +9,7 @@ import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.SettingValue;
 import io.millrace.ingest.source.RangeClient;
 import io.millrace.ingest.source.TopicIds;
-import io.millrace.storage.partrepair.NotRebuildableException;
+import io.millrace.storage.partrepair.NotReplayableException;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
@@ -83,9 +83,9 @@ final class RangeReaderTest {
     @Test
     void expiredMessagesAndRecreatedTopicsAreGone() {
         assertThatThrownBy(() -> read("default", _ -> Optional.of("other"), RANGE))
-                .isInstanceOf(NotRebuildableException.class);
+                .isInstanceOf(NotReplayableException.class);
         client.updateBeginningOffsets(Map.of(new TopicPartition("t", 0), 6L));
         deliver(0, 6, "1", "2");
-        assertThatThrownBy(() -> read("default", SAME_TOPIC, RANGE)).isInstanceOf(NotRebuildableException.class);
+        assertThatThrownBy(() -> read("default", SAME_TOPIC, RANGE)).isInstanceOf(NotReplayableException.class);
     }
 }

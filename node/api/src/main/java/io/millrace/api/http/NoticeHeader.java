@@ -12,7 +12,7 @@ public final class NoticeHeader {
     public static final String NAME = "X-Millrace-Notice";
     /** Some clients and proxies take only a few KiB of headers. */
     static final int MAX_LENGTH = 600;
-    private static final String CUT = "...";
+    private static final String ELLIPSIS = "...";
     private static final HexFormat HEX = HexFormat.of().withUpperCase().withPrefix("%");
 
     private NoticeHeader() {}
@@ -24,8 +24,8 @@ public final class NoticeHeader {
             String text = Character.toString(c);
             String next = c >= ' ' && c <= '~' && c != '%' ? text
                     : HEX.formatHex(text.getBytes(StandardCharsets.UTF_8));
-            if (value.length() + next.length() > MAX_LENGTH - CUT.length()) {
-                return value + CUT;
+            if (value.length() + next.length() > MAX_LENGTH - ELLIPSIS.length()) {
+                return value + ELLIPSIS;
             }
             value.append(next);
         }

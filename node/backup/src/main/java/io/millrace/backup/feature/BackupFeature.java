@@ -2,9 +2,9 @@ package io.millrace.backup.feature;
 
 import io.millrace.backup.format.BackupReaders;
 import io.millrace.backup.format.BackupSites;
-import io.millrace.backup.job.BackupJobs;
-import io.millrace.backup.job.JobHistory;
 import io.millrace.backup.load.RowLoader;
+import io.millrace.backup.operation.BackupOperations;
+import io.millrace.backup.operation.OperationHistory;
 import io.millrace.backup.place.BackupConfig;
 import io.millrace.backup.place.BackupPlaces;
 import io.millrace.backup.restore.Restores;
@@ -12,7 +12,7 @@ import io.millrace.backup.schedule.BackupSchedule;
 import io.millrace.backup.schedule.BackupScheduler;
 import io.millrace.backup.schedule.ScheduleStatus;
 import io.millrace.backup.statement.ArchiveTasks;
-import io.millrace.backup.statement.JobStarter;
+import io.millrace.backup.statement.OperationStarter;
 import io.millrace.backup.statement.RestoreTask;
 import io.millrace.backup.statement.ScheduledStatements;
 import io.millrace.backup.statement.WrittenPlaces;
@@ -44,14 +44,15 @@ public record BackupFeature(Supplier<BackupConfig> config, Supplier<Optional<Bac
     @Override
     public void register(FeatureContext node, FeatureRegistry registry) {
         ReplicaContext context = node.storage().context();
-        JobHistory history = new JobHistory(context.znodes());
-        BackupJobs jobs = new BackupJobs(history, context.fence(), context.threads(), context.clock());
+        OperationHistory history = new OperationHistory(context.znodes());
+        BackupOperations operations = new BackupOperations(history, context.fence(), context.threads(),
+                context.clock());
         ScheduleStatus status = new ScheduleStatus(schedule, context, history, node.meters());
-        registry.provide(BackupJobs.class, jobs);
-        registry.addSystemTables(List.of(BackupTables.jobs(jobs::all), BackupTables.log(jobs::all)));
+        registry.provide(BackupOperations.class, operations);
+        registry.addSystemTables(List.of(BackupTables.operations(operations::all), BackupTables.log(operations::all)));
         registry.addWarning(() -> status.warning().map(why -> ShardWarning.of(NO_BACKUPS, why)));
         registry.whenOpen(open -> {
-            ArchiveTasks archives = addStatements(node, open, registry.keep(jobs));
+            ArchiveTasks archives = addStatements(node, open, registry.keep(operations));
             registry.whenServing(statements -> {
                 BackupScheduler scheduler = new BackupScheduler(schedule, context, status,
                         new ScheduledStatements(statements, archives));
@@ -61,13 +62,13 @@ public record BackupFeature(Supplier<BackupConfig> config, Supplier<Optional<Bac
         });
     }
 
-    private ArchiveTasks addStatements(FeatureContext node, OpenNode open, BackupJobs jobs) {
+    private ArchiveTasks addStatements(FeatureContext node, OpenNode open, BackupOperations operations) {
         StorageServices storage = node.storage();
         BackupPlaces places = new BackupPlaces(config);
         BackupReaders readers = new BackupReaders(new BackupSites(places), open.self(), storage.calls(),
                 storage.ticker());
         WrittenPlaces written = new WrittenPlaces(places, node.tables(), node.services());
-        JobStarter starter = new JobStarter(jobs, storage);
+        OperationStarter starter = new OperationStarter(operations, storage);
         ArchiveTasks archives = new ArchiveTasks(
                 new Archives(readers, node.cuts(), node.heldCuts(), node.services(), open.self()), written, starter);
         RowLoader loader = new RowLoader(node.tables(), node.services(), node.catalog(), readers);

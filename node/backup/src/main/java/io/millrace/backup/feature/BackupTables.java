@@ -1,6 +1,6 @@
 package io.millrace.backup.feature;
 
-import io.millrace.backup.job.BackupJob;
+import io.millrace.backup.operation.BackupOperation;
 import io.millrace.database.system.Disclosure;
 import io.millrace.database.system.RowTable;
 import java.time.Instant;
@@ -38,7 +38,7 @@ final class BackupTables {
             files_skipped UInt64
             bytes_skipped UInt64
             notices Array(String)
-            """.formatted(BackupJob.Status.TYPE);
+            """.formatted(BackupOperation.Status.TYPE);
     private static final String EVENT_COLUMNS = """
             hostname LowCardinality(String)
             event_date Date
@@ -48,48 +48,51 @@ final class BackupTables {
 
     private BackupTables() {}
 
-    static RowTable jobs(Supplier<List<BackupJob>> jobs) {
+    static RowTable operations(Supplier<List<BackupOperation>> operations) {
         return new RowTable("backups", OWN, COLUMNS,
-                (sink, _) -> jobs.get().forEach(job -> sink.row(values(job).toArray())));
+                (sink, _) -> operations.get().forEach(operation -> sink.row(values(operation).toArray())));
     }
 
-    /** One row for the start of each job, and one for its end. */
-    static RowTable log(Supplier<List<BackupJob>> jobs) {
+    /** One row for the start of each operation, and one for its end. */
+    static RowTable log(Supplier<List<BackupOperation>> operations) {
         return new RowTable("backup_log", OWN, EVENT_COLUMNS + COLUMNS,
-                (sink, scan) -> jobs.get().forEach(job -> {
+                (sink, scan) -> operations.get().forEach(operation -> {
                     ZoneId zone = scan.context().serverZone();
-                    sink.row(event(BackupJob.begun(job.start()), job.start().atMs(), zone));
-                    if (!job.isRunning()) {
-                        sink.row(event(job, job.endedAtMs(), zone));
+                    sink.row(event(BackupOperation.begun(operation.start()), operation.start().atMs(), zone));
+                    if (!operation.isRunning()) {
+                        sink.row(event(operation, operation.endedAtMs(), zone));
                     }
                 }));
     }
 
-    private static Object[] event(BackupJob job, long atMs, ZoneId zone) {
+    private static Object[] event(BackupOperation operation, long atMs, ZoneId zone) {
         Instant at = Instant.ofEpochMilli(atMs);
         return Stream
-                .concat(Stream.of(job.start().node(), at.atZone(zone).toLocalDate().toEpochDay(), at, at), values(job))
+                .concat(Stream.of(operation.start().node(), at.atZone(zone).toLocalDate().toEpochDay(), at, at),
+                        values(operation))
                 .toArray();
     }
 
-    private static Stream<Object> values(BackupJob job) {
-        BackupJob.Start start = job.start();
-        BackupJob.Counts counts = job.counts();
-        boolean isBackup = job.kind() == BackupJob.Kind.BACKUP;
+    private static Stream<Object> values(BackupOperation operation) {
+        BackupOperation.Start start = operation.start();
+        BackupOperation.Counts counts = operation.counts();
+        boolean isBackup = operation.kind() == BackupOperation.Kind.BACKUP;
         // As in ClickHouse, the entries are the files that this backup stores itself.
-        BackupJob.Amount entries = isBackup ? counts.copied() : counts.expected();
-        BackupJob.Amount read = isBackup ? BackupJob.Amount.NONE : counts.copied();
+        BackupOperation.Amount entries = isBackup ? counts.copied() : counts.expected();
+        BackupOperation.Amount read = isBackup ? BackupOperation.Amount.NONE : counts.copied();
         List<List<String>> settings = new TreeMap<>(start.wanted().settings()).entrySet()
                 .stream()
                 .map(setting -> List.of(setting.getKey(), setting.getValue()))
                 .toList();
-        return Stream.of(job.id(), start.wanted().place(), start.wanted().base(), start.queryId(), job.status().name(),
-                job.error(),
-                Instant.ofEpochMilli(start.atMs()), Instant.ofEpochMilli(job.endedAtMs()), counts.expected().files(),
+        return Stream.of(operation.id(), start.wanted().place(), start.wanted().base(), start.queryId(),
+                operation.status().name(),
+                operation.error(),
+                Instant.ofEpochMilli(start.atMs()), Instant.ofEpochMilli(operation.endedAtMs()),
+                counts.expected().files(),
                 counts.expected().bytes(), entries.files(), entries.bytes(), entries.bytes(), read.files(),
                 read.bytes(), List.of(),
-                settings, List.of(), start.node(), start.user(), job.phase(), counts.skipped().files(),
+                settings, List.of(), start.node(), start.user(), operation.phase(), counts.skipped().files(),
                 counts.skipped().bytes(),
-                job.notices());
+                operation.notices());
     }
 }

@@ -1,7 +1,7 @@
 package io.millrace.backup.load;
 
-import io.millrace.backup.job.BackupWatch;
 import io.millrace.backup.load.LoadMessage.Outcome;
+import io.millrace.backup.operation.BackupWatch;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Placements;
 import io.millrace.coordination.time.Deadline;

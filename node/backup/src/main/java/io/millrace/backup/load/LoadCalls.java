@@ -1,6 +1,6 @@
 package io.millrace.backup.load;
 
-import io.millrace.backup.job.BackupWatch;
+import io.millrace.backup.operation.BackupWatch;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.shard.Shard;
 import io.millrace.database.table.definition.StorageServices;

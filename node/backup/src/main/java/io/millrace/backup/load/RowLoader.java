@@ -2,11 +2,11 @@ package io.millrace.backup.load;
 
 import io.millrace.backup.format.BackupReader;
 import io.millrace.backup.format.BackupReaders;
-import io.millrace.backup.job.BackupWatch;
-import io.millrace.backup.job.RestoreSettings;
 import io.millrace.backup.load.LoadMessage.Outcome;
 import io.millrace.backup.load.LoadMessage.Task;
 import io.millrace.backup.load.LoadMessage.Twin;
+import io.millrace.backup.operation.BackupWatch;
+import io.millrace.backup.operation.RestoreSettings;
 import io.millrace.backup.plan.PlanLine;
 import io.millrace.backup.plan.RestorePlan;
 import io.millrace.backup.plan.RestoredTable;

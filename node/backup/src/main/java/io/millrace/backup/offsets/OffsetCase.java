@@ -2,7 +2,7 @@ package io.millrace.backup.offsets;
 
 import io.millrace.backup.format.BackupLedger;
 import io.millrace.backup.format.BackupManifest;
-import io.millrace.backup.job.RestoreSettings;
+import io.millrace.backup.operation.RestoreSettings;
 import io.millrace.backup.plan.PlanLine;
 import io.millrace.backup.plan.RestorePlan;
 import io.millrace.backup.plan.RestoredTable;

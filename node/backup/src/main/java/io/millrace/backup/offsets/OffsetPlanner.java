@@ -1,8 +1,8 @@
 package io.millrace.backup.offsets;
 
 import io.millrace.backup.format.BackupManifest;
-import io.millrace.backup.job.BackupWatch;
-import io.millrace.backup.job.RestoreSettings;
+import io.millrace.backup.operation.BackupWatch;
+import io.millrace.backup.operation.RestoreSettings;
 import io.millrace.backup.plan.RestorePlan;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.shard.Shard;

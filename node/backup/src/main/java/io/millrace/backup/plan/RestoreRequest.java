@@ -1,6 +1,6 @@
 package io.millrace.backup.plan;
 
-import io.millrace.backup.job.RestoreSettings;
+import io.millrace.backup.operation.RestoreSettings;
 import io.millrace.catalog.access.AccessConfig;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.BackupElement;

@@ -1,7 +1,7 @@
 package io.millrace.backup.plan;
 
 import io.millrace.backup.format.SavedSystemTable;
-import io.millrace.backup.job.RestoreSettings.AccessCreation;
+import io.millrace.backup.operation.RestoreSettings.AccessCreation;
 import io.millrace.catalog.access.AccessEntity;
 import io.millrace.catalog.access.DirectGrants;
 import io.millrace.catalog.access.Directory;

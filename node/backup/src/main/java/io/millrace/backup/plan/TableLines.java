@@ -1,6 +1,6 @@
 package io.millrace.backup.plan;
 
-import io.millrace.backup.job.RestoreSettings;
+import io.millrace.backup.operation.RestoreSettings;
 import io.millrace.catalog.definition.StagedRestore;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;

@@ -1,6 +1,6 @@
 package io.millrace.backup.restore;
 
-import io.millrace.backup.job.RestoreSettings;
+import io.millrace.backup.operation.RestoreSettings;
 import io.millrace.backup.plan.RestorePlan;
 import io.millrace.backup.plan.RestoredTable;
 import io.millrace.catalog.definition.TableEntry;

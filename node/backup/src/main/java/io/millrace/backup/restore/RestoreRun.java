@@ -1,13 +1,13 @@
 package io.millrace.backup.restore;
 
 import io.millrace.backup.format.BackupReader;
-import io.millrace.backup.job.BackupWatch;
-import io.millrace.backup.job.RestoreSettings;
 import io.millrace.backup.load.Addition;
 import io.millrace.backup.load.RowLoader;
 import io.millrace.backup.offsets.OffsetPlan;
 import io.millrace.backup.offsets.OffsetPlanner;
 import io.millrace.backup.offsets.RestoredGroups;
+import io.millrace.backup.operation.BackupWatch;
+import io.millrace.backup.operation.RestoreSettings;
 import io.millrace.backup.plan.PlanLine;
 import io.millrace.backup.plan.PlanLine.Severity;
 import io.millrace.backup.plan.PresentRows;
@@ -56,7 +56,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The steps of one RESTORE. Used once, by the thread of its statement or job. */
+/** The steps of one RESTORE. Used once, by the thread of its statement or operation. */
 final class RestoreRun {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreRun.class);
     /** Of the 1 MiB that ZooKeeper takes in one request. */

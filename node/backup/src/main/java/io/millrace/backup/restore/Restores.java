@@ -1,9 +1,9 @@
 package io.millrace.backup.restore;
 
 import io.millrace.backup.format.BackupReader;
-import io.millrace.backup.job.BackupWatch;
-import io.millrace.backup.job.RestoreSettings;
 import io.millrace.backup.load.RowLoader;
+import io.millrace.backup.operation.BackupWatch;
+import io.millrace.backup.operation.RestoreSettings;
 import io.millrace.backup.plan.PlanLine;
 import io.millrace.catalog.ddl.StagingLog;
 import io.millrace.catalog.definition.Catalog;

@@ -1,6 +1,6 @@
 package io.millrace.backup.schedule;
 
-import io.millrace.backup.job.StatementWatch;
+import io.millrace.backup.operation.StatementWatch;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.schedule.ScheduleState.Entry;
 import io.millrace.backup.schedule.ScheduleState.Folder;
@@ -38,7 +38,7 @@ record ScheduleRound(StoredValue<ScheduleState> stored, ScheduleSite site, Strin
         long nowMs = clock.millis();
         // A backup of nothing would pass for the latest good one, and push those with rows out.
         if (nowMs < before.dueAtMs(schedule) || !(schedule.namesEachTable() || site.hasTables())
-                || before.unfinished().filter(entry -> site.isRunning(entry.jobId())).isPresent()) {
+                || before.unfinished().filter(entry -> site.isRunning(entry.operationId())).isPresent()) {
             return false;
         }
         BackupPlace place;
@@ -61,7 +61,7 @@ record ScheduleRound(StoredValue<ScheduleState> stored, ScheduleSite site, Strin
         try {
             site.backup(schedule, folder.child(entry.name()),
                     Optional.of(entry.base()).filter(name -> !name.isEmpty()).map(folder::child),
-                    entry.jobId()); // step 2
+                    entry.operationId()); // step 2
         } catch (RuntimeException e) {
             UserException error = UserErrors.of(e);
             // The code is also that of a backup which another node is still writing.

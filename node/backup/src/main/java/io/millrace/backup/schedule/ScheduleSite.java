@@ -10,10 +10,10 @@ public interface ScheduleSite {
 
     boolean hasTables();
 
-    /** Whether that job runs on any node. */
-    boolean isRunning(String jobId);
+    /** Whether that operation runs on any node. */
+    boolean isRunning(String operationId);
 
-    void backup(BackupSchedule schedule, BackupPlace place, Optional<BackupPlace> base, String jobId);
+    void backup(BackupSchedule schedule, BackupPlace place, Optional<BackupPlace> base, String operationId);
 
     boolean isFinished(BackupPlace place);
 

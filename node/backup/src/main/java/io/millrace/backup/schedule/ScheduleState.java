@@ -61,7 +61,7 @@ record ScheduleState(List<Entry> entries, @Stored("failures") int failureCount, 
     record Entry(String name, @Stored(inline = true) Folder folder, long atMs, String base, long fullAtMs,
             @Stored("attempts") int attemptCount, boolean isGood) {
         /** Of the last attempt. */
-        String jobId() {
+        String operationId() {
             return "scheduled-" + name + (attemptCount > 1 ? "-" + attemptCount : "");
         }
     }

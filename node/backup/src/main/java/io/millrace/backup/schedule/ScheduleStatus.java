@@ -1,6 +1,6 @@
 package io.millrace.backup.schedule;
 
-import io.millrace.backup.job.JobHistory;
+import io.millrace.backup.operation.OperationHistory;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.StoredValue;
@@ -30,7 +30,7 @@ public final class ScheduleStatus {
     private final Supplier<Optional<BackupSchedule>> config;
     private final StoredValue<ScheduleState> stored;
     private final RescueMode rescue;
-    private final JobHistory history;
+    private final OperationHistory history;
     private final InstantSource clock;
     private final Worker reader;
     private final AtomicBoolean isReadDue = new AtomicBoolean();
@@ -40,7 +40,7 @@ public final class ScheduleStatus {
     /** A failure that only this node knows of. */
     private volatile Optional<String> problem = Optional.empty();
 
-    public ScheduleStatus(Supplier<Optional<BackupSchedule>> config, ReplicaContext node, JobHistory history,
+    public ScheduleStatus(Supplier<Optional<BackupSchedule>> config, ReplicaContext node, OperationHistory history,
             Meters meters) {
         this.config = config;
         this.stored = ScheduleState.znode(node.fence());

@@ -1,10 +1,10 @@
 package io.millrace.backup.statement;
 
 import io.millrace.backup.format.BackupLink;
-import io.millrace.backup.job.BackupJob;
-import io.millrace.backup.job.BackupSettings;
-import io.millrace.backup.job.JobSettings;
-import io.millrace.backup.job.StatementWatch;
+import io.millrace.backup.operation.BackupOperation;
+import io.millrace.backup.operation.BackupSettings;
+import io.millrace.backup.operation.OperationSettings;
+import io.millrace.backup.operation.StatementWatch;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.write.Archives;
 import io.millrace.backup.write.BackupFault;
@@ -26,7 +26,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** BACKUP, SHOW BACKUPS, CHECK BACKUP and DROP BACKUP. Any thread. */
-public record ArchiveTasks(Archives archives, WrittenPlaces places, JobStarter starter) {
+public record ArchiveTasks(Archives archives, WrittenPlaces places, OperationStarter starter) {
     private static final List<String> LISTED = List.of("name String", "status String", "time DateTime64(3)",
             "base_backup_name String",
             "num_tables UInt64", "num_parts UInt64", "total_size UInt64", "own_size UInt64", "is_encrypted UInt8",
@@ -48,15 +48,16 @@ public record ArchiveTasks(Archives archives, WrittenPlaces places, JobStarter s
         // The schedule has an age of its own, and a tenant's backups must not silence the operator's alert.
         boolean countsAsGood = !settings.isStructureOnly() && !context.principal().isNode()
                 && context.principal().may(Need.global(Privilege.BACKUP));
-        return starter.run(JobStarter.wanted(BackupJob.Kind.BACKUP, settings.job(), named, statement.clause()),
-                settings.job().isAsync(),
+        return starter.run(
+                OperationStarter.wanted(BackupOperation.Kind.BACKUP, settings.operation(), named, statement.clause()),
+                settings.operation().isAsync(),
                 countsAsGood, call, watch -> {
                     var _ = archives.backup(elements, named.place(), named.base(), settings, context, watch);
                 });
     }
 
     public QueryResult show(Statement.ShowBackups statement, StatementCall call) {
-        JobSettings.requireNone("SHOW BACKUPS", statement.clause());
+        OperationSettings.requireNone("SHOW BACKUPS", statement.clause());
         return call.rows(TypedRows.block(LISTED,
                 archives.list(places.folder(statement.clause().place(), call.context()))
                         .stream()
@@ -75,7 +76,7 @@ public record ArchiveTasks(Archives archives, WrittenPlaces places, JobStarter s
     }
 
     public QueryResult check(Statement.CheckBackup statement, StatementCall call) {
-        Optional<String> password = JobSettings.passwordOf("CHECK BACKUP", statement.clause().settings());
+        Optional<String> password = OperationSettings.passwordOf("CHECK BACKUP", statement.clause().settings());
         WrittenPlaces.Named named = places.backup(statement.clause(), Privilege.READ, call.context());
         List<BackupFault> faults = archives.verify(named.place(), password, named.base(),
                 new StatementWatch(call.context()));
@@ -87,7 +88,7 @@ public record ArchiveTasks(Archives archives, WrittenPlaces places, JobStarter s
     }
 
     public QueryResult drop(Statement.DropBackup statement, StatementCall call) {
-        JobSettings.requireNone("DROP BACKUP", statement.clause());
+        OperationSettings.requireNone("DROP BACKUP", statement.clause());
         // It may be anybody's, and an encrypted one does not tell what it holds.
         call.context().principal().require(Need.global(Privilege.BACKUP));
         BackupPlace place = places.backup(statement.clause(), Privilege.WRITE, call.context()).place();
@@ -100,11 +101,12 @@ public record ArchiveTasks(Archives archives, WrittenPlaces places, JobStarter s
 
     /** The RESTORE would only fail, but it may be hours into a backup that has just expired. */
     private void refuseWhileRestored(BackupPlace place) {
-        for (BackupJob job : starter.jobs().all()) {
-            if (job.status() == BackupJob.Status.RESTORING && job.start().wanted().place().equals(place.text())
-                    && (place.isShared() || job.start().node().equals(starter.storage().nodeName()))) {
+        for (BackupOperation operation : starter.operations().all()) {
+            if (operation.status() == BackupOperation.Status.RESTORING
+                    && operation.start().wanted().place().equals(place.text())
+                    && (place.isShared() || operation.start().node().equals(starter.storage().nodeName()))) {
                 throw new UserException(ErrorCode.CONCURRENT_ACCESS_NOT_SUPPORTED,
-                        place.text() + " cannot be dropped while the RESTORE '" + job.id() + "' reads it");
+                        place.text() + " cannot be dropped while the RESTORE '" + operation.id() + "' reads it");
             }
         }
     }

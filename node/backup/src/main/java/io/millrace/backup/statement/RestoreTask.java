@@ -2,9 +2,9 @@ package io.millrace.backup.statement;
 
 import io.millrace.backup.format.BackupReader;
 import io.millrace.backup.format.BackupReaders;
-import io.millrace.backup.job.BackupJob;
-import io.millrace.backup.job.RestoreSettings;
-import io.millrace.backup.job.StatementWatch;
+import io.millrace.backup.operation.BackupOperation;
+import io.millrace.backup.operation.RestoreSettings;
+import io.millrace.backup.operation.StatementWatch;
 import io.millrace.backup.plan.PlanLine;
 import io.millrace.backup.restore.Restores;
 import io.millrace.catalog.definition.Catalog;
@@ -24,8 +24,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** RESTORE, and its {@code dry_run}, which answers the plan and is no job. Any thread. */
-public record RestoreTask(Restores restores, BackupReaders readers, WrittenPlaces places, JobStarter starter,
+/** RESTORE, and its {@code dry_run}, which answers the plan and is no operation. Any thread. */
+public record RestoreTask(Restores restores, BackupReaders readers, WrittenPlaces places, OperationStarter starter,
         LoggedDdl ddl) implements StatementTask<Statement.Restore> {
 
     @Override
@@ -49,8 +49,9 @@ public record RestoreTask(Restores restores, BackupReaders readers, WrittenPlace
                                 .toList());
             }
         }
-        return starter.run(JobStarter.wanted(BackupJob.Kind.RESTORE, settings.job(), named, statement.clause()),
-                settings.job().isAsync(), false, call, watch -> {
+        return starter.run(
+                OperationStarter.wanted(BackupOperation.Kind.RESTORE, settings.operation(), named, statement.clause()),
+                settings.operation().isAsync(), false, call, watch -> {
                     try (BackupReader reader = open.get()) {
                         restores.run(wanted, reader, context, watch);
                     }

@@ -48,16 +48,20 @@ public final class ScheduledStatements implements ScheduleSite {
     }
 
     @Override
-    public boolean isRunning(String jobId) {
-        return tasks.starter().jobs().all().stream().anyMatch(job -> job.id().equals(jobId) && job.isRunning());
+    public boolean isRunning(String operationId) {
+        return tasks.starter()
+                .operations()
+                .all()
+                .stream()
+                .anyMatch(operation -> operation.id().equals(operationId) && operation.isRunning());
     }
 
     @Override
-    public void backup(BackupSchedule schedule, BackupPlace place, Optional<BackupPlace> base, String jobId) {
-        List<Setting> settings = new ArrayList<>(List.of(new Setting("id", new Literal.StringLiteral(jobId))));
+    public void backup(BackupSchedule schedule, BackupPlace place, Optional<BackupPlace> base, String operationId) {
+        List<Setting> settings = new ArrayList<>(List.of(new Setting("id", new Literal.StringLiteral(operationId))));
         schedule.password()
                 .ifPresent(text -> settings.add(new Setting(BackupClause.PASSWORD, new Literal.StringLiteral(text))));
-        run(jobId, new Statement.Backup(schedule.what(), null,
+        run(operationId, new Statement.Backup(schedule.what(), null,
                 new BackupClause(written(place), base.map(ScheduledStatements::written).orElse(null), settings)));
     }
 

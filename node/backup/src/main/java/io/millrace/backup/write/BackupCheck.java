@@ -3,7 +3,7 @@ package io.millrace.backup.write;
 import io.millrace.backup.format.BackupFile;
 import io.millrace.backup.format.BackupHead;
 import io.millrace.backup.format.BackupReader;
-import io.millrace.backup.job.BackupWatch;
+import io.millrace.backup.operation.BackupWatch;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

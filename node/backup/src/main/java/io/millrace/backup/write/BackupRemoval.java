@@ -4,7 +4,7 @@ import io.millrace.backup.format.BackupFile;
 import io.millrace.backup.format.BackupHead;
 import io.millrace.backup.format.BackupLink;
 import io.millrace.backup.format.BackupSite;
-import io.millrace.backup.job.BackupWatch;
+import io.millrace.backup.operation.BackupWatch;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.millrace.backup.write;
 
-import io.millrace.backup.job.BackupSettings;
+import io.millrace.backup.operation.BackupSettings;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.sql.access.Principal;

@@ -6,7 +6,7 @@ import io.millrace.backup.format.BackupKey;
 import io.millrace.backup.format.BackupLink;
 import io.millrace.backup.format.BackupReader;
 import io.millrace.backup.format.BackupSite;
-import io.millrace.backup.job.BackupWatch;
+import io.millrace.backup.operation.BackupWatch;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.catalog.ddl.PreviousRelease;
 import io.millrace.coordination.log.PartId;

@@ -13,7 +13,7 @@ import io.millrace.backup.format.ContentsCodec;
 import io.millrace.backup.format.GuardedTables;
 import io.millrace.backup.format.HiddenSecrets;
 import io.millrace.backup.format.PieceWriter;
-import io.millrace.backup.job.BackupWatch;
+import io.millrace.backup.operation.BackupWatch;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.HiddenNames;
 import io.millrace.catalog.definition.TableEntry;

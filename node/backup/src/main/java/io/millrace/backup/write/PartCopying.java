@@ -2,7 +2,7 @@ package io.millrace.backup.write;
 
 import io.millrace.backup.format.BackupFile;
 import io.millrace.backup.format.BackupSite;
-import io.millrace.backup.job.BackupWatch;
+import io.millrace.backup.operation.BackupWatch;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;

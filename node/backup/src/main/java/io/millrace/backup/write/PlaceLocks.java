@@ -1,7 +1,7 @@
 package io.millrace.backup.write;
 
 import io.millrace.backup.format.BackupSite;
-import io.millrace.backup.job.BackupWatch;
+import io.millrace.backup.operation.BackupWatch;
 import io.millrace.coordination.codec.JsonCodec;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.member.NodeInfo;

@@ -7,7 +7,7 @@ import io.millrace.backup.format.BackupManifest;
 import io.millrace.backup.format.BackupRows;
 import io.millrace.backup.format.BackupShard;
 import io.millrace.backup.format.BackupTable;
-import io.millrace.backup.job.RestoreSettings;
+import io.millrace.backup.operation.RestoreSettings;
 import io.millrace.backup.plan.RestorePlan;
 import io.millrace.backup.plan.RestoredTable;
 import io.millrace.backup.plan.RestoredTable.Action;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.backup.format.GuardedTables;
-import io.millrace.backup.job.RestoreSettings;
+import io.millrace.backup.operation.RestoreSettings;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.plan.RestoredTable.Action;
 import io.millrace.catalog.access.AccessConfig;

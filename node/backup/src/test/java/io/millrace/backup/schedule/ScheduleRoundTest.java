@@ -41,7 +41,7 @@ final class ScheduleRoundTest {
     private Runnable whileCopying = () -> {};
     private Runnable afterwards = () -> {};
     private boolean hasTables = true;
-    private boolean isJobRunning;
+    private boolean isOperationRunning;
 
     private static BackupSchedule schedule(int keep, Duration keepFor) {
         return new BackupSchedule(List.of(new BackupElement.All(List.of(), List.of())),
@@ -62,12 +62,12 @@ final class ScheduleRoundTest {
         }
 
         @Override
-        public boolean isRunning(String jobId) {
-            return isJobRunning;
+        public boolean isRunning(String operationId) {
+            return isOperationRunning;
         }
 
         @Override
-        public void backup(BackupSchedule of, BackupPlace place, Optional<BackupPlace> base, String jobId) {
+        public void backup(BackupSchedule of, BackupPlace place, Optional<BackupPlace> base, String operationId) {
             attempts.add(minute(place.name()) + base.map(it -> "<" + minute(it.name())).orElse(""));
             if (backups.getOrDefault(place.name(), false)) {
                 throw new UserException(ErrorCode.BACKUP_ALREADY_EXISTS, "exists");
@@ -179,11 +179,11 @@ final class ScheduleRoundTest {
         whileCopying = ScheduleRoundTest::die;
         assertThatThrownBy(() -> runOn("10:20", "a")).hasMessage("killed");
         whileCopying = () -> {};
-        isJobRunning = true;
+        isOperationRunning = true;
         runOn("10:21", "b");
         assertThat(attempts).hasSize(1);
 
-        isJobRunning = false;
+        isOperationRunning = false;
         afterwards = ScheduleRoundTest::die;
         assertThatThrownBy(() -> runOn("10:22", "b")).hasMessage("killed");
         runOn("10:23", "c");

@@ -186,7 +186,7 @@ public final class DdlApplier implements Runnable {
         if (statements.isEmpty()) {
             host.reachedEnd();
             hooks.atEnd().run();
-            // A job's cut may have come just before this node entered its shard, whose logs then have no mark of it.
+            // A job's cutover may have come just before this node entered its shard, whose logs then have no mark of it.
             if (!position.hasCaughtUp() && log.read(holder.catalog().ddlIndex(), 1).isEmpty()) {
                 position.reachedEnd(absencesBefore);
             }

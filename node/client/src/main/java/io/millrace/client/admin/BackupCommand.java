@@ -31,7 +31,7 @@ record BackupCommand(AdminOptions options, Nodes nodes, AdminOutput output, Admi
         return switch (BackupArguments.Verb.of(words)) {
             case CREATE -> follow(ask(stub -> stub.startBackup(withPassword())));
             case RESTORE -> options.backup.isDryRun ? plan() : follow(ask(stub -> stub.startRestore(withPassword())));
-            case STATUS -> argument.isEmpty() ? history() : show(job(argument));
+            case STATUS -> argument.isEmpty() ? history() : show(operation(argument));
             case CANCEL -> cancel(argument);
             case LIST -> {
                 ListBackupsResponse list = ask(stub -> stub.listBackups(options.backupRequest().build()));
@@ -63,13 +63,13 @@ record BackupCommand(AdminOptions options, Nodes nodes, AdminOutput output, Admi
         return nodes.first().backups(question);
     }
 
-    private BackupJobInfo job(String id) {
+    private BackupJobInfo operation(String id) {
         return ask(stub -> stub.listBackupJobs(BackupJobRequest.newBuilder().setId(id).build())).getJobs(0);
     }
 
     private int history() {
-        ListBackupJobsResponse jobs = ask(stub -> stub.listBackupJobs(BackupJobRequest.getDefaultInstance()));
-        return print(jobs, BackupLines.jobs(jobs.getJobsList()), true);
+        ListBackupJobsResponse operations = ask(stub -> stub.listBackupJobs(BackupJobRequest.getDefaultInstance()));
+        return print(operations, BackupLines.operations(operations.getJobsList()), true);
     }
 
     private int plan() {
@@ -78,9 +78,9 @@ record BackupCommand(AdminOptions options, Nodes nodes, AdminOutput output, Admi
     }
 
     private int cancel(String id) {
-        BackupJobInfo job = ask(stub -> stub.cancelBackupJob(BackupJobRequest.newBuilder().setId(id).build()));
-        BackupJobInfo last = options.isDetached() ? job : awaitEnd(job);
-        return print(last, BackupLines.job(last), last.getRunning() || last.getStatus().endsWith("CANCELLED"));
+        BackupJobInfo operation = ask(stub -> stub.cancelBackupJob(BackupJobRequest.newBuilder().setId(id).build()));
+        BackupJobInfo last = options.isDetached() ? operation : awaitEnd(operation);
+        return print(last, BackupLines.operation(last), last.getRunning() || last.getStatus().endsWith("CANCELLED"));
     }
 
     private int follow(BackupJobInfo started) {
@@ -90,16 +90,16 @@ record BackupCommand(AdminOptions options, Nodes nodes, AdminOutput output, Admi
         output.hint(
                 "Ctrl-C ends only this command; 'millrace admin backup cancel " + started.getId() + "' ends the job.");
         BackupJobInfo last = awaitEnd(started);
-        return print(last, BackupLines.job(last), !last.getRunning() && last.getError().isEmpty());
+        return print(last, BackupLines.operation(last), !last.getRunning() && last.getError().isEmpty());
     }
 
     private BackupJobInfo awaitEnd(BackupJobInfo first) {
-        BackupJobInfo job = first;
+        BackupJobInfo operation = first;
         long startNs = System.nanoTime();
         int failures = 0;
-        for (long look = 1; job.getRunning() && pause.await(LOOK_EVERY); look++) {
+        for (long look = 1; operation.getRunning() && pause.await(LOOK_EVERY); look++) {
             try {
-                job = job(first.getId());
+                operation = operation(first.getId());
                 failures = 0;
             } catch (AdminCallException e) {
                 if (++failures == MOST_FAILURES) {
@@ -108,19 +108,19 @@ record BackupCommand(AdminOptions options, Nodes nodes, AdminOutput output, Admi
                     throw e;
                 }
             }
-            if (job.getRunning()) {
-                double speed = (double) (job.getCopiedBytes() - first.getCopiedBytes()) * 1e9
+            if (operation.getRunning()) {
+                double speed = (double) (operation.getCopiedBytes() - first.getCopiedBytes()) * 1e9
                         / (double) (System.nanoTime() - startNs);
                 output.clearBar();
-                output.drawBar(TextTable.oneLine(BackupLines.progress(job, speed)), look % LINE_LOOKS == 0);
+                output.drawBar(TextTable.oneLine(BackupLines.progress(operation, speed)), look % LINE_LOOKS == 0);
             }
         }
         output.clearBar();
-        return job;
+        return operation;
     }
 
-    private int show(BackupJobInfo job) {
-        return print(job, BackupLines.job(job), job.getError().isEmpty());
+    private int show(BackupJobInfo operation) {
+        return print(operation, BackupLines.operation(operation), operation.getError().isEmpty());
     }
 
     private int print(Message answer, List<String> lines, boolean isGood) {

@@ -47,24 +47,26 @@ final class BackupLines {
     private BackupLines() {}
 
     /** @param bytesPerSecond the current speed; 0 if unknown */
-    static String progress(BackupJobInfo job, double bytesPerSecond) {
-        long doneBytes = job.getCopiedBytes() + job.getSkippedBytes();
-        return (Figures.progress(doneBytes, Math.max(0, job.getTotalBytes() - doneBytes), bytesPerSecond) + "  "
-                + job.getPhase()).strip();
+    static String progress(BackupJobInfo operation, double bytesPerSecond) {
+        long doneBytes = operation.getCopiedBytes() + operation.getSkippedBytes();
+        return (Figures.progress(doneBytes, Math.max(0, operation.getTotalBytes() - doneBytes), bytesPerSecond) + "  "
+                + operation.getPhase()).strip();
     }
 
-    static List<String> job(BackupJobInfo job) {
+    static List<String> operation(BackupJobInfo operation) {
         List<String> lines = new ArrayList<>();
-        lines.add(job.getStatus() + "  " + job.getPlace()
-                + (job.getBase().isEmpty() ? "" : ", based on " + job.getBase()));
-        lines.add("Job " + job.getId() + " began on node " + job.getNode() + " at " + Figures.time(job.getStarted())
+        lines.add(operation.getStatus() + "  " + operation.getPlace()
+                + (operation.getBase().isEmpty() ? "" : ", based on " + operation.getBase()));
+        lines.add("Job " + operation.getId() + " began on node " + operation.getNode() + " at "
+                + Figures.time(operation.getStarted())
                 + " UTC.");
-        lines.add(job.getRunning() ? progress(job, 0)
-                : "It copied " + Figures.size(job.getCopiedBytes()) + " of " + Figures.size(job.getTotalBytes())
-                        + " in " + duration(job) + ".");
-        notices(job.getNoticesList()).forEach(lines::add);
-        if (!job.getError().isEmpty()) {
-            lines.add(job.getError());
+        lines.add(operation.getRunning() ? progress(operation, 0)
+                : "It copied " + Figures.size(operation.getCopiedBytes()) + " of "
+                        + Figures.size(operation.getTotalBytes())
+                        + " in " + duration(operation) + ".");
+        notices(operation.getNoticesList()).forEach(lines::add);
+        if (!operation.getError().isEmpty()) {
+            lines.add(operation.getError());
         }
         return lines;
     }
@@ -73,22 +75,24 @@ final class BackupLines {
         return notices.stream().map(notice -> "Notice: " + notice);
     }
 
-    static List<String> jobs(List<BackupJobInfo> jobs) {
-        if (jobs.isEmpty()) {
+    static List<String> operations(List<BackupJobInfo> operations) {
+        if (operations.isEmpty()) {
             return List.of("No backup or restore has run.");
         }
         TextTable table = TextTable
                 .plain(List.of("id", "status", "place", "node", "started (UTC)", ">took", ">copied", ">of"));
-        jobs.forEach(job -> table.row(
-                List.of(job.getId(), job.getStatus(), job.getPlace(), job.getNode(), Figures.time(job.getStarted()),
-                        job.getRunning() ? Figures.UNKNOWN : duration(job), Figures.size(job.getCopiedBytes()),
-                        Figures.size(job.getTotalBytes()))));
+        operations.forEach(operation -> table.row(
+                List.of(operation.getId(), operation.getStatus(), operation.getPlace(), operation.getNode(),
+                        Figures.time(operation.getStarted()),
+                        operation.getRunning() ? Figures.UNKNOWN : duration(operation),
+                        Figures.size(operation.getCopiedBytes()),
+                        Figures.size(operation.getTotalBytes()))));
         return table.lines();
     }
 
-    private static String duration(BackupJobInfo job) {
-        return Figures.age(Math.max(0, (job.getEnded().getSeconds() - job.getStarted().getSeconds()) * 1000
-                + (job.getEnded().getNanos() - job.getStarted().getNanos()) / 1_000_000));
+    private static String duration(BackupJobInfo operation) {
+        return Figures.age(Math.max(0, (operation.getEnded().getSeconds() - operation.getStarted().getSeconds()) * 1000
+                + (operation.getEnded().getNanos() - operation.getStarted().getNanos()) / 1_000_000));
     }
 
     static List<String> list(ListBackupsResponse list) {

@@ -312,14 +312,14 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
         boolean isFinal = answer.headers().firstValue("Transfer-Encoding").isEmpty();
         String tag = answer.headers().firstValue("X-ClickHouse-Exception-Tag").orElse("");
         ExceptionTail tail = new ExceptionTail(new Target(out), tag);
-        IOException cut = null;
+        IOException cutOff = null;
         byte[] buffer = new byte[1 << 16];
         try {
             for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
                 tail.write(buffer, 0, n);
             }
         } catch (IOException e) {
-            cut = e;
+            cutOff = e;
         }
         try {
             Optional<String> failure = tail.finish();
@@ -330,8 +330,8 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        if (cut != null) {
-            throw broken(cut);
+        if (cutOff != null) {
+            throw broken(cutOff);
         }
         QuerySummary summary = QuerySummary
                 .parse(answer.headers().firstValue("X-ClickHouse-Summary").orElse(""), isFinal);

@@ -120,8 +120,8 @@ record DiskCuts(LiveTables live, TableServices services, NodeCuts files) {
 
     private static boolean remembersNoOtherShard(StorageServices storage) {
         try {
-            return new Journal(storage.context().store()).mirror()
-                    .filter(mirror -> mirror.nodes()
+            return new Journal(storage.context().store()).znodeCopy()
+                    .filter(znodeCopy -> znodeCopy.nodes()
                             .stream()
                             .flatMap(node -> node.lastSeen().stream())
                             .allMatch(node -> node.shard().equals(storage.macros().shard())))

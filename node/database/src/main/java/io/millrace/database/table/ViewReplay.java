@@ -26,7 +26,7 @@ import io.millrace.ingest.settings.TopicPattern;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.storage.partrepair.BlockReplay;
-import io.millrace.storage.partrepair.NotRebuildableException;
+import io.millrace.storage.partrepair.NotReplayableException;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
@@ -73,7 +73,7 @@ record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, Ta
                 if (offer(source, ranges, committedAt, taker)) {
                     return true;
                 }
-            } catch (NotRebuildableException e) {
+            } catch (NotReplayableException e) {
                 failures.addLast(e);
             } catch (RetriableException | UserException e) {
                 failures.addFirst(e); // this table may still have the rows
@@ -89,7 +89,7 @@ record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, Ta
             throw failures.getFirst();
         }
         if (sources.isEmpty()) {
-            throw new NotRebuildableException("no view leads from a Kafka table to this table any more");
+            throw new NotReplayableException("no view leads from a Kafka table to this table any more");
         }
         return false;
     }
@@ -156,7 +156,7 @@ record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, Ta
             ReplayPlan plan = plan(source, committedAt.plusSeconds(seconds));
             // The block may date from when there was one shard. The rows of other shards never have the part's checksum.
             if (plan.offer(messages, trace, ranges, taker)
-                    || plan.within(shard, router.forRebuild(ShardRouter.seedOf(ranges)))
+                    || plan.within(shard, router.forReplay(ShardRouter.seedOf(ranges)))
                             .filter(split -> split.offer(messages, trace, ranges, taker))
                             .isPresent()) {
                 return true;

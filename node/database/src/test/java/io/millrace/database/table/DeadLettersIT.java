@@ -66,7 +66,7 @@ import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.mergescheduler.MergeLimits;
 import io.millrace.storage.mergescheduler.Merges;
 import io.millrace.storage.part.ContentHash;
-import io.millrace.storage.partrepair.NotRebuildableException;
+import io.millrace.storage.partrepair.NotReplayableException;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.ReplicaPhase;
@@ -336,7 +336,7 @@ final class DeadLettersIT {
     }
 
     @Test
-    void aRebuildGivesTheSameRowsAndLetters() {
+    void aRepairGivesTheSameRowsAndLetters() {
         startChain();
         SourceBlock block = block(true, "0,1", "2,x", "broken", "3,3", "12,4");
         commit(block);
@@ -353,7 +353,7 @@ final class DeadLettersIT {
     }
 
     @Test
-    void aRevokedDefinerHoldsUpReplaysAndRebuilds() {
+    void aRevokedDefinerHoldsUpReplaysAndRepairs() {
         Directories access = new Directories().admin("CREATE USER ann", "GRANT ALL ON default.* TO ann");
         catalog = catalog.with(access.directory);
         start("CREATE TABLE t (id UInt64, CONSTRAINT c CHECK id > 0)" + STORED,
@@ -379,12 +379,12 @@ final class DeadLettersIT {
     @Test
     void aNodeThatMayHaveMissedAViewGivesNoPartUp() {
         start("CREATE TABLE t (id UInt64)" + STORED);
-        ThrowingCallable rebuild = () -> tables.inserts()
+        ThrowingCallable repair = () -> tables.inserts()
                 .replay()
                 .replay(Catalogs.table(catalog, "t").uuid(), block(true, "1,a").ranges(), NOW, _ -> true);
-        assertThatThrownBy(rebuild).isInstanceOf(NotRebuildableException.class);
+        assertThatThrownBy(repair).isInstanceOf(NotReplayableException.class);
         hasAllDefinitions = false;
-        assertThatThrownBy(rebuild).isInstanceOf(RetriableException.class).hasMessageContaining("DDL log");
+        assertThatThrownBy(repair).isInstanceOf(RetriableException.class).hasMessageContaining("DDL log");
     }
 
     @Test

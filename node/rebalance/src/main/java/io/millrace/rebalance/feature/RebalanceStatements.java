@@ -2,11 +2,11 @@ package io.millrace.rebalance.feature;
 
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
-import io.millrace.rebalance.job.RebalanceJob;
-import io.millrace.rebalance.job.RebalancePlan;
-import io.millrace.rebalance.job.RebalanceStep;
-import io.millrace.rebalance.job.Rebalancer;
-import io.millrace.rebalance.job.RefusedTable;
+import io.millrace.rebalance.run.Rebalance;
+import io.millrace.rebalance.run.RebalancePlan;
+import io.millrace.rebalance.run.RebalanceStep;
+import io.millrace.rebalance.run.Rebalancer;
+import io.millrace.rebalance.run.RefusedTable;
 import io.millrace.sql.settings.SettingType;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.RebalanceClause;
@@ -23,7 +23,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** SYSTEM START SHARD REBALANCE and SYSTEM STOP SHARD REBALANCE. They do not wait for the job. Any thread. */
+/** SYSTEM START SHARD REBALANCE and SYSTEM STOP SHARD REBALANCE. They do not wait for the rebalance. Any thread. */
 record RebalanceStatements(Rebalancer rebalancer) {
     private static final Logger LOG = LoggerFactory.getLogger(RebalanceStatements.class);
     private static final List<String> PLAN_COLUMNS = List.of("kind", "table", "from_shard", "to_shard", "bytes",
@@ -42,8 +42,8 @@ record RebalanceStatements(Rebalancer rebalancer) {
         if (SettingType.BOOL.canonical(RebalanceClause.DRY_RUN, dryRun).equals("1")) {
             return call.texts(PLAN_COLUMNS, rowsOf(rebalancer.plan(wanted, call.context()::checkRunning)));
         }
-        RebalanceJob job = rebalancer.start(wanted, rate);
-        LOG.info("rebalance started by a statement at {} bytes a second: {}", job.bytesPerSecond(), wanted);
+        Rebalance rebalance = rebalancer.start(wanted, rate);
+        LOG.info("rebalance started by a statement at {} bytes a second: {}", rebalance.bytesPerSecond(), wanted);
         return call.done();
     }
 

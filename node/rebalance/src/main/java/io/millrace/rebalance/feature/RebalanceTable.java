@@ -2,15 +2,15 @@ package io.millrace.rebalance.feature;
 
 import io.millrace.database.system.Disclosure;
 import io.millrace.database.system.RowTable;
-import io.millrace.rebalance.job.RebalanceJob;
-import io.millrace.rebalance.job.Rebalancer;
+import io.millrace.rebalance.run.Rebalance;
+import io.millrace.rebalance.run.Rebalancer;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;
 import java.time.Instant;
 import java.util.List;
 
-/** {@code system.rebalance}: the last job. It asks ZooKeeper. */
+/** {@code system.rebalance}: the last rebalance. It asks ZooKeeper. */
 final class RebalanceTable {
     /** The row names tables, so it needs what the admin RPC's status needs. */
     private static final Disclosure SHOWN = Disclosure.OPEN
@@ -35,10 +35,11 @@ final class RebalanceTable {
     private RebalanceTable() {}
 
     static RowTable of(Rebalancer rebalancer) {
-        return new RowTable("rebalance", SHOWN, COLUMNS, (sink, _) -> rebalancer.status().ifPresent(job -> {
-            RebalanceJob.Progress progress = job.progress();
-            sink.row(job.id(), job.state().name(), Instant.ofEpochMilli(job.startedAtMs()), progress.runner(),
-                    job.bytesPerSecond(), progress.moveCount(), progress.movedBytes(), progress.sentBytes(),
+        return new RowTable("rebalance", SHOWN, COLUMNS, (sink, _) -> rebalancer.status().ifPresent(rebalance -> {
+            Rebalance.Progress progress = rebalance.progress();
+            sink.row(rebalance.id(), rebalance.state().name(), Instant.ofEpochMilli(rebalance.startedAtMs()),
+                    progress.runner(),
+                    rebalance.bytesPerSecond(), progress.moveCount(), progress.movedBytes(), progress.sentBytes(),
                     progress.leftBytes(), progress.activity(), progress.waitingFor(),
                     progress.refusals().stream().map(it -> List.of(it.table(), it.reason(), it.statements())).toList(),
                     rebalancer.leavingShards(),

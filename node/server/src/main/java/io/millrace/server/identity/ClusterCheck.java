@@ -117,9 +117,9 @@ public final class ClusterCheck implements Runnable {
             case ClusterRoot.Live _ -> Optional.empty();
             case ClusterRoot.Moved moved ->
                 Optional.of("the cluster has moved from " + zooKeeper + " to " + moved.to());
-            case ClusterRoot.Rebuilding rebuilding -> {
+            case ClusterRoot.Recovering recovering -> {
                 String finding = zooKeeper + " is being rebuilt, or its recovery was interrupted";
-                if (memory.clusterId().filter(rebuilding.formerId()::equals).isEmpty() && joinedId == null
+                if (memory.clusterId().filter(recovering.formerId()::equals).isEmpty() && joinedId == null
                         && catalog.get().ddlIndex() == DdlLog.START) {
                     throw new RetriableException(finding); // a new node joins afterwards
                 }

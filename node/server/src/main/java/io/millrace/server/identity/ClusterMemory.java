@@ -49,13 +49,13 @@ public final class ClusterMemory {
         return read(SHARD_KEY, SHARD).map(fields -> fields.string("name"));
     }
 
-    /** The ids that the cluster had before its ZooKeeper was rebuilt or moved. */
+    /** The ids that the cluster had before its ZooKeeper was recovered or moved. */
     public List<String> formerIds() {
         return read(FORMER_KEY, FORMER).map(fields -> fields.strings("ids")).orElse(List.of());
     }
 
     /**
-     * The disk fits a rebuilt tree now. The id is stored last.
+     * The disk fits a recovered tree now. The id is stored last.
      *
      * @throws RetriableException the disk is full
      */

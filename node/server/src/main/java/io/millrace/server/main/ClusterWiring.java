@@ -51,7 +51,7 @@ final class ClusterWiring {
     final ClusterCheck check;
     final String clusterId;
     final ZooKeeperConfig connection;
-    /** Present if this start has adopted a rebuilt ZooKeeper: the message for the operator. */
+    /** Present if this start has adopted a recovered ZooKeeper: the message for the operator. */
     final Optional<List<String>> adopted;
     private final StartRetry patient;
     private final String servers;

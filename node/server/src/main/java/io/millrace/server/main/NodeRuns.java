@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs steps 3 to 5 of the start on the thread {@code startup}: once, and again whenever ZooKeeper was rebuilt. The store and the ports for
+ * Runs steps 3 to 5 of the start on the thread {@code startup}: once, and again whenever ZooKeeper was recovered. The store and the ports for
  * statements stay open in between, and statements wait. For any thread.
  */
 final class NodeRuns {

@@ -2,7 +2,7 @@ package io.millrace.server.main;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.rpc.DrainAccess;
-import io.millrace.backup.job.BackupJobs;
+import io.millrace.backup.operation.BackupOperations;
 import io.millrace.catalog.ddl.CatalogHolder;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.lease.Leases;
@@ -23,7 +23,7 @@ import io.millrace.database.statement.insert.Inserts;
 import io.millrace.database.statement.oncluster.AllNodes;
 import io.millrace.database.statement.oncluster.OnClusterExecution;
 import io.millrace.database.table.LiveTables;
-import io.millrace.rebalance.job.Rebalancer;
+import io.millrace.rebalance.run.Rebalancer;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.failpoint.ArmedFailpoints;
 import io.millrace.server.failpoint.StartFailpoints;
@@ -145,8 +145,8 @@ final class NodeWiring {
                         Optional.of(drainer)),
                 endpoints.authentication(), new CallRights(tables.live.principals(), start.audit()),
                 start.certificates().rpc(config), endpoints.armed(), tables.registry.provided(Rebalancer.class),
-                Optional.of(rebuild.rebuilds()), tables.registry.provided(BackupJobs.class)
-                        .map(jobs -> new BackupService(config.nodeName(), endpoints.queries(), jobs::all,
+                Optional.of(rebuild.recovery()), tables.registry.provided(BackupOperations.class)
+                        .map(backups -> new BackupService(config.nodeName(), endpoints.queries(), backups::all,
                                 () -> start.inForce().get().schedule()))));
         admin.followReadiness(() -> start.readiness().missing().isEmpty());
         tellDrainAccess(admin.port(), drainer.secret());

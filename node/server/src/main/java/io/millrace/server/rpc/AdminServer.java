@@ -8,7 +8,7 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.rpc.CurrentSslContext;
 import io.millrace.api.rpc.proto.AdminGrpc;
-import io.millrace.rebalance.job.Rebalancer;
+import io.millrace.rebalance.run.Rebalancer;
 import io.millrace.server.failpoint.ArmedFailpoints;
 import io.millrace.server.login.Authentication;
 import io.millrace.server.zkrecovery.ZkRecovery;
@@ -62,7 +62,7 @@ public final class AdminServer implements AutoCloseable {
     public static AdminServer start(String host, int port, AdminSource source, Authentication authentication,
             CallRights rights, Optional<CurrentSslContext> tls, Optional<ArmedFailpoints> failpoints,
             Optional<Rebalancer> rebalancer,
-            Optional<ZkRecovery> rebuilds, Optional<BackupService> backups) {
+            Optional<ZkRecovery> recovery, Optional<BackupService> backups) {
         InetSocketAddress address = new InetSocketAddress(host, port);
         if (address.isUnresolved()) {
             throw new ConfigException("The admin RPC cannot listen on '" + host
@@ -85,7 +85,7 @@ public final class AdminServer implements AutoCloseable {
         failpoints.ifPresent(armed -> builder.addService(new FailpointService(armed, source.nodeName())));
         rebalancer.ifPresent(it -> builder.addService(new RebalanceService(it, source.nodeName())));
         backups.ifPresent(builder::addService);
-        rebuilds.map(RecoveryService::new).ifPresent(builder::addService);
+        recovery.map(RecoveryService::new).ifPresent(builder::addService);
         Server server = builder.build();
         try {
             server.start();

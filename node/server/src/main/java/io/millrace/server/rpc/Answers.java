@@ -156,7 +156,7 @@ public final class Answers {
                 .setBlocksDropped(counts.blocksDropped())
                 .setRebalanceRevocations(counts.rebalanceRevocations())
                 .setRebalanceAssignments(counts.rebalanceAssignments())
-                .setClientRebuilds(counts.clientRebuilds())
+                .setClientRebuilds(counts.clientRecreations())
                 .build();
     }
 

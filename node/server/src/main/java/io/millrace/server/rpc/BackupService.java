@@ -10,7 +10,7 @@ import io.millrace.api.rpc.proto.ListBackupJobsResponse;
 import io.millrace.api.rpc.proto.ListBackupsResponse;
 import io.millrace.api.rpc.proto.PlanRestoreResponse;
 import io.millrace.api.rpc.proto.VerifyBackupResponse;
-import io.millrace.backup.job.BackupJob;
+import io.millrace.backup.operation.BackupOperation;
 import io.millrace.backup.schedule.BackupSchedule;
 import io.millrace.database.session.QueryService;
 import io.millrace.sql.access.Need;
@@ -39,14 +39,14 @@ public final class BackupService extends BackupsGrpc.BackupsImplBase {
 
     private final String node;
     private final QueryService queries;
-    private final Supplier<List<BackupJob>> jobs;
+    private final Supplier<List<BackupOperation>> operations;
     private final Supplier<Optional<BackupSchedule>> schedule;
 
-    public BackupService(String node, QueryService queries, Supplier<List<BackupJob>> jobs,
+    public BackupService(String node, QueryService queries, Supplier<List<BackupOperation>> operations,
             Supplier<Optional<BackupSchedule>> schedule) {
         this.node = node;
         this.queries = queries;
-        this.jobs = jobs;
+        this.operations = operations;
         this.schedule = schedule;
     }
 
@@ -68,7 +68,7 @@ public final class BackupService extends BackupsGrpc.BackupsImplBase {
     }
 
     private BackupJobInfo started(Statement statement) {
-        return info(job(run(statement).getFirst().text("id")));
+        return info(operation(run(statement).getFirst().text("id")));
     }
 
     @Override
@@ -88,20 +88,21 @@ public final class BackupService extends BackupsGrpc.BackupsImplBase {
     @Override
     public void listBackupJobs(BackupJobRequest request, StreamObserver<ListBackupJobsResponse> observer) {
         AdminService.answer("ListBackupJobs", observer, () -> ListBackupJobsResponse.newBuilder()
-                .addAllJobs((request.getId().isEmpty() ? shownJobs() : List.of(job(request.getId()))).stream()
-                        .map(BackupService::info)
-                        .toList())
+                .addAllJobs(
+                        (request.getId().isEmpty() ? shownOperations() : List.of(operation(request.getId()))).stream()
+                                .map(BackupService::info)
+                                .toList())
                 .build());
     }
 
     @Override
     public void cancelBackupJob(BackupJobRequest request, StreamObserver<BackupJobInfo> observer) {
         AdminService.answer("CancelBackupJob", observer, () -> {
-            BackupJob job = job(request.getId());
-            if (job.isRunning()) {
-                kill(job.start());
+            BackupOperation operation = operation(request.getId());
+            if (operation.isRunning()) {
+                kill(operation.start());
             }
-            return info(job);
+            return info(operation);
         });
     }
 
@@ -152,29 +153,30 @@ public final class BackupService extends BackupsGrpc.BackupsImplBase {
         });
     }
 
-    private void kill(BackupJob.Start job) {
+    private void kill(BackupOperation.Start operation) {
         Principal caller = CallRights.caller();
-        if (!job.user().equals(caller.user())) { // the statement would not see that query, and succeed
+        if (!operation.user().equals(caller.user())) { // the statement would not see that query, and succeed
             caller.require(Need.global(Privilege.KILL_QUERY));
         }
-        // The id is unique only on the job's node.
-        var _ = new CallerStatement(queries).run("KILL QUERY" + (job.node().equals(node) ? "" : " ON CLUSTER default")
-                + " WHERE query_id = " + SqlText.string(job.queryId()) + " AND hostName() = "
-                + SqlText.string(job.node()));
+        // The id is unique only on the operation's node.
+        var _ = new CallerStatement(queries)
+                .run("KILL QUERY" + (operation.node().equals(node) ? "" : " ON CLUSTER default")
+                        + " WHERE query_id = " + SqlText.string(operation.queryId()) + " AND hostName() = "
+                        + SqlText.string(operation.node()));
     }
 
     private List<CallerStatement.Row> run(Statement statement) {
         return new CallerStatement(queries).run(SqlText.format(statement));
     }
 
-    private List<BackupJob> shownJobs() {
-        return jobs.get().stream().filter(job -> job.isShownTo(CallRights.caller())).toList();
+    private List<BackupOperation> shownOperations() {
+        return operations.get().stream().filter(operation -> operation.isShownTo(CallRights.caller())).toList();
     }
 
-    private BackupJob job(String id) {
-        return shownJobs()
+    private BackupOperation operation(String id) {
+        return shownOperations()
                 .stream()
-                .filter(job -> job.id().equals(id))
+                .filter(operation -> operation.id().equals(id))
                 .findAny()
                 .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS,
                         "system.backups has no job with the id '" + id + "'"));
@@ -195,25 +197,25 @@ public final class BackupService extends BackupsGrpc.BackupsImplBase {
                 settings);
     }
 
-    private static BackupJobInfo info(BackupJob job) {
-        BackupJob.Start start = job.start();
-        BackupJob.Counts counts = job.counts();
+    private static BackupJobInfo info(BackupOperation operation) {
+        BackupOperation.Start start = operation.start();
+        BackupOperation.Counts counts = operation.counts();
         BackupJobInfo.Builder info = BackupJobInfo.newBuilder()
-                .setId(job.id())
-                .setStatus(job.status().name())
-                .setRunning(job.isRunning())
+                .setId(operation.id())
+                .setStatus(operation.status().name())
+                .setRunning(operation.isRunning())
                 .setPlace(start.wanted().place())
                 .setBase(start.wanted().base())
                 .setNode(start.node())
                 .setUser(start.user())
                 .setStarted(Answers.timestamp(start.atMs()))
-                .setPhase(job.phase())
+                .setPhase(operation.phase())
                 .setTotalFiles(counts.expected().files())
                 .setTotalBytes(counts.expected().bytes())
                 .setCopiedBytes(counts.copied().bytes())
                 .setSkippedBytes(counts.skipped().bytes())
-                .addAllNotices(job.notices())
-                .setError(job.error());
-        return (job.isRunning() ? info : info.setEnded(Answers.timestamp(job.endedAtMs()))).build();
+                .addAllNotices(operation.notices())
+                .setError(operation.error());
+        return (operation.isRunning() ? info : info.setEnded(Answers.timestamp(operation.endedAtMs()))).build();
     }
 }

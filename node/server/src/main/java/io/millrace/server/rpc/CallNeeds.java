@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** What each method of the admin RPC requires of its caller: the same as the statement or system table that does its job. Pure. */
+/** What each method of the admin RPC requires of its caller: the same as the statement or system table that does the same work. Pure. */
 final class CallNeeds {
     private static final String REFLECTION = "grpc.reflection.";
     private static final Map<String, Rule> RULES = rules();

@@ -12,10 +12,10 @@ import io.millrace.api.rpc.proto.RebalanceStatus;
 import io.millrace.api.rpc.proto.RebalancerGrpc;
 import io.millrace.api.rpc.proto.StartRebalanceRequest;
 import io.millrace.api.rpc.proto.StopRebalanceRequest;
-import io.millrace.rebalance.job.RebalanceJob;
-import io.millrace.rebalance.job.RebalancePlan;
-import io.millrace.rebalance.job.Rebalancer;
-import io.millrace.rebalance.job.RefusedTable;
+import io.millrace.rebalance.run.Rebalance;
+import io.millrace.rebalance.run.RebalancePlan;
+import io.millrace.rebalance.run.Rebalancer;
+import io.millrace.rebalance.run.RefusedTable;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -59,19 +59,19 @@ final class RebalanceService extends RebalancerGrpc.RebalancerImplBase {
                         "bytes_per_second is " + request.getBytesPerSecond() + "; give 0 for no limit");
             }
             Rebalancer.Request wanted = wanted(request.getScope());
-            RebalanceJob job = rebalancer.start(wanted,
+            Rebalance rebalance = rebalancer.start(wanted,
                     request.hasBytesPerSecond() ? OptionalLong.of(request.getBytesPerSecond()) : OptionalLong.empty());
-            LOG.info("rebalance started by the admin RPC at {} bytes a second: {}", job.bytesPerSecond(), wanted);
-            return status(Optional.of(job));
+            LOG.info("rebalance started by the admin RPC at {} bytes a second: {}", rebalance.bytesPerSecond(), wanted);
+            return status(Optional.of(rebalance));
         });
     }
 
     @Override
     public void stopRebalance(StopRebalanceRequest request, StreamObserver<RebalanceStatus> observer) {
         AdminService.answer("StopRebalance", observer, () -> {
-            Optional<RebalanceJob> job = rebalancer.stop();
+            Optional<Rebalance> rebalance = rebalancer.stop();
             LOG.info("rebalance stopped by the admin RPC");
-            return status(job);
+            return status(rebalance);
         });
     }
 
@@ -113,27 +113,27 @@ final class RebalanceService extends RebalancerGrpc.RebalancerImplBase {
         return answer.build();
     }
 
-    private RebalanceStatus status(Optional<RebalanceJob> found) {
+    private RebalanceStatus status(Optional<Rebalance> found) {
         RebalanceStatus.Builder status = RebalanceStatus.newBuilder()
                 .setNode(node)
                 .addAllLeavingShards(rebalancer.leavingShards());
         if (found.isEmpty()) {
             return status.build();
         }
-        RebalanceJob job = found.get();
-        RebalanceJob.Progress progress = job.progress();
+        Rebalance rebalance = found.get();
+        Rebalance.Progress progress = rebalance.progress();
         progress.removed()
                 .forEach(shard -> status.addRemovedShardsBuilder().setShard(shard.name()).addAllNodes(shard.nodes()));
-        return status.setState(switch (job.state()) {
+        return status.setState(switch (rebalance.state()) {
             case RUNNING -> RebalanceState.REBALANCE_STATE_RUNNING;
             case STOPPED -> RebalanceState.REBALANCE_STATE_STOPPED;
             case DONE -> RebalanceState.REBALANCE_STATE_DONE;
             case INCOMPLETE -> RebalanceState.REBALANCE_STATE_INCOMPLETE;
         })
-                .setId(job.id())
-                .setStarted(Timestamp.newBuilder().setSeconds(job.startedAtMs() / 1000))
+                .setId(rebalance.id())
+                .setStarted(Timestamp.newBuilder().setSeconds(rebalance.startedAtMs() / 1000))
                 .setRunner(progress.runner())
-                .setBytesPerSecond(job.bytesPerSecond())
+                .setBytesPerSecond(rebalance.bytesPerSecond())
                 .setMoveCount(progress.moveCount())
                 .setMovedBytes(progress.movedBytes())
                 .setSentBytes(progress.sentBytes())

@@ -17,10 +17,10 @@ import java.util.Set;
 
 /** The service of {@code recovery.proto}. Stateless; for any thread. */
 final class RecoveryService extends RecovererGrpc.RecovererImplBase {
-    private final ZkRecovery rebuilds;
+    private final ZkRecovery recovery;
 
-    RecoveryService(ZkRecovery rebuilds) {
-        this.rebuilds = rebuilds;
+    RecoveryService(ZkRecovery recovery) {
+        this.recovery = recovery;
     }
 
     @Override
@@ -28,12 +28,12 @@ final class RecoveryService extends RecovererGrpc.RecovererImplBase {
         // With a handler, events to a caller who has left are dropped, and the recovery goes on.
         ((ServerCallStreamObserver<RecoverEvent>) observer).setOnCancelHandler(() -> {});
         AdminService.answer("Recover", observer, () -> RecoverEvent.newBuilder()
-                .setOutcome(switch (rebuilds.run(new ZkRecoveryRequest(request.getApply(), request.getAddressesList(),
+                .setOutcome(switch (recovery.run(new ZkRecoveryRequest(request.getApply(), request.getAddressesList(),
                         Set.copyOf(request.getLeftOutList()),
                         Optional.of(request.getFrom()).filter(from -> !from.isEmpty())), new Events(observer))) {
                     case PLANNED -> RecoverOutcome.RECOVER_OUTCOME_PLANNED;
-                    case REBUILT -> RecoverOutcome.RECOVER_OUTCOME_REBUILT;
-                    case REBUILT_BEFORE -> RecoverOutcome.RECOVER_OUTCOME_REBUILT_BEFORE;
+                    case RECOVERED -> RecoverOutcome.RECOVER_OUTCOME_REBUILT;
+                    case RECOVERED_BEFORE -> RecoverOutcome.RECOVER_OUTCOME_REBUILT_BEFORE;
                     case SOUND -> RecoverOutcome.RECOVER_OUTCOME_SOUND;
                 })
                 .build());
@@ -58,7 +58,7 @@ final class RecoveryService extends RecovererGrpc.RecovererImplBase {
     public void listRecoveryStatus(ListRecoveryStatusRequest request, StreamObserver<RecoveryStatus> observer) {
         AdminService.answer("ListRecoveryStatus", observer, () -> {
             RecoveryStatus.Builder status = RecoveryStatus.newBuilder();
-            rebuilds.progress()
+            recovery.progress()
                     .forEach(node -> status.addNodesBuilder()
                             .setName(node.node())
                             .setWaitsFor(node.waitsFor())

@@ -72,7 +72,7 @@ record DataPacket(String table, Block block) {
             }
             try {
                 columns.add(Allowance.leaving(Column::sizeBytes, () -> rowCount == 0 ? type.newBuilder(0).build()
-                        : rebuilt(type,
+                        : reassembled(type,
                                 NativeColumns.read(context, in.feed(), StateType.inNative(type, typeText), rowCount))));
             } catch (ParseFailure e) {
                 throw e.with("in column " + name).toUser();
@@ -82,7 +82,7 @@ record DataPacket(String table, Block block) {
     }
 
     /** Clients may repeat dictionary entries, and leave any value under a NULL. Columns of the server have neither. */
-    private static Column rebuilt(DataType type, Column sent) {
+    private static Column reassembled(DataType type, Column sent) {
         if (type.innerTypes().isEmpty()) {
             return sent;
         }

@@ -94,7 +94,7 @@ public record Adoption(Znodes znodes, PartStore store, ClusterMemory memory, Cat
         List<String> warnings = new ArrayList<>();
         CatalogLogs.of(own).forEach((id, table) -> {
             Optional<TableEntry> kept = Optional.ofNullable(nextLogs.get(id));
-            if (kept.isEmpty() && (isNotAhead || logs.wasRebuilt(id))) { // so the table was dropped
+            if (kept.isEmpty() && (isNotAhead || logs.wasRecovered(id))) { // so the table was dropped
                 store.looseFiles().ifPresent(files -> new DetachedParts(files, id).deleteAll());
                 Replicas.deleteClosed(store, id);
                 return;

@@ -21,8 +21,8 @@ import io.millrace.database.table.outbox.Outbox;
 import io.millrace.server.zkrecovery.MemberCalls.Member;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
-import io.millrace.storage.journal.Mirror;
 import io.millrace.storage.journal.ReplicaReport;
+import io.millrace.storage.journal.ZnodeCopy;
 import io.millrace.storage.zkrecovery.ClusterSuccessor;
 import io.millrace.storage.zkrecovery.NewTree;
 import io.millrace.storage.zkrecovery.RecoveredTree;
@@ -73,7 +73,7 @@ record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
      * @param witness   what ZooKeeper has of this cluster
      * @param isOutdated whether nodes may have gone on with an older copy of ZooKeeper
      */
-    ClusterRecoveryPlan rebuild(SavedTree witness, boolean isOutdated) {
+    ClusterRecoveryPlan fromDisks(SavedTree witness, boolean isOutdated) {
         Member furthest = memberCalls.members()
                 .stream()
                 .max(Comparator.comparingLong(member -> member.report().ddlIndex()))
@@ -173,8 +173,8 @@ record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
                 .flatMap(disk -> disk.replicas()
                         .stream()
                         .filter(replica -> replica.appliedIndex() != TableLog.START || !replica.parts().isEmpty()
-                                || disk.mirror()
-                                        .filter(mirror -> mirror.znodes().containsKey(replica.path().schema()))
+                                || disk.znodeCopy()
+                                        .filter(znodeCopy -> znodeCopy.znodes().containsKey(replica.path().schema()))
                                         .isPresent()))
                 .map(ReplicaReport::tableId)
                 .collect(Collectors.toSet());
@@ -189,11 +189,11 @@ record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
         // A node has a fence before it enters the topology.
         memberCalls.members()
                 .stream()
-                .flatMap(member -> member.disk().mirror().stream())
-                .max(Comparator.<Mirror, Boolean> comparing(mirror -> mirror.clusterId().equals(clusterId))
-                        .thenComparingLong(Mirror::takenAtMs))
+                .flatMap(member -> member.disk().znodeCopy().stream())
+                .max(Comparator.<ZnodeCopy, Boolean> comparing(znodeCopy -> znodeCopy.clusterId().equals(clusterId))
+                        .thenComparingLong(ZnodeCopy::takenAtMs))
                 .stream()
-                .flatMap(mirror -> mirror.nodes().stream())
+                .flatMap(znodeCopy -> znodeCopy.nodes().stream())
                 .flatMap(node -> node.lastSeen().stream())
                 .forEach(
                         seen -> seats.put(seen.name(),

@@ -80,9 +80,9 @@ final class MemberCalls implements AutoCloseable {
                     attempt.member()
                             .get()
                             .disk()
-                            .mirror()
+                            .znodeCopy()
                             .stream()
-                            .flatMap(mirror -> mirror.nodes().stream())
+                            .flatMap(znodeCopy -> znodeCopy.nodes().stream())
                             .map(RememberedNode::lastSeen)
                             .flatMap(Optional::stream)
                             .forEach(known::add);

@@ -34,13 +34,13 @@ public final class RestoreReplica implements StatementTask<Statement.SystemComma
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final ZkRecoveryNode node;
-    private final ZkRecovery rebuilds;
+    private final ZkRecovery recovery;
 
     private final Set<String> answered = ConcurrentHashMap.newKeySet();
 
-    public RestoreReplica(ZkRecoveryNode node, ZkRecovery rebuilds) {
+    public RestoreReplica(ZkRecoveryNode node, ZkRecovery recovery) {
         this.node = node;
-        this.rebuilds = rebuilds;
+        this.recovery = recovery;
 
     }
 
@@ -51,7 +51,7 @@ public final class RestoreReplica implements StatementTask<Statement.SystemComma
             return call.done();
         }
         Outcome outcome = recover(call.context());
-        if (outcome == Outcome.SOUND || (outcome == Outcome.REBUILT_BEFORE && !node.restart().isBegun())) {
+        if (outcome == Outcome.SOUND || (outcome == Outcome.RECOVERED_BEFORE && !node.restart().isBegun())) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "Replica must be readonly: ZooKeeper has all of " + subject + ", so there is nothing to restore");
         }
@@ -95,7 +95,7 @@ public final class RestoreReplica implements StatementTask<Statement.SystemComma
         Retry retry = Retry.doubling(Duration.ofMillis(100), Duration.ofSeconds(2));
         while (true) {
             try {
-                return rebuilds.run(ALL_NODES, notices);
+                return recovery.run(ALL_NODES, notices);
             } catch (UserException e) {
 
                 context.checkRunning();

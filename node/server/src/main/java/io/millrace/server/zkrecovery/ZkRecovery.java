@@ -25,9 +25,9 @@ public final class ZkRecovery {
         /** Nothing was changed. */
         PLANNED,
         /** The tree is complete, and the nodes start again. */
-        REBUILT,
-        /** As REBUILT, but by an earlier command. */
-        REBUILT_BEFORE,
+        RECOVERED,
+        /** As RECOVERED, but by an earlier command. */
+        RECOVERED_BEFORE,
         /** There is nothing to recover. */
         SOUND
     }
@@ -45,10 +45,10 @@ public final class ZkRecovery {
     /** @throws UserException the recovery is refused or has failed; the message says what to do. ABORTED if a plain retry may help */
     public Outcome run(ZkRecoveryRequest request, ZkRecoveryListener listener) {
         try {
-            return node.restart().isBegun() ? Outcome.REBUILT_BEFORE : lead(request, listener);
+            return node.restart().isBegun() ? Outcome.RECOVERED_BEFORE : lead(request, listener);
         } catch (UserException e) {
             if (node.restart().isBegun()) { // the restart has ended the calls
-                return Outcome.REBUILT_BEFORE;
+                return Outcome.RECOVERED_BEFORE;
             }
             throw e;
         }

@@ -99,9 +99,9 @@ record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, Member
                 .stream()
                 .filter(replica -> replica.appliedIndex() != TableLog.START)
                 .toList();
-        return disk.mirror()
+        return disk.znodeCopy()
                 .stream()
-                .flatMap(mirror -> mirror.nodes().stream())
+                .flatMap(znodeCopy -> znodeCopy.nodes().stream())
                 .flatMap(known -> known.lastSeen().stream())
                 .filter(seen -> seen.name().equals(disk.node()) && !seen.shard().equals(shard) && !used.isEmpty())
                 .findFirst()
@@ -173,7 +173,7 @@ record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, Member
         }
         String found = switch (root.get()) {
             case ClusterRoot.Live live -> live.id();
-            case ClusterRoot.Rebuilding rebuilding -> rebuilding.formerId();
+            case ClusterRoot.Recovering recovering -> recovering.formerId();
             case ClusterRoot.Moved moved -> moved.formerId();
         };
         if (root.get() instanceof ClusterRoot.Moved moved && request.from().isEmpty()) {

@@ -60,7 +60,7 @@ final class ZkRecoveryRun {
         Optional<ClusterRoot> root = seen.map(Versioned::value);
         if (node.isToAdopt(znodes)) {
             node.restart().begin();
-            return Outcome.REBUILT_BEFORE;
+            return Outcome.RECOVERED_BEFORE;
         }
         boolean isOwn = root.equals(Optional.of(new ClusterRoot.Live(clusterId)));
         memberCalls.members()
@@ -85,7 +85,7 @@ final class ZkRecoveryRun {
         refusals.requireOneCluster();
         refusals.requireReplaceable(znodes, root);
         refusals.requireOneZooKeeper(znodes);
-        return request.from().isEmpty() ? rebuild(seen, finding.get())
+        return request.from().isEmpty() ? recoverFromDisks(seen, finding.get())
                 : move(seen, former.orElseThrow(this::notMoving));
     }
 
@@ -99,7 +99,7 @@ final class ZkRecoveryRun {
                 .stream()
                 .anyMatch(member -> !ClusterSuccessor.between(znodes, member.report().clusterId(), clusterId)
                         .isEmpty())) {
-            return Outcome.REBUILT_BEFORE;
+            return Outcome.RECOVERED_BEFORE;
         }
         if (request.from().isPresent()) {
             throw notMoving();
@@ -112,11 +112,11 @@ final class ZkRecoveryRun {
         return Outcome.SOUND;
     }
 
-    private Outcome rebuild(Optional<Versioned<ClusterRoot>> seen, String finding) {
+    private Outcome recoverFromDisks(Optional<Versioned<ClusterRoot>> seen, String finding) {
         Optional<ClusterRoot> root = seen.map(Versioned::value);
         boolean isOwn = root.equals(Optional.of(new ClusterRoot.Live(clusterId)));
-        Optional<ClusterRoot.Rebuilding> begun = root.filter(ClusterRoot.Rebuilding.class::isInstance)
-                .map(ClusterRoot.Rebuilding.class::cast)
+        Optional<ClusterRoot.Recovering> begun = root.filter(ClusterRoot.Recovering.class::isInstance)
+                .map(ClusterRoot.Recovering.class::cast)
                 .filter(mark -> mark.formerId().equals(clusterId) && !mark.savedOn().isEmpty());
         SavedTree earlier = begun.map(this::savedTree).orElse(SavedTree.EMPTY);
         boolean isOutdated = isOwn || begun.isPresent();
@@ -125,7 +125,7 @@ final class ZkRecoveryRun {
         SavedTree found = SavedTree.read(znodes);
         refusals.requireNoOtherClusterIn(found);
         refusals.requireSameMacros(isOwn ? found : earlier);
-        ClusterRecoveryPlan plan = planner.rebuild(isOwn ? found : earlier, isOutdated);
+        ClusterRecoveryPlan plan = planner.fromDisks(isOwn ? found : earlier, isOutdated);
         refusals.requireAllNodes(plan.seats(), plan.topology(), List.of());
         List<String> warnings = new ArrayList<>(plan.warnings());
         if (!isOutdated && node.config().zooKeeper() != null
@@ -141,18 +141,18 @@ final class ZkRecoveryRun {
         do {
             found = SavedTree.read(znodes);
         } while (haveDisksChanged());
-        plan = planner.rebuild(isOwn ? found : earlier, isOutdated);
+        plan = planner.fromDisks(isOwn ? found : earlier, isOutdated);
         refusals.requireAllNodes(plan.seats(), plan.topology(), List.of());
         tell(List.of(), List.of(), plan.warnings());
 
         Optional<UUID> saved = save(found, root);
-        ClusterRoot.Rebuilding mark = isOwn
-                ? new ClusterRoot.Rebuilding(clusterId, node.name(), saved.orElseThrow().toString())
-                : begun.orElse(new ClusterRoot.Rebuilding(clusterId, "", ""));
+        ClusterRoot.Recovering mark = isOwn
+                ? new ClusterRoot.Recovering(clusterId, node.name(), saved.orElseThrow().toString())
+                : begun.orElse(new ClusterRoot.Recovering(clusterId, "", ""));
         return replace(seen, mark, plan);
     }
 
-    private SavedTree savedTree(ClusterRoot.Rebuilding mark) {
+    private SavedTree savedTree(ClusterRoot.Recovering mark) {
         String text = memberCalls.member(mark.savedOn())
                 .map(member -> memberCalls.ask(member, ZkRecoveryCall.Kind.SAVED_TREE, mark.savedAs()))
                 .orElse("");
@@ -196,7 +196,7 @@ final class ZkRecoveryRun {
         refusals.awaitNoOtherSession(old);
         done("Closed " + former.text() + ".", ZkRecoveryFailpoints.AFTER_CLOSING_OLD);
         var _ = save(found, seen.map(Versioned::value));
-        return replace(seen, new ClusterRoot.Rebuilding(clusterId, "", ""),
+        return replace(seen, new ClusterRoot.Recovering(clusterId, "", ""),
                 planner.move(SavedTree.read(old), former.text()));
     }
 
@@ -234,7 +234,7 @@ final class ZkRecoveryRun {
     private Optional<UUID> save(SavedTree found, Optional<ClusterRoot> root) {
         Optional<UUID> name = Optional.of(UUID.randomUUID())
                 .filter(_ -> !found.znodes().isEmpty()
-                        && root.filter(ClusterRoot.Rebuilding.class::isInstance).isEmpty());
+                        && root.filter(ClusterRoot.Recovering.class::isInstance).isEmpty());
         SavedTrees files = new SavedTrees(node.config().path());
         name.ifPresent(file -> {
             files.save(file, found);
@@ -244,7 +244,7 @@ final class ZkRecoveryRun {
         return name;
     }
 
-    private Outcome replace(Optional<Versioned<ClusterRoot>> seen, ClusterRoot.Rebuilding mark,
+    private Outcome replace(Optional<Versioned<ClusterRoot>> seen, ClusterRoot.Recovering mark,
             ClusterRecoveryPlan plan) {
         String nextId = UUID.randomUUID().toString();
         NewTree tree = plan.tree().apply(nextId);
@@ -263,7 +263,7 @@ final class ZkRecoveryRun {
                 .stream()
                 .sorted(Comparator.comparing(member -> member.name().equals(node.name())))
                 .forEach(this::tellToAdopt);
-        return Outcome.REBUILT;
+        return Outcome.RECOVERED;
     }
 
     private void tellToAdopt(Member member) {

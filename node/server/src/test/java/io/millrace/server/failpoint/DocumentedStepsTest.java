@@ -106,7 +106,7 @@ final class DocumentedStepsTest {
     /** Packages with numbered steps that are not interrupted step by step, with the reason. */
     private static final Map<String, String> WHOLE = Map.ofEntries(
             Map.entry("coordination/ephemeral", "a round is a look and one write, and no decision rests on it"),
-            Map.entry("node/rebalance/job",
+            Map.entry("node/rebalance/run",
                     "each round plans anew from what is there, and its moves have the failpoints"),
             Map.entry("node/pipelines/state", "it only reads, and its history is in memory"),
             Map.entry("node/file", "a start undoes what any step has left, and NodeFilesTest makes each such state"),
@@ -119,7 +119,7 @@ final class DocumentedStepsTest {
             Map.entry("replication/journal",
                     "each step is one write, and the planner reckons with any that is missing"),
             Map.entry("replication/zkrecovery", "the plan is a pure function"),
-            Map.entry("node/backup/job", "each step is one write, and no guarantee rests on it"),
+            Map.entry("node/backup/operation", "each step is one write, and no guarantee rests on it"),
             Map.entry("node/backup/schedule", "single writes around BACKUP and DROP BACKUP, which have the failpoints"),
             Map.entry("replication/call", "a conversation in memory; each service has its own steps"),
             Map.entry("coordination/zkrecovery", "it only reads, and its outcome is not stored"),

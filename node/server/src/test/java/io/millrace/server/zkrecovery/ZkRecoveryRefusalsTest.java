@@ -14,9 +14,9 @@ import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.TruncationMark;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.storage.journal.DiskReport;
-import io.millrace.storage.journal.Mirror;
 import io.millrace.storage.journal.RememberedNode;
 import io.millrace.storage.journal.ReplicaReport;
+import io.millrace.storage.journal.ZnodeCopy;
 import io.millrace.storage.zkrecovery.SavedTree;
 import java.time.InstantSource;
 import java.util.List;
@@ -56,8 +56,9 @@ final class ZkRecoveryRefusalsTest {
         return new DiskReport("a", "disk",
                 List.of(new ReplicaReport(TABLE, path, "r", appliedIndex, "hash", -1, List.of(), List.of())), List.of(),
                 new TreeMap<>(),
-                Optional.of(new Mirror("id", List.of(), 0, List.of(new RememberedNode("a", "disk", Optional.of(seen))),
-                        new TreeMap<>(), new TreeMap<>())));
+                Optional.of(
+                        new ZnodeCopy("id", List.of(), 0, List.of(new RememberedNode("a", "disk", Optional.of(seen))),
+                                new TreeMap<>(), new TreeMap<>())));
     }
 
     @Test

@@ -22,7 +22,7 @@ public final class Substitution {
         Bound known = done.get(expression);
         if (known == null) {
             Bound other = replacement.apply(expression);
-            known = other != null ? other : rebuilt(expression);
+            known = other != null ? other : withSubstitutedChildren(expression);
             done.put(expression, known);
         }
         return known;
@@ -32,7 +32,7 @@ public final class Substitution {
         return expressions.stream().map(this::apply).toList();
     }
 
-    private Bound rebuilt(Bound expression) {
+    private Bound withSubstitutedChildren(Bound expression) {
         return switch (expression) {
             case Bound.Slot _,Bound.Constant _,Bound.Parameter _ -> expression;
             case Bound.Call c -> c.arguments().isEmpty() ? c

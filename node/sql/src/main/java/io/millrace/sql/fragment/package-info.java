@@ -28,7 +28,7 @@
  * <h2>Guarantees</h2>
  * A call travels as its {@link io.millrace.sql.expression.CallOrigin}. One without an origin, such as {@code dictGet} or a correlated
  * subquery, stays on the initiator. So does a function that looks at other rows. While a shard has a node of the previous release,
- * so do the {@link io.millrace.sql.expression.ChangedCalls}. The place of the cut never changes the answer.
+ * so do the {@link io.millrace.sql.expression.ChangedCalls}. Where the plan is split never changes the answer.
  *
  * <h2>After a crash</h2>
  * Nothing is stored.

@@ -43,7 +43,8 @@ final class AggregateInput implements AutoCloseable {
                 || run.context().settings().get(QuerySettings.GROUP_BY_TWO_LEVEL_THRESHOLD) == 0;
         int rangeRows = rangeRows(run);
         this.inOrder = isOneTable ? Operator.open(computed, run) : null;
-        this.ranges = isOneTable ? null : RowRanges.open(computed, new RowRanges.Cut(rangeRows, rangeRows, true), run);
+        this.ranges = isOneTable ? null
+                : RowRanges.open(computed, new RowRanges.Sizing(rangeRows, rangeRows, true), run);
     }
 
     static int rangeRows(Run run) {

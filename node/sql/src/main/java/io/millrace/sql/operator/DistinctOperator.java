@@ -19,7 +19,7 @@ final class DistinctOperator implements Operator {
 
     private DistinctOperator(LimitByNode node, Run run) {
         // Another operator is pulled a batch at a time: it may never give the next one, and a LIMIT above may not need that.
-        this.ranges = RowRanges.open(node.input(), new RowRanges.Cut(AggregateInput.rangeRows(run), 1, true), run);
+        this.ranges = RowRanges.open(node.input(), new RowRanges.Sizing(AggregateInput.rangeRows(run), 1, true), run);
         this.rows = new DistinctRows(node.keys(), ranges::next, run.context());
     }
 

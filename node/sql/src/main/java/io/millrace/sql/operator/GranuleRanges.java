@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
 final class GranuleRanges implements RowRanges {
     private final GranuleSteps steps;
     private final Layout layout;
-    private final Cut cut;
+    private final Sizing sizing;
     private final QueryContext context;
     private final ReadLimits limits;
     private int nextGranule;
 
     /** Takes ownership of the granules. */
-    GranuleRanges(GranuleSteps steps, Layout layout, Cut cut, QueryContext context) {
+    GranuleRanges(GranuleSteps steps, Layout layout, Sizing sizing, QueryContext context) {
         this.steps = steps;
         this.layout = layout;
-        this.cut = cut;
+        this.sizing = sizing;
         this.context = context;
         this.limits = new ReadLimits(context);
     }
@@ -40,7 +40,7 @@ final class GranuleRanges implements RowRanges {
         }
         long rowCount = 0;
         long sizeBytes = 0;
-        while (nextGranule < granules.count() && rowCount < cut.scannedRows() && sizeBytes < FULL_BYTES) {
+        while (nextGranule < granules.count() && rowCount < sizing.scannedRows() && sizeBytes < FULL_BYTES) {
             rowCount += granules.rowCount(nextGranule);
             sizeBytes += granules.estimatedBytes(nextGranule++);
         }
@@ -64,7 +64,7 @@ final class GranuleRanges implements RowRanges {
 
     /** Returns the bytes that were read. */
     private long readOne(int granule, Consumer<Batch> action) {
-        var piece = steps.apply(granule, layout.slots(), null, cut.keepsCodes());
+        var piece = steps.apply(granule, layout.slots(), null, sizing.keepsCodes());
         if (piece.rowCount() > 0) {
             action.accept(new Batch(layout, piece.columns(), piece.rowCount()));
         }

@@ -29,39 +29,39 @@ interface RowRanges extends AutoCloseable {
      * @param pulledRows the same for other operators
      * @param keepsCodes whether strings may come as codes into a dictionary, although their type has none
      */
-    record Cut(int scannedRows, int pulledRows, boolean keepsCodes) {
-        static final Cut USUAL = new Cut(FULL_ROWS, FULL_ROWS, false);
+    record Sizing(int scannedRows, int pulledRows, boolean keepsCodes) {
+        static final Sizing USUAL = new Sizing(FULL_ROWS, FULL_ROWS, false);
 
-        Cut withoutCodes() {
-            return new Cut(scannedRows, pulledRows, false);
+        Sizing withoutCodes() {
+            return new Sizing(scannedRows, pulledRows, false);
         }
     }
 
     /** The caller closes them. */
     static RowRanges open(PlanNode plan, Run run) {
-        return open(plan, Cut.USUAL, run);
+        return open(plan, Sizing.USUAL, run);
     }
 
-    static RowRanges open(PlanNode plan, Cut cut, Run run) {
+    static RowRanges open(PlanNode plan, Sizing sizing, Run run) {
         // A limit on what is read ends a scan at an exact granule, which only a reader that goes in order can find.
         GranuleSteps steps = new ReadLimits(run.context()).limitsSize() ? null
                 : GranuleSteps.open(plan, run).orElse(null);
         if (steps != null) {
-            return new GranuleRanges(steps, plan.layout(), cut, run.context());
+            return new GranuleRanges(steps, plan.layout(), sizing, run.context());
         }
         return switch (plan) {
             case FilterNode node when !node.condition().isVolatile() ->
-                open(node.input(), cut.withoutCodes(), run).map(BatchOperator.filter(node));
+                open(node.input(), sizing.withoutCodes(), run).map(BatchOperator.filter(node));
             case ProjectNode node when node.expressions().stream().noneMatch(Bound::isVolatile) ->
-                open(BatchOperator.sourceOf(node), cut.withoutCodes(), run).map(BatchOperator.projection(node));
-            case BarrierNode node -> open(node.input(), cut, run);
+                open(BatchOperator.sourceOf(node), sizing.withoutCodes(), run).map(BatchOperator.projection(node));
+            case BarrierNode node -> open(node.input(), sizing, run);
             case JoinNode node -> {
                 Operator join = run.join(node);
                 yield join instanceof HashJoin own ? own.asRanges()
-                        : new PulledRanges(join, cut.pulledRows(), run.context());
+                        : new PulledRanges(join, sizing.pulledRows(), run.context());
             }
-            case SettingsNode node -> open(node.input(), cut, run.below(node));
-            default -> new PulledRanges(Operator.open(plan, run), cut.pulledRows(), run.context());
+            case SettingsNode node -> open(node.input(), sizing, run.below(node));
+            default -> new PulledRanges(Operator.open(plan, run), sizing.pulledRows(), run.context());
         };
     }
 

@@ -94,7 +94,7 @@ final class SortOperator implements Operator {
     private static RowRanges rangesOf(GranuleSteps steps, Layout layout, Run run) {
         return new ReadLimits(run.context()).limitsSize()
                 ? new PulledRanges(new GranuleOperator(steps, layout, run), run.context())
-                : new GranuleRanges(steps, layout, RowRanges.Cut.USUAL, run.context());
+                : new GranuleRanges(steps, layout, RowRanges.Sizing.USUAL, run.context());
     }
 
     @Override

@@ -114,10 +114,10 @@ final class SyntaxErrors {
         if (multiline) {
             out.append(" (line ").append(line).append(", col ").append(at - lineStart + 1).append(')');
         }
-        boolean cut = text.length - at > SHOWN_BYTES;
+        boolean isCutOff = text.length - at > SHOWN_BYTES;
         return out.append(": ")
                 .append(shown(text, at, Math.min(text.length, at + SHOWN_BYTES)))
-                .append(cut ? "... " : ". ")
+                .append(isCutOff ? "... " : ". ")
                 .toString();
     }
 

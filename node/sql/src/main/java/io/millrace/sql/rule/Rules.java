@@ -60,8 +60,8 @@ public final class Rules {
             }
         }
         UseProjections.requireForced(current, rewrite.context());
-        PlanNode cut = new ShardCut().apply(current, rewrite);
-        return new Outcome(ParseJsonOnce.apply(cut, rewrite), fired);
+        PlanNode split = new ShardSplit().apply(current, rewrite);
+        return new Outcome(ParseJsonOnce.apply(split, rewrite), fired);
     }
 
     private static PlanNode walk(Rule rule, PlanNode node, Rewrite rewrite) {

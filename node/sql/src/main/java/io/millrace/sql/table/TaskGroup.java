@@ -18,19 +18,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The tasks of one statement that wait for a thread, and the pool's threads that help with them. The lock of this object guards all of its
- * jobs and tasks, and is never held while a task runs.
+ * task sets and tasks, and is never held while a task runs.
  */
 final class TaskGroup {
-    /** What a task is taken to need until one of its job has ended. */
+    /** What a task is taken to need until one of its task set has ended. */
     private static final long FIRST_GUESS_BYTES = 8 << 20;
     /** The wait for a task's memory is bounded, because the task may itself wait for a lock that the waiting thread holds. */
     private static final long RELIEF_WAIT_NS = Duration.ofSeconds(5).toNanos();
 
     private final WorkerPool pool;
-    /** The jobs that have helpers and have not ended. */
-    private final Set<Job> jobs = new LinkedHashSet<>();
-    /** The jobs with tasks that have not started, the oldest first. */
-    private final Set<Job> openJobs = new LinkedHashSet<>();
+    /** The task sets that have helpers and have not ended. */
+    private final Set<TaskSet> taskSets = new LinkedHashSet<>();
+    /** The task sets with tasks that have not started, the oldest first. */
+    private final Set<TaskSet> openTaskSets = new LinkedHashSet<>();
     /** Threads that were asked for and have not left. */
     private int helperCount;
     /** Pure tasks that helpers run now. */
@@ -44,44 +44,44 @@ final class TaskGroup {
         return pool.coreCount();
     }
 
-    synchronized Job newJob(int threadCount, Allowance caller) {
-        Job job = new Job(threadCount - 1, caller);
+    synchronized TaskSet newTaskSet(int threadCount, Allowance caller) {
+        TaskSet taskSet = new TaskSet(threadCount - 1, caller);
         if (threadCount > 1) {
-            jobs.add(job);
+            taskSets.add(taskSet);
             caller.onShortage(this::dropWorkAhead);
         }
-        return job;
+        return taskSet;
     }
 
     /** Frees the memory of all pure tasks that have run ahead, so that threads do not fail a query that fits without them. */
     private synchronized void dropWorkAhead() {
-        openJobs.clear();
+        openTaskSets.clear();
         awaitUntil(() -> runningPureCount == 0, RELIEF_WAIT_NS);
-        jobs.forEach(Job::putBackPureTasks);
+        taskSets.forEach(TaskSet::putBackPureTasks);
     }
 
     /** Does one unit of work on a pool thread. False if there is nothing to do. */
     private boolean help() {
-        Job job;
+        TaskSet taskSet;
         Task<?> task;
         synchronized (this) {
-            job = openJobs.stream()
+            taskSet = openTaskSets.stream()
                     .filter(each -> each.runningCount < each.usefulHelperCount())
                     .findFirst()
                     .orElse(null);
-            if (job == null) {
+            if (taskSet == null) {
                 helperCount--;
                 return false;
             }
-            task = job.startNext();
-            job.runningCount++;
+            task = taskSet.startNext();
+            taskSet.runningCount++;
             runningPureCount += task.isPure() ? 1 : 0;
         }
         task.run(true);
         synchronized (this) {
-            job.runningCount--;
+            taskSet.runningCount--;
             runningPureCount -= task.isPure() ? 1 : 0;
-            job.ended(task);
+            taskSet.ended(task);
             notifyAll();
         }
         return true;
@@ -110,7 +110,7 @@ final class TaskGroup {
     }
 
     /** The tasks of one call of {@link Workers}. Only the thread that made that call uses the methods that are not private. */
-    final class Job {
+    final class TaskSet {
         private final int maxHelperCount;
         private final Allowance caller;
         /** The tasks whose results were not taken yet, in order; unstarted ones included. */
@@ -123,7 +123,7 @@ final class TaskGroup {
         /** After a failure, later tasks are likely to be wasted. */
         private int failedCount;
 
-        private Job(int maxHelperCount, Allowance caller) {
+        private TaskSet(int maxHelperCount, Allowance caller) {
             this.maxHelperCount = maxHelperCount;
             this.caller = caller;
         }
@@ -193,7 +193,7 @@ final class TaskGroup {
                         maxHelperCount - helperCount);
                 helperCount += Math.max(0, missingCount);
                 if (!unstarted.isEmpty()) {
-                    openJobs.add(this);
+                    openTaskSets.add(this);
                 }
             }
             for (int i = 0; i < missingCount; i++) {
@@ -211,7 +211,7 @@ final class TaskGroup {
             Task<?> task = unstarted.removeFirst();
             task.isStarted = true;
             if (unstarted.isEmpty()) {
-                openJobs.remove(this);
+                openTaskSets.remove(this);
             }
             return task;
         }
@@ -224,12 +224,12 @@ final class TaskGroup {
             }
         }
 
-        /** Ends the job, and the tasks that have not been taken. Idempotent. */
+        /** Ends the task set, and the tasks that have not been taken. Idempotent. */
         void abandon() {
             synchronized (TaskGroup.this) {
                 unstarted.clear();
-                jobs.remove(this);
-                openJobs.remove(this);
+                taskSets.remove(this);
+                openTaskSets.remove(this);
                 untaken.forEach(task -> task.allowance.cancel());
                 awaitUntil(() -> runningCount == 0);
                 untaken.forEach(task -> task.allowance.close());
@@ -238,7 +238,7 @@ final class TaskGroup {
         }
     }
 
-    /** Owned by the thread that starts it until it has ended, and then by the job's thread. */
+    /** Owned by the thread that starts it until it has ended, and then by the task set's thread. */
     static final class Task<T> {
         private final Supplier<T> work;
         private final ToLongFunction<T> sizeBytes;

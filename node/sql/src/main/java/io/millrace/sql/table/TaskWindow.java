@@ -14,7 +14,7 @@ final class TaskWindow<T> implements Workers.Results<T> {
     /** Inputs and results that wait take at most this part of the query's memory. */
     private static final int MEMORY_PART = 8;
 
-    private final TaskGroup.Job job;
+    private final TaskGroup.TaskSet taskSet;
     private final int threadCount;
     private final int mostTasks;
     private final Allowance allowance;
@@ -29,10 +29,10 @@ final class TaskWindow<T> implements Workers.Results<T> {
     /** It is thrown after the results of all tasks before it. */
     private @Nullable RuntimeException sourceFailure;
 
-    TaskWindow(TaskGroup.Job job, int threadCount, int mostTasks, Allowance allowance,
+    TaskWindow(TaskGroup.TaskSet taskSet, int threadCount, int mostTasks, Allowance allowance,
             Supplier<@Nullable Supplier<T>> source,
             ToLongFunction<T> sizeBytes) {
-        this.job = job;
+        this.taskSet = taskSet;
         this.threadCount = threadCount;
         this.mostTasks = mostTasks;
         this.allowance = allowance;
@@ -51,7 +51,7 @@ final class TaskWindow<T> implements Workers.Results<T> {
             return null;
         }
         inputBytes -= task.inputBytes();
-        T result = job.take(task);
+        T result = taskSet.take(task);
         resultBytes = Math.max(task.resultBytes(), resultBytes - resultBytes / 8);
         answeredCount++;
         return result;
@@ -73,7 +73,7 @@ final class TaskWindow<T> implements Workers.Results<T> {
                 if (work == null) {
                     isSourceOver = true;
                 } else {
-                    TaskGroup.Task<T> task = job.newTask(work, sizeBytes);
+                    TaskGroup.Task<T> task = taskSet.newTask(work, sizeBytes);
                     inputBytes += task.inputBytes();
                     window.add(task);
                     added.add(task);
@@ -83,7 +83,7 @@ final class TaskWindow<T> implements Workers.Results<T> {
             sourceFailure = e;
             isSourceOver = true;
         } finally {
-            job.add(added);
+            taskSet.add(added);
         }
     }
 
@@ -91,7 +91,7 @@ final class TaskWindow<T> implements Workers.Results<T> {
     public void close() {
         isSourceOver = true;
         sourceFailure = null;
-        job.abandon();
+        taskSet.abandon();
         window.clear();
     }
 }

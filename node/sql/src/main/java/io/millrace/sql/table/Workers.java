@@ -75,20 +75,20 @@ public final class Workers {
      * start, and the error of the lowest number is thrown.
      */
     public void forEach(int count, IntConsumer task) {
-        TaskGroup.Job job = taskGroup.newJob(threadCount, Allowance.currentOr(query));
+        TaskGroup.TaskSet taskSet = taskGroup.newTaskSet(threadCount, Allowance.currentOr(query));
         List<TaskGroup.Task<Integer>> tasks = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             int number = i;
-            tasks.add(job.newTask(() -> {
+            tasks.add(taskSet.newTask(() -> {
                 task.accept(number);
                 return number;
             }, _ -> 0));
         }
         try {
-            job.add(tasks);
-            tasks.forEach(job::take);
+            taskSet.add(tasks);
+            tasks.forEach(taskSet::take);
         } finally {
-            job.abandon();
+            taskSet.abandon();
         }
     }
 
@@ -106,7 +106,7 @@ public final class Workers {
     /** The same for large tasks, of which at most so many are made and not yet answered. */
     public <T> Results<T> inOrder(int mostTasks, Supplier<@Nullable Supplier<T>> tasks, ToLongFunction<T> sizeBytes) {
         Allowance caller = Allowance.currentOr(query);
-        return new TaskWindow<>(taskGroup.newJob(threadCount, caller), threadCount, mostTasks, caller, tasks,
+        return new TaskWindow<>(taskGroup.newTaskSet(threadCount, caller), threadCount, mostTasks, caller, tasks,
                 sizeBytes);
     }
 

@@ -8,8 +8,8 @@ import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.storage.journal.Journal;
 import io.millrace.storage.journal.LedgerStates;
-import io.millrace.storage.journal.Mirror;
 import io.millrace.storage.journal.TailPiece;
+import io.millrace.storage.journal.ZnodeCopy;
 import io.millrace.storage.store.PartStore;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,7 +48,7 @@ public final class DiskOffsets {
     public static DiskOffsets read(PartStore store, Set<UUID> tables) {
         Journal journal = new Journal(store);
         try {
-            return new DiskOffsets(journal.records().tails(), journal.floor(), journal.mirror(), tables);
+            return new DiskOffsets(journal.records().tails(), journal.floor(), journal.znodeCopy(), tables);
         } catch (CorruptionException e) { // the rows must be saved all the same
             return new DiskOffsets("the journal is damaged: " + e.getMessage());
         }
@@ -58,12 +58,13 @@ public final class DiskOffsets {
         this.obstacle = Optional.of(obstacle);
     }
 
-    DiskOffsets(List<TailPiece> tails, Map<String, LedgerState> floor, Optional<Mirror> mirror, Set<UUID> tables) {
-        obstacle = mirror.isPresent() ? Optional.empty() : Optional.of("this node has kept no journal yet");
+    DiskOffsets(List<TailPiece> tails, Map<String, LedgerState> floor, Optional<ZnodeCopy> znodeCopy,
+            Set<UUID> tables) {
+        obstacle = znodeCopy.isPresent() ? Optional.empty() : Optional.of("this node has kept no journal yet");
         commitsIn(tails).forEach(this::note);
         states.putAll(floor);
         tables.forEach(table -> LedgerStates.advance(states, reached.getOrDefault(table, Map.of())));
-        mirror.ifPresent(copy -> {
+        znodeCopy.ifPresent(copy -> {
             LedgerStates.advance(states, copy.beginnings());
             copy.ledgers().forEach((path, seen) -> states.merge(path, seen, DiskOffsets::laterWithoutRows));
         });
@@ -97,7 +98,7 @@ public final class DiskOffsets {
         }
     }
 
-    /** The mirror may be ahead by a seek, a gap or blocks without rows. If it is ahead by rows, the tables may lack them. */
+    /** The znode copy may be ahead by a seek, a gap or blocks without rows. If it is ahead by rows, the tables may lack them. */
     private static LedgerState laterWithoutRows(LedgerState known, LedgerState seen) {
         return LedgerStates.ORDER.compare(seen, known) >= 0 && seen.counters().stored() == known.counters().stored()
                 ? seen

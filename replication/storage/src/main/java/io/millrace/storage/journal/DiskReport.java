@@ -14,10 +14,10 @@ import java.util.TreeMap;
  *
  * @param intents the oldest first
  * @param floor   by path: how far each ledger was in the records that were trimmed
- * @param mirror  empty on a disk that was last written by format level 6
+ * @param znodeCopy empty on a disk that was last written by format level 6
  */
 public record DiskReport(String node, String installationId, List<ReplicaReport> replicas, List<Intent> intents,
-        SortedMap<String, LedgerState> floor, Optional<Mirror> mirror) {
+        SortedMap<String, LedgerState> floor, Optional<ZnodeCopy> znodeCopy) {
 
     private static final RecordFormat FORMAT = new RecordFormat("MJDR", 1);
 
@@ -38,7 +38,7 @@ public record DiskReport(String node, String installationId, List<ReplicaReport>
                 out.sized(intent.isApplied() ? Intent.encodeOutcome(intent.logIndexes()) : new byte[0]);
             });
             out.sized(LedgerStates.encode(floor));
-            out.sized(mirror.map(Mirror::encode).orElse(new byte[0]));
+            out.sized(znodeCopy.map(ZnodeCopy::encode).orElse(new byte[0]));
         });
     }
 
@@ -48,7 +48,7 @@ public record DiskReport(String node, String installationId, List<ReplicaReport>
                 in -> new DiskReport(in.text(), in.text(),
                         RecordFormat.readAll(in, () -> ReplicaReport.CODEC.read(in)),
                         RecordFormat.readAll(in, () -> Intent.decode(in.sized(), unlessEmpty(in))),
-                        LedgerStates.decode(in.sized()), unlessEmpty(in).map(Mirror::decode)));
+                        LedgerStates.decode(in.sized()), unlessEmpty(in).map(ZnodeCopy::decode)));
     }
 
     private static Optional<byte[]> unlessEmpty(ByteReader in) {

@@ -54,7 +54,7 @@ final class IntentNotes implements WriteNotes {
     }
 
     private static boolean isNeeded(ZnodeOp op, boolean hasEntries) {
-        return !(op instanceof ZnodeOp.Check) && (JournalPaths.isLogEntry(op) || JournalPaths.isMirrored(op.path())
+        return !(op instanceof ZnodeOp.Check) && (JournalPaths.isLogEntry(op) || JournalPaths.isCopied(op.path())
                 || (hasEntries && (JournalPaths.isChildOf("blocks", op.path())
                         || JournalPaths.isChildOf("receipts", op.path()))));
     }

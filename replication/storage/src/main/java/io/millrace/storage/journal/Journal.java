@@ -29,7 +29,8 @@ public final class Journal {
     private static final String TAIL = "/t/";
     private static final String INTENT = "/i/";
     private static final String OUTCOME = "/o";
-    private static final String MIRROR = "mirror";
+    /** Released versions store the {@link ZnodeCopy} under this key, so the key keeps its older name. */
+    private static final String ZNODE_COPY = "mirror";
     private static final String FLOOR = "floor";
     private static final String SEEN = "seen/";
     private static final int SPAN_DIGITS = 16;
@@ -134,16 +135,16 @@ public final class Journal {
     }
 
     /** Empty if the node has never been in a cluster with this release. */
-    public Optional<Mirror> mirror() {
-        return read(MIRROR).map(Mirror::decode);
+    public Optional<ZnodeCopy> znodeCopy() {
+        return read(ZNODE_COPY).map(ZnodeCopy::decode);
     }
 
     /** Synced, because trimming relies on it. */
-    void put(Mirror mirror) {
-        space.put(MIRROR, mirror.encode());
+    void put(ZnodeCopy znodeCopy) {
+        space.put(ZNODE_COPY, znodeCopy.encode());
     }
 
-    /** Some ledgers as they were in this cluster, more recently than the mirror has them. */
+    /** Some ledgers as they were in this cluster, more recently than the znode copy has them. */
     SortedMap<String, LedgerState> seen(String clusterId) {
         return read(SEEN + clusterId).map(LedgerStates::decode).orElseGet(TreeMap::new);
     }

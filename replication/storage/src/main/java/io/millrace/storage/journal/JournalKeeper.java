@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records this node's transactions, keeps the mirror and the rollback detector current, and trims. The thread {@code journal} owns it; a
+ * Records this node's transactions, keeps the znode copy and the rollback detector current, and trims. The thread {@code journal} owns it; a
  * test may call {@link #doWork} instead. A round that cannot read ZooKeeper trims nothing, so in rescue mode the journal stays as it is.
  */
 public final class JournalKeeper implements AutoCloseable {
@@ -50,9 +50,9 @@ public final class JournalKeeper implements AutoCloseable {
     private final InstantSource clock;
     private final JournalLimits limits;
     private final Supplier<Set<String>> ownZnodes;
-    private final MirrorReader reader;
-    private Mirror mirror;
-    /** The ledgers of the mirror, updated by later checks. */
+    private final ZnodeCopyReader reader;
+    private ZnodeCopy znodeCopy;
+    /** The ledgers of the znode copy, updated by later checks. */
     private final SortedMap<String, LedgerState> ledgers = new TreeMap<>();
     /** The ledgers that have moved most recently come last. */
     private final SequencedMap<String, LedgerState> moving = new LinkedHashMap<>();
@@ -62,7 +62,7 @@ public final class JournalKeeper implements AutoCloseable {
     private boolean hasReadAll;
     /** Whether every shard has a live node. */
     private boolean isClusterWhole;
-    private boolean isAfterRebuild;
+    private boolean isAfterRecovery;
     private long wholeSinceMs = Long.MAX_VALUE;
     private long trimmedAtMs;
     private long complainedAtMs;
@@ -71,7 +71,7 @@ public final class JournalKeeper implements AutoCloseable {
     /**
      * From now on the fence's transactions are recorded.
      *
-     * @param ownZnodes more paths for the mirror, of znodes that never change: the schemas of outboxes
+     * @param ownZnodes more paths for the znode copy, of znodes that never change: the schemas of outboxes
      */
     public JournalKeeper(Journal journal, Znodes znodes, WriterFence fence, String clusterId, InstantSource clock,
             JournalLimits limits, Supplier<Set<String>> ownZnodes) {
@@ -81,14 +81,14 @@ public final class JournalKeeper implements AutoCloseable {
         this.fence = fence;
         this.clock = clock;
         this.limits = limits;
-        this.reader = new MirrorReader(znodes, () -> Optional.ofNullable(loop).ifPresent(Loop::wake));
-        Optional<Mirror> last = journal.mirror();
-        this.isAfterRebuild = last.filter(old -> !old.clusterId().equals(clusterId)).isPresent();
-        this.mirror = new Mirror(clusterId, last.map(old -> formerIds(old, clusterId)).orElse(List.of()), 0,
-                last.map(Mirror::nodes).orElse(List.of()),
-                last.filter(_ -> !isAfterRebuild).map(Mirror::znodes).orElseGet(TreeMap::new),
-                last.map(Mirror::beginnings).orElseGet(TreeMap::new));
-        MirrorReader told = reader;
+        this.reader = new ZnodeCopyReader(znodes, () -> Optional.ofNullable(loop).ifPresent(Loop::wake));
+        Optional<ZnodeCopy> last = journal.znodeCopy();
+        this.isAfterRecovery = last.filter(old -> !old.clusterId().equals(clusterId)).isPresent();
+        this.znodeCopy = new ZnodeCopy(clusterId, last.map(old -> formerIds(old, clusterId)).orElse(List.of()), 0,
+                last.map(ZnodeCopy::nodes).orElse(List.of()),
+                last.filter(_ -> !isAfterRecovery).map(ZnodeCopy::znodes).orElseGet(TreeMap::new),
+                last.map(ZnodeCopy::beginnings).orElseGet(TreeMap::new));
+        ZnodeCopyReader told = reader;
         fence.noteIn(new IntentNotes(journal, clock, clusterId, fence.instanceId(),
                 ops -> ops.stream()
                         .map(ZnodeOp::path)
@@ -96,7 +96,7 @@ public final class JournalKeeper implements AutoCloseable {
                         .forEach(told::changed)));
     }
 
-    private static List<String> formerIds(Mirror old, String clusterId) {
+    private static List<String> formerIds(ZnodeCopy old, String clusterId) {
         return Stream.concat(Stream.of(old.clusterId()), old.formerClusterIds().stream())
                 .filter(id -> !id.equals(clusterId))
                 .limit(FORMER_IDS_KEPT)
@@ -117,7 +117,7 @@ public final class JournalKeeper implements AutoCloseable {
         long sinceMs = wholeSinceMs;
         wholeSinceMs = Long.MAX_VALUE;
         attempt(() -> {
-            refreshMirror(nowMs);
+            refreshZnodeCopy(nowMs);
             lookAtLedgers();
             wholeSinceMs = isClusterWhole ? Math.min(sinceMs, nowMs) : Long.MAX_VALUE;
         });
@@ -140,58 +140,59 @@ public final class JournalKeeper implements AutoCloseable {
         }
     }
 
-    private void refreshMirror(long nowMs) {
+    private void refreshZnodeCopy(long nowMs) {
         Set<String> roots = reader.takeChanged();
-        boolean isAll = !hasReadAll || Math.abs(nowMs - mirror.takenAtMs()) >= limits.mirror().toMillis();
+        boolean isAll = !hasReadAll || Math.abs(nowMs - znodeCopy.takenAtMs()) >= limits.copyInterval().toMillis();
         if (isAll) {
-            roots.addAll(JournalPaths.MIRRORED);
-            roots.add(MirrorReader.NODES);
+            roots.addAll(JournalPaths.COPIED);
+            roots.add(ZnodeCopyReader.NODES);
         }
         if (!Collections.disjoint(roots, JournalPaths.OF_POSITIONS)) {
             roots.addAll(JournalPaths.OF_POSITIONS);
         }
         Set<String> own = ownZnodes.get();
-        if (roots.isEmpty() && mirror.znodes().keySet().containsAll(own)) {
+        if (roots.isEmpty() && znodeCopy.znodes().keySet().containsAll(own)) {
             return;
         }
-        Mirror next = reader.read(mirror, roots, own, isAll ? nowMs : mirror.takenAtMs());
+        ZnodeCopy next = reader.read(znodeCopy, roots, own, isAll ? nowMs : znodeCopy.takenAtMs());
         boolean isFirst = !hasReadAll;
         hasReadAll = false; // after a failure from here on, it is no longer known what has changed
         requireSameCluster();
-        if (roots.contains(MirrorReader.NODES) || roots.contains(JournalPaths.TOPOLOGY)) {
+        if (roots.contains(ZnodeCopyReader.NODES) || roots.contains(JournalPaths.TOPOLOGY)) {
             isClusterWhole = Topologies.entered(znodes)
                     .stream()
                     .allMatch(shard -> shard.isEmptied() || !shard.liveNodes().isEmpty());
         }
         SortedMap<String, LedgerState> read = next.ledgers();
         SortedMap<String, LedgerState> beginnings = new TreeMap<>(read);
-        Mirror fresh = next;
+        ZnodeCopy fresh = next;
         beginnings.entrySet()
                 .removeIf(
-                        each -> !isAfterRebuild && !each.getValue().isRestored() && !wasRestored(each.getKey(), fresh));
+                        each -> !isAfterRecovery && !each.getValue().isRestored()
+                                && !wasRestored(each.getKey(), fresh));
         next = next.withBeginnings(beginnings);
-        if (isFirst || !next.equals(mirror)) {
+        if (isFirst || !next.equals(znodeCopy)) {
             journal.put(next);
         }
-        mirror = next;
+        znodeCopy = next;
         hasReadAll = true;
-        isAfterRebuild = false;
+        isAfterRecovery = false;
         read.forEach(this::noteIfMoved);
         ledgers.keySet().retainAll(read.keySet());
         moving.keySet().retainAll(read.keySet());
         LedgerStates.advance(ledgers, read);
     }
 
-    /** Whether a RESTORE has set the ledger's group since the last mirror. The ledger does not show that once a consumer has taken it. */
-    private boolean wasRestored(String ledger, Mirror next) {
+    /** Whether a RESTORE has set the ledger's group since the last znode copy. The ledger does not show that once a consumer has taken it. */
+    private boolean wasRestored(String ledger, ZnodeCopy next) {
         String group = JournalPaths.RESTORED_GROUPS + "/" + ZnodeName.escape(LedgerKey.ofPath(ledger).group());
-        return next.znodes().containsKey(group) && !next.znodes().get(group).equals(mirror.znodes().get(group));
+        return next.znodes().containsKey(group) && !next.znodes().get(group).equals(znodeCopy.znodes().get(group));
     }
 
-    /** Znodes that are deleted by hand while the session lasts must not empty the mirror. */
+    /** Znodes that are deleted by hand while the session lasts must not empty the znode copy. */
     private void requireSameCluster() {
-        if (!Members.readClusterId(znodes).equals(Optional.of(mirror.clusterId()))) {
-            throw new RetriableException("ZooKeeper does not have cluster " + mirror.clusterId());
+        if (!Members.readClusterId(znodes).equals(Optional.of(znodeCopy.clusterId()))) {
+            throw new RetriableException("ZooKeeper does not have cluster " + znodeCopy.clusterId());
         }
     }
 
@@ -207,7 +208,7 @@ public final class JournalKeeper implements AutoCloseable {
         read.forEach(this::noteIfMoved);
         LedgerStates.advance(ledgers, read);
         if (!stored.equals(moving)) {
-            journal.putSeen(mirror.clusterId(), new TreeMap<>(moving));
+            journal.putSeen(znodeCopy.clusterId(), new TreeMap<>(moving));
             stored = Map.copyOf(moving);
         }
     }
@@ -223,11 +224,11 @@ public final class JournalKeeper implements AutoCloseable {
     }
 
     private void trim(long nowMs) {
-        List<Long> spans = limits.outdated(journal.spanBytes(), nowMs, wholeSinceMs, mirror.takenAtMs());
+        List<Long> spans = limits.outdated(journal.spanBytes(), nowMs, wholeSinceMs, znodeCopy.takenAtMs());
         if (!spans.isEmpty()) {
-            if ((spans.getLast() + 1) * Journal.SPAN_MS > mirror.takenAtMs()) { // the floor keeps only the ledgers
+            if ((spans.getLast() + 1) * Journal.SPAN_MS > znodeCopy.takenAtMs()) { // the floor keeps only the ledgers
                 hasReadAll = false;
-                attempt(() -> refreshMirror(nowMs));
+                attempt(() -> refreshZnodeCopy(nowMs));
             }
             requireSameCluster();
             spans.forEach(journal::trim);

@@ -18,8 +18,8 @@ public final class JournalPaths {
     static final String RESTORED_GROUPS = "/cluster/restored-groups";
     /** These roots are read together, and a restored group before its ledgers, which lie deeper. */
     static final Set<String> OF_POSITIONS = Set.of("/kafka", "/kafka-clusters", RESTORED_GROUPS);
-    /** The mirror has these, with all below them. */
-    public static final List<String> MIRRORED = List.of("/kafka", "/kafka-clusters", "/kafka-names", "/refreshes",
+    /** The znode copy has these, with all below them. */
+    public static final List<String> COPIED = List.of("/kafka", "/kafka-clusters", "/kafka-names", "/refreshes",
             "/initial-statements",
             TOPOLOGY, PLACEMENTS, ORDERS, "/cluster/rebalance", BACKUPS,
             RESTORED_GROUPS, "/cluster/restored-ledgers");
@@ -31,13 +31,13 @@ public final class JournalPaths {
 
     private JournalPaths() {}
 
-    public static boolean isMirrored(String path) {
+    public static boolean isCopied(String path) {
         return rootOf(path).isPresent();
     }
 
-    /** The one of {@link #MIRRORED} that the path is in. */
+    /** The one of {@link #COPIED} that the path is in. */
     public static Optional<String> rootOf(String path) {
-        for (String root : MIRRORED) {
+        for (String root : COPIED) {
             if (path.startsWith(root) && (path.length() == root.length() || path.charAt(root.length()) == '/')) {
                 return Optional.of(root);
             }

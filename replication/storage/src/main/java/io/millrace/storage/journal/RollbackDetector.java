@@ -43,16 +43,16 @@ public final class RollbackDetector {
      * @throws RetriableException not known now
      */
     public Optional<String> difference() {
-        Optional<Mirror> mirror = journal.mirror()
+        Optional<ZnodeCopy> znodeCopy = journal.znodeCopy()
                 .filter(own -> Members.readClusterId(znodes).equals(Optional.of(own.clusterId())));
-        if (mirror.isEmpty()) {
+        if (znodeCopy.isEmpty()) {
             return Optional.empty();
         }
-        SortedMap<String, LedgerState> seen = mirror.get().ledgers();
-        LedgerStates.advance(seen, journal.seen(mirror.get().clusterId()));
+        SortedMap<String, LedgerState> seen = znodeCopy.get().ledgers();
+        LedgerStates.advance(seen, journal.seen(znodeCopy.get().clusterId()));
         List<Intent> applied = journal.lastIntents(LOOKED_AT)
                 .stream()
-                .filter(intent -> intent.isApplied() && intent.clusterId().equals(mirror.get().clusterId()))
+                .filter(intent -> intent.isApplied() && intent.clusterId().equals(znodeCopy.get().clusterId()))
                 .toList();
         applied.forEach(intent -> LedgerStates.advance(seen, intent.ledgers()));
         Map<String, LedgerState> now = read(znodes, seen.keySet());

@@ -3,16 +3,16 @@
  *
  * <h2>Terms</h2>
  * A replica's <i>log tail</i> is the entries that it has applied recently. An <i>intent</i> is a transaction that this node sent, with its
- * outcome if known. The <i>mirror</i> is a copy of the slowly changing znodes. The <i>floor</i> is how far each ledger was in the records
+ * outcome if known. The <i>znode copy</i> holds the slowly changing znodes. The <i>floor</i> is how far each ledger was in the records
  * that were trimmed: above it, this disk has a record of every commit. Records are grouped in ten-second spans of the node's clock.
  *
  * <h2>Layout</h2>
  * In the store's space {@code journal}, which format level 6 ignores. A value is four letters, the version u8 = 1, a body and a CRC-32C.
  * <pre>
  * r/&lt;span&gt;/t/&lt;table&gt;/&lt;indexes&gt;   MJTP   entries that were applied at once, or a clone
- * r/&lt;span&gt;/i/&lt;number&gt;-&lt;instance&gt;   MJIN   an intent: log entries, ledgers, block hashes, receipts and mirrored znodes
+ * r/&lt;span&gt;/i/&lt;number&gt;-&lt;instance&gt;   MJIN   an intent: log entries, ledgers, block hashes, receipts and copied znodes
  * r/&lt;span&gt;/i/&lt;number&gt;-&lt;instance&gt;/o MJOU   it was applied, at these log indexes
- * mirror                          MJMI   cluster id, nodes and znodes
+ * mirror                          MJMI   the znode copy: cluster id, nodes and znodes
  * floor                           MJLS   ledgers
  * seen/&lt;cluster id&gt;               MJLS   the ledgers that have moved last
  * </pre>
@@ -24,9 +24,9 @@
  * <li>Before a fenced transaction is sent, write its intent. After it, write the outcome, or delete the intent if it was refused. Neither
  * is synced.
  * <li>Write the log tail in the batch of the applied index. That also syncs the intents before it.
- * <li>Read the mirror at the start, every three minutes, and within seconds of a change that is not a block. Every two seconds, read some
+ * <li>Read the znode copy at the start, every three minutes, and within seconds of a change that is not a block. Every two seconds, read some
  * ledgers for the {@link io.millrace.storage.journal.RollbackDetector}.
- * <li>Trim a span when it is ten minutes old, the mirror is newer, and every shard has had a live node for ten minutes. Beyond 64 MiB,
+ * <li>Trim a span when it is ten minutes old, the znode copy is newer, and every shard has had a live node for ten minutes. Beyond 64 MiB,
  * trim the oldest in any case. Raise the floor in the same batch.
  * </ol>
  *

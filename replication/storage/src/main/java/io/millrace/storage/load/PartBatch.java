@@ -144,7 +144,7 @@ final class PartBatch {
         };
     }
 
-    /** Level 0, as an added part has. Without offsets: the views that would rebuild it are not those that made it. */
+    /** Level 0, as an added part has. Without offsets: the views that would repair it are not those that made it. */
     private PartSpec specOf(SavedPart part) {
         return new PartSpec(context.partIds().get(), target.replica().tableId(), part.fact().tablePartition(),
                 target.recipe().layout(), 0, List.of());

@@ -100,14 +100,14 @@ final class MergeRunner {
                 }
                 // A repair makes the missing part again. Later mutations could fail it.
                 long lastId = reason == RunningMerge.Reason.REPAIR ? facts.getFirst().mutatedUpTo() : lastMutationId;
-                Job job = new Job(reason, facts, new MutatingRecipe(recipe, index, held.parts(), lastId), allowance);
+                Task task = new Task(reason, facts, new MutatingRecipe(recipe, index, held.parts(), lastId), allowance);
                 // A cold result outlives this node's disk, so nobody has to be able to repair it.
                 if (reason != RunningMerge.Reason.REPAIR
-                        && !((TargetDisk.coldDiskOf(facts).isPresent() || awaitSecondCopy(sources, job::checkpoint))
-                                && quorumCopies.await(facts, job::checkpoint))) {
+                        && !((TargetDisk.coldDiskOf(facts).isPresent() || awaitSecondCopy(sources, task::checkpoint))
+                                && quorumCopies.await(facts, task::checkpoint))) {
                     return Outcome.NOT_NOW;
                 }
-                job.run(held.parts(), _ -> {});
+                task.run(held.parts(), _ -> {});
                 return Outcome.COMMITTED;
             }
         } catch (SourcesGoneException e) {
@@ -120,12 +120,12 @@ final class MergeRunner {
     /** See {@link RepairCommits#merge}. */
     void repair(PartFact missing, List<VisiblePart> pieces, Allowance allowance, Consumer<PartFact> check) {
         claims.requireRunning();
-        new Job(RunningMerge.Reason.REPAIR, List.of(missing),
+        new Task(RunningMerge.Reason.REPAIR, List.of(missing),
                 new MutatingRecipe(recipes.get(), index, pieces, missing.mutatedUpTo()), allowance).run(pieces, check);
     }
 
     /** One merge. Owned by the thread that runs it. */
-    private final class Job {
+    private final class Task {
         private final RunningMerge.Reason reason;
         private final List<PartFact> sources;
         private final MutatingRecipe recipe;
@@ -134,7 +134,7 @@ final class MergeRunner {
         private final String token = "merge-" + context.replicas().partIds().get();
         private Deadline stretch = context.deadline(STRETCH);
 
-        Job(RunningMerge.Reason reason, List<PartFact> sources, MutatingRecipe recipe, Allowance allowance) {
+        Task(RunningMerge.Reason reason, List<PartFact> sources, MutatingRecipe recipe, Allowance allowance) {
             this.reason = reason;
             this.sources = sources;
             this.recipe = recipe;

@@ -15,7 +15,7 @@ public interface BlockReplay {
      *
      * @param committedAt about when the views ran
      * @return whether rows were taken
-     * @throws NotRebuildableException the messages are gone
+     * @throws NotReplayableException the messages are gone
      * @throws RuntimeException        any other failure; it says nothing about the messages
      */
     boolean replay(UUID tableId, List<SourceRange> ranges, Instant committedAt, Predicate<InsertRows> taker);

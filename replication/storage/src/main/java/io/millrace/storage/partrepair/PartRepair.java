@@ -41,7 +41,7 @@ final class PartRepair {
     private final RepairCommits repairs;
     /** Kept, because the log may be truncated while a replica is waited for. */
     private PartHistory history;
-    /** Why gaps could not be rebuilt at the last try. */
+    /** Why gaps could not be replayed at the last try. */
     private final Map<PartId, String> refusals = new LinkedHashMap<>();
     /** When the refusals are old enough to be trusted. */
     private Deadline confirmation;
@@ -82,18 +82,18 @@ final class PartRepair {
         requireNoPurgedRows(plan);
         refusals.keySet().retainAll(plan.gaps().stream().map(RepairPlan.Gap::part).toList());
         requireMayLose(plan, census); // before the work too, so that Kafka is not read again and again in vain
-        List<PartFact> rebuilt = new ArrayList<>();
+        List<PartFact> replayed = new ArrayList<>();
         try {
-            rebuild(plan, rebuilt, allowance); // step 2
-            context.reach(RepairFailpoints.AFTER_REBUILD);
-            hasPieces = !rebuilt.isEmpty() || !plan.copies().isEmpty();
+            replayGaps(plan, replayed, allowance); // step 2
+            context.reach(RepairFailpoints.AFTER_REPLAY);
+            hasPieces = !replayed.isEmpty() || !plan.copies().isEmpty();
             requireMayLose(plan, census);
             declareLosses(plan); // step 3
             if (hasPieces) {
-                replace(plan, rebuilt, allowance); // step 4
+                replace(plan, replayed, allowance); // step 4
             }
         } finally {
-            discard(rebuilt);
+            discard(replayed);
         }
     }
 
@@ -115,26 +115,26 @@ final class PartRepair {
         });
     }
 
-    private void discard(List<PartFact> rebuilt) {
-        replica.changes().discard(rebuilt.stream().map(PartFact::partId).toList());
-        rebuilt.clear();
+    private void discard(List<PartFact> replayed) {
+        replica.changes().discard(replayed.stream().map(PartFact::partId).toList());
+        replayed.clear();
     }
 
-    private void rebuild(RepairPlan plan, List<PartFact> rebuilt, Allowance allowance) {
+    private void replayGaps(RepairPlan plan, List<PartFact> replayed, Allowance allowance) {
         Map<PartId, String> refused = new LinkedHashMap<>();
         for (RepairPlan.Gap gap : hasMissedChecksum ? List.<RepairPlan.Gap> of() : plan.gaps()) {
             try {
                 PartFact fact = gap.fact()
-                        .orElseThrow(() -> new NotRebuildableException("the log no longer has its Kafka offsets"));
+                        .orElseThrow(() -> new NotReplayableException("the log no longer has its Kafka offsets"));
                 allowance.checkRunning();
-                rebuilt.add(new PartRebuild(context.replicas(), replica.storage(), fact).run(context.replay(),
+                replayed.add(new PartReplay(context.replicas(), replica.storage(), fact).run(context.replay(),
                         Instant.ofEpochMilli(gap.loggedAtMs())));
-            } catch (NotRebuildableException e) {
+            } catch (NotReplayableException e) {
                 refused.put(gap.part(), String.valueOf(e.getMessage()));
             }
         }
         if (hasMissedChecksum || (!refused.isEmpty() && mayHaveDeletedRows(plan))) {
-            discard(rebuilt);
+            discard(replayed);
             plan.gaps()
                     .forEach(gap -> refused.putIfAbsent(gap.part(),
                             "reading it from Kafka again could bring deleted rows back"));
@@ -221,31 +221,31 @@ final class PartRepair {
         }
     }
 
-    private void replace(RepairPlan plan, List<PartFact> rebuilt, Allowance allowance) {
-        int rebuiltCount = rebuilt.size();
-        if (rebuiltCount == 1 && rebuilt.getFirst().name().equals(missing.name())
-                && rebuilt.getFirst().contentChecksum().equals(missing.contentChecksum())) {
+    private void replace(RepairPlan plan, List<PartFact> replayed, Allowance allowance) {
+        int replayedCount = replayed.size();
+        if (replayedCount == 1 && replayed.getFirst().name().equals(missing.name())
+                && replayed.getFirst().contentChecksum().equals(missing.contentChecksum())) {
             context.reach(RepairFailpoints.BEFORE_REPLACE);
-            repairs.replace(missing, rebuilt.removeFirst());
+            repairs.replace(missing, replayed.removeFirst());
         } else {
-            merge(plan, rebuilt, allowance);
+            merge(plan, replayed, allowance);
         }
-        context.rebuiltParts().add(rebuiltCount);
+        context.replayedParts().add(replayedCount);
         LOG.warn("No live replica had part {} of {}. It is made again from {} blocks in Kafka and {} source parts",
-                missing.name(), replica.path(), rebuiltCount, plan.copies().size());
+                missing.name(), replica.path(), replayedCount, plan.copies().size());
         context.reach(RepairFailpoints.AFTER_REPLACE);
     }
 
-    private void merge(RepairPlan plan, List<PartFact> rebuilt, Allowance allowance) {
+    private void merge(RepairPlan plan, List<PartFact> replayed, Allowance allowance) {
         List<VisiblePart> pieces = new ArrayList<>();
         try {
-            Stream.concat(plan.copies().stream(), rebuilt.stream())
+            Stream.concat(plan.copies().stream(), replayed.stream())
                     .sorted(Comparator.comparingLong(PartFact::minBlock))
                     .forEachOrdered(piece -> pieces
                             .add(new VisiblePart(replica.copies().borrow(piece), piece, replica.replica(), 0)));
             context.reach(RepairFailpoints.BEFORE_REPLACE);
             repairs.merge(missing, pieces, allowance, result -> {
-                if (!rebuilt.isEmpty() && mayHaveDeletedRows(plan)
+                if (!replayed.isEmpty() && mayHaveDeletedRows(plan)
                         && !result.contentChecksum().equals(missing.contentChecksum())) {
                     hasMissedChecksum = true;
                     throw new UserException(ErrorCode.ABORTED, "its rebuilt sources do not merge into the same rows");

@@ -10,7 +10,7 @@ import java.time.Duration;
  *
  * @param maxWait how long Kafka must have been unable to give a part before it is declared lost
  */
-record RepairContext(ReplicaContext replicas, BlockReplay replay, Duration maxWait, Counter rebuiltParts) {
+record RepairContext(ReplicaContext replicas, BlockReplay replay, Duration maxWait, Counter replayedParts) {
     void reach(String failpoint) {
         replicas.failpoints().reach(failpoint);
     }

@@ -7,7 +7,7 @@ public final class RepairFailpoints {
     /** The replicas have answered. */
     public static final String AFTER_CENSUS = "recover.1.after";
     /** What Kafka can give is written again. */
-    public static final String AFTER_REBUILD = "recover.2.after";
+    public static final String AFTER_REPLAY = "recover.2.after";
     /** A loss is about to be declared. */
     public static final String BEFORE_LOSS = "recover.3.before";
     /** The loss is committed. */

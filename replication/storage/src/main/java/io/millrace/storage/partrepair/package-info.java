@@ -3,7 +3,7 @@
  *
  * <h2>Terms</h2>
  * The <i>history</i> of a part is the tree of merges and inserts that made it, as far as the log has it. A missing part is assembled from
- * its ancestors in that tree. A <i>copy</i> is a part in it that some replica has, a <i>gap</i> one that none has. To <i>rebuild</i> a gap
+ * its ancestors in that tree. A <i>copy</i> is a part in it that some replica has, a <i>gap</i> one that none has. To <i>replay</i> a gap
  * is to read its messages from Kafka and run the views again.
  *
  * <h2>Layout</h2>
@@ -12,7 +12,7 @@
  * <h2>Steps</h2>
  * <ol>
  * <li>Apply the log to its end, ask all registered replicas what they have, and choose the ancestors.</li>
- * <li>Rebuild the gaps as prepared parts. Each must reach its recorded content checksum.</li>
+ * <li>Replay the gaps as prepared parts. Each must reach its recorded content checksum.</li>
  * <li>For each gap that is left, forget its block hashes and commit part-lost. If no ancestor is left, do so for the part itself.</li>
  * <li>Fetch the copies, merge the ancestors, and commit the result in place of the part, as a merge does.</li>
  * </ol>
@@ -25,7 +25,7 @@
  * runs it, so a cluster that is started on empty disks by mistake loses nothing.
  *
  * <p>Deleted rows do not come back. A copy is used only if the history or the lineage shows that it belongs to the part, and it gets the
- * mutations that it lacks. A replica that has reported one of these as purged leaves the work to the others. Rebuilt ancestors are used
+ * mutations that it lacks. A replica that has reported one of these as purged leaves the work to the others. Replayed ancestors are used
  * only if the merges kept all their rows, or the result has the checksum of the part.
  *
  * <h2>After a crash</h2>

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The parts whose files are not in the database yet. RocksDB rebuilds its list of all files whenever it takes one in or deletes one, so no
+ * The parts whose files are not in the database yet. RocksDB rewrites its list of all files whenever it takes one in or deletes one, so no
  * commit does that: a new part is read from its own file, and the thread {@code ingest-parts} hands files over in batches. Most small
  * parts are merged away before. For any thread.
  */

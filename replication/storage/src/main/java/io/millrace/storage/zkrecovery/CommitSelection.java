@@ -28,7 +28,7 @@ final class CommitSelection {
 
     private final HistorySides sides;
     private final Map<String, LedgerState> floor;
-    private final Map<String, List<LedgerState>> mirrored;
+    private final Map<String, List<LedgerState>> copiedLedgers;
     private final PlanLines lines;
     private final boolean areTailsWhole;
     private final Set<KnownCommit> kept = new LinkedHashSet<>();
@@ -40,17 +40,17 @@ final class CommitSelection {
     private final Map<String, List<LedgerStep>> undone = new HashMap<>();
 
     /**
-     * @param mirrored    by path: the states of ledgers in the mirrors
+     * @param copiedLedgers by path: the states of ledgers in the znode copies
      * @param isNodeMissing otherwise a commit that seems to lack a log was only trimmed there
      * @param areTailsWhole whether no base can have a commit that it seems to lack. Taking that back would double its rows
      */
     CommitSelection(List<KnownCommit> commits, HistorySides sides, Map<String, LedgerState> floor,
-            Map<String, List<LedgerState>> mirrored,
+            Map<String, List<LedgerState>> copiedLedgers,
             boolean isNodeMissing, boolean areTailsWhole, PlanLines lines) {
         this.areTailsWhole = areTailsWhole;
         this.sides = sides;
         this.floor = floor;
-        this.mirrored = mirrored;
+        this.copiedLedgers = copiedLedgers;
         this.lines = lines;
         Set<String> takenBackBefore = commits.stream()
                 .flatMap(KnownCommit::entries)
@@ -197,7 +197,7 @@ final class CommitSelection {
 
     private Stream<LedgerState> statesOf(String ledger) {
         return Stream.concat(stepsOf(ledger).stream().map(LedgerStep::after),
-                mirrored.getOrDefault(ledger, List.of()).stream());
+                copiedLedgers.getOrDefault(ledger, List.of()).stream());
     }
 
     /** These commits are in logs that only the forked side has. Blocks that the kept side has read too must go, as must all later ones. */

@@ -10,9 +10,9 @@ import io.millrace.coordination.znode.Znode;
 import io.millrace.storage.journal.DiskReport;
 import io.millrace.storage.journal.Intent;
 import io.millrace.storage.journal.JournalPaths;
-import io.millrace.storage.journal.Mirror;
 import io.millrace.storage.journal.ReplicaReport;
 import io.millrace.storage.journal.TailPiece;
+import io.millrace.storage.journal.ZnodeCopy;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,7 @@ record DiskEvidence(DiskReport report, SortedMap<LogId, ReplicaReport> replicas,
             replicas.put(LogId.of(replica), replica);
             logs.put(LogId.of(replica), known);
         }
-        Optional<String> clusterId = report.mirror().map(Mirror::clusterId);
+        Optional<String> clusterId = report.znodeCopy().map(ZnodeCopy::clusterId);
         Stream<LogEntry> sent = report.intents()
                 .stream()
                 .filter(intent -> intent.isApplied() && clusterId.equals(Optional.of(intent.clusterId())))
@@ -59,14 +59,14 @@ record DiskEvidence(DiskReport report, SortedMap<LogId, ReplicaReport> replicas,
     /** @param tree by path */
     static DiskEvidence of(SortedMap<String, Znode> tree) {
         Map<LogId, SortedMap<Long, LogEntry>> entries = new HashMap<>();
-        SortedMap<String, Mirror.Copy> copies = new TreeMap<>();
+        SortedMap<String, ZnodeCopy.Value> copies = new TreeMap<>();
         tree.forEach((path, znode) -> {
             JournalPaths.entryPath(path)
                     .ifPresent(at -> entries
                             .computeIfAbsent(new LogId(at.table(), at.incarnation()), _ -> new TreeMap<>())
                             .put(LogIndexes.parse(at.generation(), path), LogEntryCodec.decode(znode.text(), path)));
-            if (JournalPaths.isMirrored(path) && znode.ephemeralOwner() == 0) {
-                copies.put(path, Mirror.Copy.of(znode));
+            if (JournalPaths.isCopied(path) && znode.ephemeralOwner() == 0) {
+                copies.put(path, ZnodeCopy.Value.of(znode));
             }
         });
         SortedMap<LogId, LogStretches> logs = new TreeMap<>();
@@ -78,11 +78,12 @@ record DiskEvidence(DiskReport report, SortedMap<LogId, ReplicaReport> replicas,
             logs.computeIfAbsent(log, _ -> new LogStretches())
                     .add(firstKept - 1, kept.isEmpty() ? firstKept - 1 : kept.lastKey(), kept);
         });
-        Optional<Mirror> mirror = Optional.ofNullable(tree.get("/cluster/id"))
-                .map(id -> new Mirror(Members.NEWEST_FORMAT.decode(id.text(), "/cluster/id").string("id"), List.of(), 0,
+        Optional<ZnodeCopy> znodeCopy = Optional.ofNullable(tree.get("/cluster/id"))
+                .map(id -> new ZnodeCopy(Members.NEWEST_FORMAT.decode(id.text(), "/cluster/id").string("id"), List.of(),
+                        0,
                         List.of(),
                         copies, new TreeMap<>()));
-        return new DiskEvidence(new DiskReport(TREE, "", List.of(), List.of(), new TreeMap<>(), mirror),
+        return new DiskEvidence(new DiskReport(TREE, "", List.of(), List.of(), new TreeMap<>(), znodeCopy),
                 new TreeMap<>(),
                 logs, stepsIn(entriesIn(logs)));
     }
@@ -111,18 +112,19 @@ record DiskEvidence(DiskReport report, SortedMap<LogId, ReplicaReport> replicas,
 
     /** The states from which ledgers started anew, by path. */
     Stream<Map.Entry<String, LedgerState>> beginnings() {
-        Stream<Map<String, LedgerState>> written = Stream.concat(report.mirror().map(Mirror::ledgers).stream(),
+        Stream<Map<String, LedgerState>> written = Stream.concat(report.znodeCopy().map(ZnodeCopy::ledgers).stream(),
                 report.intents().stream().filter(Intent::isApplied).map(Intent::ledgers));
-        return Stream.concat(report.mirror().stream().flatMap(mirror -> mirror.beginnings().entrySet().stream()),
+        return Stream.concat(
+                report.znodeCopy().stream().flatMap(znodeCopy -> znodeCopy.beginnings().entrySet().stream()),
                 written.flatMap(states -> states.entrySet().stream())
                         .filter(each -> each.getValue().isRestored()));
     }
 
     /** The disk still has all intents that it wrote after this time. */
     long mayBeTrimmedUntilMs() {
-        long mirroredAtMs = report.mirror().map(Mirror::takenAtMs).orElse(0L);
+        long copiedAtMs = report.znodeCopy().map(ZnodeCopy::takenAtMs).orElse(0L);
         // A part is prepared a moment before its intent, so a recent one must not count as older than the journal.
-        return Math.min(recordTimesMs().min().orElse(mirroredAtMs), mirroredAtMs - RECENT_MS);
+        return Math.min(recordTimesMs().min().orElse(copiedAtMs), copiedAtMs - RECENT_MS);
     }
 
     /** When it last wrote to its journal. */

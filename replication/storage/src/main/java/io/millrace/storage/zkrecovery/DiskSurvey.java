@@ -46,6 +46,6 @@ public final class DiskSurvey {
             replicas.add(new ReplicaReport(table, seat.path(), seat.replica(), state.appliedIndex(), state.stateHash(),
                     state.publishedIndex(), store.records(table), tail));
         });
-        return new DiskReport(node, installationId, replicas, records.intents(), journal.floor(), journal.mirror());
+        return new DiskReport(node, installationId, replicas, records.intents(), journal.floor(), journal.znodeCopy());
     }
 }

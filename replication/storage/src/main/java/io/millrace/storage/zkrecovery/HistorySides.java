@@ -35,8 +35,8 @@ record HistorySides(List<DiskEvidence> kept, List<DiskEvidence> forked, Set<Stri
     static HistorySides of(List<DiskEvidence> disks, DiskEvidence outdated, SortedMap<String, Znode> tree) {
         List<DiskEvidence> all = Stream.concat(disks.stream(), Stream.of(outdated)).toList();
         Set<String> formerIds = disks.stream()
-                .flatMap(disk -> disk.report().mirror().stream())
-                .flatMap(mirror -> mirror.formerClusterIds().stream())
+                .flatMap(disk -> disk.report().znodeCopy().stream())
+                .flatMap(znodeCopy -> znodeCopy.formerClusterIds().stream())
                 .collect(Collectors.toSet());
         Map<String, List<LedgerState>> beginnings = all.stream()
                 .flatMap(DiskEvidence::beginnings)
@@ -81,7 +81,10 @@ record HistorySides(List<DiskEvidence> kept, List<DiskEvidence> forked, Set<Stri
 
     /** Whether the disk has missed a recovery. */
     boolean isFormer(DiskEvidence evidence) {
-        return evidence.report().mirror().filter(mirror -> formerClusterIds.contains(mirror.clusterId())).isPresent();
+        return evidence.report()
+                .znodeCopy()
+                .filter(znodeCopy -> formerClusterIds.contains(znodeCopy.clusterId()))
+                .isPresent();
     }
 
     /** Whether the ledger started anew after the first step's epoch, and no later than in the second's. */

@@ -38,7 +38,7 @@ public record LogAdoption(Znodes znodes, PartStore store, String node, ClusterSu
     public record Table(UUID id, String name, Optional<TablePath> path, Map<String, Integer> columns) {}
 
     /** Whether the tree was written with a log of this table, in any shard. */
-    public boolean wasRebuilt(UUID tableId) {
+    public boolean wasRecovered(UUID tableId) {
         return znodes.exists(ClusterSuccessor.path(succession.formerId()) + "/" + tableId);
     }
 

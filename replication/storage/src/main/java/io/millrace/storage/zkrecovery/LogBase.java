@@ -4,9 +4,9 @@ import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.TableLog;
-import io.millrace.storage.journal.Mirror;
 import io.millrace.storage.journal.ReplicaReport;
 import io.millrace.storage.journal.TailPiece;
+import io.millrace.storage.journal.ZnodeCopy;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
 import java.util.ArrayList;
@@ -244,16 +244,16 @@ final class LogBase {
         return !hasUntoldBlocks && agreeing.stream().anyMatch(each -> {
             ReplicaReport own = replicaOn(each);
             long reached = own.tail().isEmpty() ? own.appliedIndex() : own.tail().getFirst().fromIndexExclusive();
-            return each.report().mirror().filter(mirror -> !hasUnnotedBlocks(own, mirror)).isPresent()
+            return each.report().znodeCopy().filter(znodeCopy -> !hasUnnotedBlocks(own, znodeCopy)).isPresent()
                     && known.covers(reached, index());
         });
     }
 
-    /** A log tail stays until the mirror is newer, so a later part without one came after a downgrade to a release without a journal. */
-    private static boolean hasUnnotedBlocks(ReplicaReport own, Mirror mirror) {
+    /** A log tail stays until the znode copy is newer, so a later part without one came after a downgrade to a release without a journal. */
+    private static boolean hasUnnotedBlocks(ReplicaReport own, ZnodeCopy znodeCopy) {
         return own.tail().isEmpty() && own.parts()
                 .stream()
                 .anyMatch(part -> part.state() != PartState.PREPARED
-                        && part.changedAtMs() > mirror.takenAtMs() && !part.fact().sourceRanges().isEmpty());
+                        && part.changedAtMs() > znodeCopy.takenAtMs() && !part.fact().sourceRanges().isEmpty());
     }
 }

@@ -30,7 +30,7 @@ final class PlannedLedgers {
     private final CommitSelection fates;
     private final HistorySides sides;
     private final Map<String, LedgerState> floor;
-    private final Map<String, List<LedgerState>> mirrored;
+    private final Map<String, List<LedgerState>> copiedLedgers;
     private final boolean isNodeMissing;
     private final PlanLines lines;
     /** By the ledger's path: every step that is known, kept or not, with its commit. */
@@ -40,11 +40,12 @@ final class PlannedLedgers {
     private final Set<SourceRange> unsent;
 
     PlannedLedgers(List<KnownCommit> commits, CommitSelection fates, HistorySides sides, Map<String, LedgerState> floor,
-            Map<String, List<LedgerState>> mirrored, StoredOffsets stored, boolean isNodeMissing, PlanLines lines) {
+            Map<String, List<LedgerState>> copiedLedgers, StoredOffsets stored, boolean isNodeMissing,
+            PlanLines lines) {
         this.fates = fates;
         this.sides = sides;
         this.floor = floor;
-        this.mirrored = mirrored;
+        this.copiedLedgers = copiedLedgers;
         this.stored = stored;
         this.isNodeMissing = isNodeMissing;
         this.lines = lines;
@@ -69,7 +70,7 @@ final class PlannedLedgers {
     /** Texts by path. */
     SortedMap<String, String> plan() {
         Set<String> paths = new TreeSet<>(allSteps.keySet());
-        Stream.of(floor.keySet(), mirrored.keySet(), stored.unaccounted()).forEach(paths::addAll);
+        Stream.of(floor.keySet(), copiedLedgers.keySet(), stored.unaccounted()).forEach(paths::addAll);
         SortedMap<String, String> texts = new TreeMap<>();
         for (String path : paths) {
             if (isNodeMissing && stored.feedsTables(path)) {
@@ -111,7 +112,7 @@ final class PlannedLedgers {
                 last = Optional.of(next);
             }
         }
-        List<LedgerState> seen = mirrored.getOrDefault(path, List.of())
+        List<LedgerState> seen = copiedLedgers.getOrDefault(path, List.of())
                 .stream()
                 .filter(state -> !fates.isUndone(path, state))
                 .toList();
@@ -128,7 +129,7 @@ final class PlannedLedgers {
                             + ". They may be missing from the tables, and are not read again"));
             return only;
         }
-        // A mirror may be ahead by a seek, a gap or a block without rows. It may also be ahead by rows that no table has.
+        // A znode copy may be ahead by a seek, a gap or a block without rows. It may also be ahead by rows that no table has.
         LedgerState known = last.get();
         boolean mayLackRows = mayLackRowsAfter(path, known);
         return Optional.of(seen.stream()
@@ -227,7 +228,7 @@ final class PlannedLedgers {
     private LedgerState finished(String path, LedgerState state) {
         List<LedgerState> all = Stream
                 .of(allSteps.getOrDefault(path, Map.of()).keySet().stream().map(LedgerStep::after),
-                        mirrored.getOrDefault(path, List.of()).stream(),
+                        copiedLedgers.getOrDefault(path, List.of()).stream(),
                         Stream.of(state), Stream.ofNullable(floor.get(path)),
                         sides.forked()
                                 .stream()
@@ -254,11 +255,11 @@ final class PlannedLedgers {
                 .concat(fates.kept().stream(),
                         fates.givenUp().stream().filter(commit -> commit.entries().findAny().isEmpty()))
                 .toList();
-        // With all nodes here, what came before the oldest mirror came before the journals, and a block without entries has stored its rows
+        // With all nodes here, what is older than the oldest znode copy predates the journals, and a block without entries has stored its rows
         // in a target that has no log.
         Function<String, Stream<LedgerState>> starts = path -> Stream.concat(
                 sides.beginnings().getOrDefault(path, List.of()).stream(),
-                Stream.concat(mirrored.getOrDefault(path, List.of()).stream().min(LedgerStates.ORDER).stream(),
+                Stream.concat(copiedLedgers.getOrDefault(path, List.of()).stream().min(LedgerStates.ORDER).stream(),
                         fates.stepsOf(path).stream().map(LedgerStep::after)).filter(_ -> !isNodeMissing));
         for (LedgerHoles.Hole hole : LedgerHoles.between(known, floor, starts)) {
             // Blocks of a writer that logged no positions look like a hole.

@@ -11,7 +11,7 @@ import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.storage.journal.Intent;
 import io.millrace.storage.journal.JournalPaths;
-import io.millrace.storage.journal.Mirror;
+import io.millrace.storage.journal.ZnodeCopy;
 import io.millrace.storage.table.PendingSwap;
 import java.util.Collection;
 import java.util.Comparator;
@@ -29,10 +29,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Step 6: the mirror, advanced by the kept transactions that came after it. Used once, by the planner's thread. */
+/** Step 6: the znode copy, advanced by the kept transactions that came after it. Used once, by the planner's thread. */
 final class PlannedZnodes {
 
-    /** Transactions from a little before the mirror are replayed too, as clocks differ and a mirror takes its time. */
+    /** Transactions from a little before the znode copy are replayed too, as clocks differ and a znode copy takes its time. */
     private static final long OVERLAP_MS = 60_000;
     private static final String QUEUES = JournalPaths.ORDERS + "/queues/";
     private static final String STATEMENTS = JournalPaths.ORDERS + "/log/";
@@ -40,27 +40,30 @@ final class PlannedZnodes {
 
     private final HistorySides sides;
     private final PlanLines lines;
-    private final SortedMap<String, Mirror.Copy> znodes = new TreeMap<>();
-    /** By root: the mirror that it is taken from. */
-    private final Map<String, Mirror> sources = new HashMap<>();
+    private final SortedMap<String, ZnodeCopy.Value> znodes = new TreeMap<>();
+    /** By root: the znode copy that it is taken from. */
+    private final Map<String, ZnodeCopy> sources = new HashMap<>();
 
     PlannedZnodes(HistorySides sides, PlanLines lines) {
         this.sides = sides;
         this.lines = lines;
-        List<Mirror> mirrors = sides.kept().stream().flatMap(each -> each.report().mirror().stream()).toList();
-        for (String root : JournalPaths.MIRRORED) {
+        List<ZnodeCopy> znodeCopies = sides.kept()
+                .stream()
+                .flatMap(each -> each.report().znodeCopy().stream())
+                .toList();
+        for (String root : JournalPaths.COPIED) {
             // Transaction numbers start again with each recovery, so they count only within one cluster id.
-            mirrors.stream()
+            znodeCopies.stream()
                     .max(Comparator
-                            .<Mirror, Boolean> comparing(
-                                    mirror -> !sides.formerClusterIds().contains(mirror.clusterId()))
-                            .thenComparingInt(mirror -> mirror.formerClusterIds().isEmpty()
-                                    && sides.formerClusterIds().contains(mirror.clusterId()) ? 0 : 1)
+                            .<ZnodeCopy, Boolean> comparing(
+                                    znodeCopy -> !sides.formerClusterIds().contains(znodeCopy.clusterId()))
+                            .thenComparingInt(znodeCopy -> znodeCopy.formerClusterIds().isEmpty()
+                                    && sides.formerClusterIds().contains(znodeCopy.clusterId()) ? 0 : 1)
                             .thenComparingLong(
-                                    mirror -> inRoot(mirror, root).mapToLong(each -> each.getValue().writtenTxn())
+                                    znodeCopy -> inRoot(znodeCopy, root).mapToLong(each -> each.getValue().writtenTxn())
                                             .max()
                                             .orElse(0))
-                            .thenComparingLong(Mirror::takenAtMs))
+                            .thenComparingLong(ZnodeCopy::takenAtMs))
                     .ifPresent(newest -> {
                         sources.put(root, newest);
                         inRoot(newest, root).forEach(each -> znodes.put(each.getKey(), each.getValue()));
@@ -69,8 +72,8 @@ final class PlannedZnodes {
         znodes.keySet().removeIf(JournalPaths::isLedger);
     }
 
-    private static Stream<Map.Entry<String, Mirror.Copy>> inRoot(Mirror mirror, String root) {
-        return PlannedLog.below(mirror.znodes(), root)
+    private static Stream<Map.Entry<String, ZnodeCopy.Value>> inRoot(ZnodeCopy znodeCopy, String root) {
+        return PlannedLog.below(znodeCopy.znodes(), root)
                 .entrySet()
                 .stream()
                 .filter(each -> JournalPaths.rootOf(each.getKey()).equals(Optional.of(root)));
@@ -87,29 +90,30 @@ final class PlannedZnodes {
     }
 
     private void replay(Intent intent, ZnodeOp op) {
-        Mirror source = JournalPaths.rootOf(op.path()).map(sources::get).orElse(null);
+        ZnodeCopy source = JournalPaths.rootOf(op.path()).map(sources::get).orElse(null);
         boolean isReceipt = JournalPaths.isChildOf("receipts", op.path());
-        boolean isLater = source == null ? JournalPaths.isMirrored(op.path())
+        boolean isLater = source == null ? JournalPaths.isCopied(op.path())
                 : !isOfEarlierCluster(intent, source) && intent.atMs() >= source.takenAtMs() - OVERLAP_MS;
         if (!isReceipt && !isLater) {
             return;
         }
-        Mirror.Copy old = isReceipt ? null : znodes.get(op.path());
+        ZnodeCopy.Value old = isReceipt ? null : znodes.get(op.path());
         IntPredicate fits = expected -> old == null || expected == Znodes.ANY_VERSION || expected >= old.version();
         switch (op) {
-            case ZnodeOp.Create create when old == null -> znodes.put(op.path(), new Mirror.Copy(create.text(), 0, 0));
+            case ZnodeOp.Create create when old == null ->
+                znodes.put(op.path(), new ZnodeCopy.Value(create.text(), 0, 0));
             case ZnodeOp.SetData set when fits.test(set.expectedVersion()) ->
-                znodes.put(op.path(), new Mirror.Copy(set.text(),
+                znodes.put(op.path(), new ZnodeCopy.Value(set.text(),
                         Math.max(set.expectedVersion(), old == null ? 0 : old.version()) + 1, 0));
             case ZnodeOp.Delete delete when fits.test(delete.expectedVersion()) -> znodes.remove(op.path());
             case ZnodeOp _ -> {
-                // The mirror has it already.
+                // The znode copy has it already.
             }
         }
     }
 
-    /** Asks the former ids of all disks, because the mirror of a new disk has none. */
-    private boolean isOfEarlierCluster(Intent intent, Mirror source) {
+    /** Asks the former ids of all disks, because the znode copy of a new disk has none. */
+    private boolean isOfEarlierCluster(Intent intent, ZnodeCopy source) {
         return !intent.clusterId().equals(source.clusterId()) && sides.formerClusterIds().contains(intent.clusterId());
     }
 
@@ -134,7 +138,8 @@ final class PlannedZnodes {
                     lines.tell("Queries of " + lines.table(table)
                             + " ask all shards, until a rebalance has checked that each row is in its place");
                 }
-                return new Mirror.Copy(found.withEnforced(found.isEnforced() && !isInDoubt).encode(), copy.version(),
+                return new ZnodeCopy.Value(found.withEnforced(found.isEnforced() && !isInDoubt).encode(),
+                        copy.version(),
                         0);
             });
         }
@@ -142,9 +147,9 @@ final class PlannedZnodes {
 
     /** Abandons the ON CLUSTER statements whose progress may not fit the logs, since rerunning them could change rows twice. */
     void settleOrders(Collection<KnownCommit> kept, Predicate<String> isShardInDoubt) {
-        Mirror source = sources.get(JournalPaths.ORDERS);
-        Map<String, Mirror.Copy> mirrored = source == null ? Map.of() : source.znodes();
-        removeLostOrders(QueueNumbers.versionFor(mirrored.keySet()));
+        ZnodeCopy source = sources.get(JournalPaths.ORDERS);
+        Map<String, ZnodeCopy.Value> copied = source == null ? Map.of() : source.znodes();
+        removeLostOrders(QueueNumbers.versionFor(copied.keySet()));
         Set<Map.Entry<String, String>> written = kept.stream()
                 .flatMap(commit -> commit.intents().stream())
                 .filter(intent -> source == null || !isOfEarlierCluster(intent, source))
@@ -155,7 +160,7 @@ final class PlannedZnodes {
             if (names.length == 2 && names[1].chars().allMatch(Character::isDigit)) {
                 String shard = ZnodeName.unescape(names[0]);
                 String progressPath = STATEMENTS + names[1] + "/" + names[0];
-                Mirror.Copy progress = mirrored.get(progressPath);
+                ZnodeCopy.Value progress = copied.get(progressPath);
                 // Without its intent, a change may be in no log, or the replay may have set the progress back before it.
                 if (isShardInDoubt.test(shard) || (progress != null && progress.version() > 0
                         && !written.contains(Map.entry(progressPath, progress.text())))) {
@@ -169,13 +174,13 @@ final class PlannedZnodes {
     }
 
     /** Removes the progress and the claims of statements that were swept, or whose initiator's intent is lost. */
-    private void removeLostOrders(long lastMirrored) {
+    private void removeLostOrders(long lastCopied) {
         for (String path : List.copyOf(PlannedLog.below(znodes, STATEMENTS).keySet())) {
             String[] names = path.substring(STATEMENTS.length()).split("/", -1);
             if (!znodes.containsKey(STATEMENTS + names[0])) {
                 znodes.remove(path);
                 PlannedLog.below(znodes, QUEUES + names[1] + "/" + names[0]).clear();
-                if (Long.parseLong(names[0]) > lastMirrored) {
+                if (Long.parseLong(names[0]) > lastCopied) {
                     lines.warn("Shard " + ZnodeName.unescape(names[1]) + " has begun an ON CLUSTER statement whose text"
                             + " is on no disk. Check the results of your last statements in each shard");
                 }
@@ -191,7 +196,7 @@ final class PlannedZnodes {
 
     /** This znode makes a replica that clones show all rows of a swap or none. */
     private void markSwapped(TablePath table) {
-        znodes.put(table.structure(PendingSwap.STRUCTURE), new Mirror.Copy("", 0, 0));
+        znodes.put(table.structure(PendingSwap.STRUCTURE), new ZnodeCopy.Value("", 0, 0));
     }
 
     /** Adds the znodes that belong to single tables. Call it before {@link #replay}. */
@@ -200,11 +205,11 @@ final class PlannedZnodes {
             TablePath table = log.id().path();
             log.agreeing()
                     .stream()
-                    .flatMap(disk -> disk.report().mirror().stream())
-                    .flatMap(mirror -> Stream.ofNullable(mirror.znodes().get(table.schema())))
+                    .flatMap(disk -> disk.report().znodeCopy().stream())
+                    .flatMap(znodeCopy -> Stream.ofNullable(znodeCopy.znodes().get(table.schema())))
                     .forEach(copy -> znodes.put(table.schema(), copy));
             PlannedLog.below(tree, table.receipts() + "/")
-                    .forEach((path, znode) -> znodes.put(path, Mirror.Copy.of(znode)));
+                    .forEach((path, znode) -> znodes.put(path, ZnodeCopy.Value.of(znode)));
             if (tree.containsKey(table.structure(PendingSwap.STRUCTURE)) || hasSwap(log.known().entries().values())) {
                 markSwapped(table);
             }
@@ -212,7 +217,7 @@ final class PlannedZnodes {
         plans.stream().filter(plan -> hasSwap(plan.entries())).forEach(plan -> markSwapped(plan.path()));
         PlannedLog.below(tree, KEEPER_MAPS).forEach((path, znode) -> {
             if (!path.contains("/receipt-")) {
-                znodes.put(path, Mirror.Copy.of(znode));
+                znodes.put(path, ZnodeCopy.Value.of(znode));
             }
         });
     }
@@ -222,7 +227,7 @@ final class PlannedZnodes {
         Set<String> receipts = logs.stream().map(log -> log.id().path().receipts()).collect(Collectors.toSet());
         SortedMap<String, String> texts = new TreeMap<>();
         znodes.forEach((path, copy) -> {
-            if (JournalPaths.isMirrored(path) || !JournalPaths.isChildOf("receipts", path)
+            if (JournalPaths.isCopied(path) || !JournalPaths.isChildOf("receipts", path)
                     || receipts.contains(path.substring(0, path.lastIndexOf('/')))) {
                 texts.put(path, copy.text());
             }

@@ -32,7 +32,7 @@ final class StoredOffsets {
     private final Map<String, Map<String, String>> namesakes = new HashMap<>();
     private final PlanLines lines;
 
-    StoredOffsets(CommitSelection fates, Map<String, List<LedgerState>> mirrored, PlanLines lines) {
+    StoredOffsets(CommitSelection fates, Map<String, List<LedgerState>> copiedLedgers, PlanLines lines) {
         this.lines = lines;
         this.gone = fates.takenBack()
                 .stream()
@@ -40,7 +40,7 @@ final class StoredOffsets {
                 .flatMap(each -> each.newParts().stream())
                 .map(PartFact::partId)
                 .collect(Collectors.toSet());
-        mirrored.forEach((path, states) -> namesakes
+        copiedLedgers.forEach((path, states) -> namesakes
                 .computeIfAbsent(LedgerKey.ofPath(path).shared().path(), _ -> new TreeMap<>())
                 .put(path, Collections.max(states, LedgerStates.ORDER).topicId()));
     }

@@ -1,6 +1,9 @@
 package io.millrace.storage.zkrecovery;
 
-/** The failpoints of the recovery of ZooKeeper; the numbers are the steps of package {@code server.zkrecovery}. */
+/**
+ * The failpoints of the recovery of ZooKeeper; the numbers are the steps of package {@code server.zkrecovery}. The prefix {@code rebuild}
+ * is a released name, and has nothing to do with REBUILD TABLE.
+ */
 public final class ZkRecoveryFailpoints {
     /** The plan is made, and nothing is changed. */
     public static final String AFTER_PLAN = "rebuild.1.after";

@@ -8,8 +8,8 @@ import io.millrace.coordination.znode.Znode;
 import io.millrace.storage.journal.DiskReport;
 import io.millrace.storage.journal.JournalLimits;
 import io.millrace.storage.journal.LedgerStates;
-import io.millrace.storage.journal.Mirror;
 import io.millrace.storage.journal.RememberedNode;
+import io.millrace.storage.journal.ZnodeCopy;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ public final class ZkRecoveryPlanner {
     private final SortedMap<String, Znode> tree;
     private final List<RememberedNode> missingNodes;
     private final Map<String, LedgerState> floor = new HashMap<>();
-    private final Map<String, List<LedgerState>> mirrored = new HashMap<>();
+    private final Map<String, List<LedgerState>> copiedLedgers = new HashMap<>();
 
     /**
      * @param reports  at most one of each node
@@ -88,23 +88,25 @@ public final class ZkRecoveryPlanner {
                 .forEach(each -> LedgerStates.advance(floor, each.report().floor()));
         sides.kept()
                 .stream()
-                .flatMap(each -> each.report().mirror().stream())
-                .flatMap(mirror -> mirror.ledgers().entrySet().stream())
+                .flatMap(each -> each.report().znodeCopy().stream())
+                .flatMap(znodeCopy -> znodeCopy.ledgers().entrySet().stream())
                 .distinct()
-                .forEach(each -> mirrored.computeIfAbsent(each.getKey(), _ -> new ArrayList<>()).add(each.getValue()));
+                .forEach(each -> copiedLedgers.computeIfAbsent(each.getKey(), _ -> new ArrayList<>())
+                        .add(each.getValue()));
     }
 
-    /** The nodes in the newest mirror. */
+    /** The nodes in the newest znode copy. */
     private Stream<RememberedNode> rememberedNodes() {
         return sides.kept()
                 .stream()
                 .filter(each -> !each.isTree())
-                .flatMap(each -> each.report().mirror().stream())
+                .flatMap(each -> each.report().znodeCopy().stream())
                 .max(Comparator
-                        .<Mirror, Boolean> comparing(mirror -> !sides.formerClusterIds().contains(mirror.clusterId()))
-                        .thenComparingLong(Mirror::takenAtMs))
+                        .<ZnodeCopy, Boolean> comparing(
+                                znodeCopy -> !sides.formerClusterIds().contains(znodeCopy.clusterId()))
+                        .thenComparingLong(ZnodeCopy::takenAtMs))
                 .stream()
-                .flatMap(mirror -> mirror.nodes().stream());
+                .flatMap(znodeCopy -> znodeCopy.nodes().stream());
     }
 
     private ZkRecoveryPlan plan() {
@@ -123,13 +125,13 @@ public final class ZkRecoveryPlanner {
         List<KnownCommit> commits = KnownCommit.allOf(sides, bases, floor);
         LedgerHoles.fill(LedgerHoles.between(commits.stream().filter(KnownCommit::isCertain).toList(), floor,
                 _ -> Stream.empty()), commits);
-        CommitSelection fates = new CommitSelection(commits, sides, floor, mirrored,
+        CommitSelection fates = new CommitSelection(commits, sides, floor, copiedLedgers,
                 isNodeMissing, logs.stream().allMatch(LogBase::isAccountedFor), lines); // step 3
         List<ZkRecoveryPlan.Log> plans = planLogs(logs, commits, fates); // step 4
 
-        StoredOffsets stored = new StoredOffsets(fates, mirrored, lines);
+        StoredOffsets stored = new StoredOffsets(fates, copiedLedgers, lines);
         logs.forEach(log -> stored.add(log, Objects.requireNonNull(tables.get(log.replica().tableId())).groups()));
-        SortedMap<String, String> texts = new PlannedLedgers(commits, fates, sides, floor, mirrored, stored,
+        SortedMap<String, String> texts = new PlannedLedgers(commits, fates, sides, floor, copiedLedgers, stored,
                 isNodeMissing, lines).plan(); // step 5
 
         PlannedZnodes znodes = new PlannedZnodes(sides, lines); // step 6
@@ -137,7 +139,7 @@ public final class ZkRecoveryPlanner {
         znodes.replay(fates.kept());
         boolean isWithoutJournal = sides.kept()
                 .stream()
-                .anyMatch(each -> !each.isTree() && each.report().mirror().isEmpty()
+                .anyMatch(each -> !each.isTree() && each.report().znodeCopy().isEmpty()
                         && each.replicas()
                                 .values()
                                 .stream()
@@ -175,7 +177,7 @@ public final class ZkRecoveryPlanner {
                 .map(KnownCommit::token)
                 .collect(Collectors.toSet());
         boolean isWriterUnknown = !missingNodes.isEmpty() || sides.forked().stream().anyMatch(each -> !each.isTree())
-                || sides.kept().stream().anyMatch(each -> !each.isTree() && each.report().mirror().isEmpty());
+                || sides.kept().stream().anyMatch(each -> !each.isTree() && each.report().znodeCopy().isEmpty());
         long trimmedUntilMs = sides.kept().stream().mapToLong(DiskEvidence::mayBeTrimmedUntilMs).max().orElse(0);
         return plans.values()
                 .stream()
@@ -198,21 +200,21 @@ public final class ZkRecoveryPlanner {
     private void warnIfBehind(String shard) {
         long newestMs = Long.MIN_VALUE;
         long ownMs = Long.MIN_VALUE;
-        // A node writes its first mirror before it has caught up, and the second one some minutes later.
+        // A node writes its first znode copy before it has caught up, and the second one some minutes later.
         long settledMs = Long.MIN_VALUE;
         for (DiskEvidence disk : sides.kept()) {
-            for (Mirror mirror : disk.report().mirror().stream().toList()) {
-                newestMs = Math.max(newestMs, mirror.takenAtMs());
-                NodeInfo own = mirror.nodes()
+            for (ZnodeCopy znodeCopy : disk.report().znodeCopy().stream().toList()) {
+                newestMs = Math.max(newestMs, znodeCopy.takenAtMs());
+                NodeInfo own = znodeCopy.nodes()
                         .stream()
                         .flatMap(node -> node.lastSeen().stream())
                         .filter(node -> node.name().equals(disk.node()) && node.shard().equals(shard))
                         .findAny()
                         .orElse(null);
                 if (own != null) {
-                    ownMs = Math.max(ownMs, mirror.takenAtMs());
-                    if (mirror.takenAtMs() - own.startedAtMs() >= JournalLimits.DEFAULT.mirror().toMillis()) {
-                        settledMs = Math.max(settledMs, mirror.takenAtMs());
+                    ownMs = Math.max(ownMs, znodeCopy.takenAtMs());
+                    if (znodeCopy.takenAtMs() - own.startedAtMs() >= JournalLimits.DEFAULT.copyInterval().toMillis()) {
+                        settledMs = Math.max(settledMs, znodeCopy.takenAtMs());
                     }
                 }
             }

@@ -18,14 +18,14 @@
  * the last of its ledgers.
  * <li>Append the missing entries in their old order, and write the block hashes of rows that are still there.
  * <li>Put each ledger after its last kept commit, or at a later state that has stored no further rows. Raise its epoch.
- * <li>Take the other znodes from the newest mirror, and replay the kept transactions on them. Abandon, with a warning, each pending
+ * <li>Take the other znodes from the newest znode copy, and replay the kept transactions on them. Abandon, with a warning, each pending
  * ON CLUSTER statement whose progress may not fit the logs.
  * </ol>
  *
  * <h2>Guarantees</h2>
  * An entry is appended only if log tails without a hole show that the base has not applied it, so no entry is applied twice. A commit that
  * is abandoned is in no table, and its ledgers are before it. If all disks report, no acknowledged row is lost or doubled. Otherwise the
- * plan names what it cannot know. Clocks decide only the order of unacknowledged entries, and of writes to one mirrored znode.
+ * plan names what it cannot know. Clocks decide only the order of unacknowledged entries, and of writes to one copied znode.
  *
  * <h2>After a crash</h2>
  * The plan is made again. Nodes keep their journals through a recovery, so ZooKeeper may be lost again at once.

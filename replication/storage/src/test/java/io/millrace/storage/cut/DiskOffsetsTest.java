@@ -14,8 +14,8 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.table.TablePath;
-import io.millrace.storage.journal.Mirror;
 import io.millrace.storage.journal.TailPiece;
+import io.millrace.storage.journal.ZnodeCopy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,11 +48,11 @@ class DiskOffsetsTest {
         }
     }
 
-    private DiskOffsets offsets(LedgerState mirrored, UUID... tables) {
-        Mirror mirror = new Mirror("cluster", List.of(), 0, List.of(),
-                new TreeMap<>(Map.of(KEY.path(), new Mirror.Copy(mirrored.encode(), 0, 0))),
+    private DiskOffsets offsets(LedgerState copied, UUID... tables) {
+        ZnodeCopy znodeCopy = new ZnodeCopy("cluster", List.of(), 0, List.of(),
+                new TreeMap<>(Map.of(KEY.path(), new ZnodeCopy.Value(copied.encode(), 0, 0))),
                 new TreeMap<>());
-        return new DiskOffsets(tails, Map.of(), Optional.of(mirror), Set.of(tables));
+        return new DiskOffsets(tails, Map.of(), Optional.of(znodeCopy), Set.of(tables));
     }
 
     private static long offsetOf(DiskOffsets offsets) {
@@ -72,7 +72,7 @@ class DiskOffsetsTest {
     }
 
     @Test
-    void theMirrorTellsOfASeekAndOfAnIdleTable() {
+    void theZnodeCopyTellsOfASeekAndOfAnIdleTable() {
         assertThat(offsetOf(offsets(state(7, 7, 1), BUSY))).isEqualTo(7);
         commit(10, 1, BUSY);
         assertThat(offsetOf(offsets(state(500, 10, 2), BUSY))).isEqualTo(500);

@@ -63,10 +63,10 @@ final class JournalFormatsTest {
                                 TailPiece.applied(TABLE, PATH, 1001, 8,
                                         List.of(new IndexedEntry(9, ENTRY.at(9), 1000, 77)))))),
                 List.of(INTENT, new Intent("cluster", 1002, List.of(), false, List.of())), ledgers,
-                Optional.of(new Mirror("cluster", List.of("former"), 800,
+                Optional.of(new ZnodeCopy("cluster", List.of("former"), 800,
                         List.of(new RememberedNode("n1", "disk", Optional.of(node)),
                                 new RememberedNode("n2", "other", Optional.empty())),
-                        new TreeMap<>(Map.of(LEDGER, new Mirror.Copy(STATE.encode(), 8, 77))), ledgers)));
+                        new TreeMap<>(Map.of(LEDGER, new ZnodeCopy.Value(STATE.encode(), 8, 77))), ledgers)));
     }
 
     @Test

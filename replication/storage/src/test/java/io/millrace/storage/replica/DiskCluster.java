@@ -23,8 +23,8 @@ import io.millrace.storage.journal.DiskReport;
 import io.millrace.storage.journal.Journal;
 import io.millrace.storage.journal.JournalKeeper;
 import io.millrace.storage.journal.JournalLimits;
-import io.millrace.storage.journal.Mirror;
 import io.millrace.storage.journal.RollbackDetector;
+import io.millrace.storage.journal.ZnodeCopy;
 import io.millrace.storage.medium.LooseFiles;
 import io.millrace.storage.medium.Medium;
 import io.millrace.storage.memory.MemoryDisk;
@@ -61,7 +61,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Nodes with real replicas, committers and journals on disks in memory, whose ZooKeeper can be lost and rebuilt. Each has two tables. The
+ * Nodes with real replicas, committers and journals on disks in memory, whose ZooKeeper can be lost and recovered. Each has two tables. The
  * first letter of its name is its shard. The test steps all threads.
  */
 final class DiskCluster extends MemoryCluster<DiskCluster.Node> {
@@ -226,7 +226,7 @@ final class DiskCluster extends MemoryCluster<DiskCluster.Node> {
     boolean noticesRollback(String name) {
         try (PartStore store = open(name); MemoryZnodes znodes = zooKeeper.connect()) {
             Journal journal = new Journal(store);
-            return !Members.readClusterId(znodes).equals(journal.mirror().map(Mirror::clusterId))
+            return !Members.readClusterId(znodes).equals(journal.znodeCopy().map(ZnodeCopy::clusterId))
                     || new RollbackDetector(journal, znodes).difference().isPresent()
                     || TABLES.stream().anyMatch(table -> {
                         try (TableStorage storage = TableStorage.open(store, table, LAYOUT)) {
@@ -264,7 +264,7 @@ final class DiskCluster extends MemoryCluster<DiskCluster.Node> {
     }
 
     /** Replaces the tree by that of the plan, and lets the stopped nodes adopt it, but for those that are away. */
-    void rebuild(ZkRecoveryPlan plan, String... away) {
+    void recover(ZkRecoveryPlan plan, String... away) {
         List<String> present = disks.keySet().stream().filter(name -> !List.of(away).contains(name)).toList();
         try (MemoryZnodes znodes = zooKeeper.connect()) {
             SavedTree witness = SavedTree.read(znodes);
@@ -276,7 +276,7 @@ final class DiskCluster extends MemoryCluster<DiskCluster.Node> {
                     .map(name -> new TopologyNode(name, shardOf(name), installations.get(name)))
                     .toList();
             TreeWriter writer = TreeWriter.claim(znodes, ClusterRoot.read(znodes),
-                    new ClusterRoot.Rebuilding(succession.formerId(), "", ""));
+                    new ClusterRoot.Recovering(succession.formerId(), "", ""));
             writer.clear();
             writer.write(new RecoveredTree(succession, List.of(), plan, new DdlSnapshot(0, "catalog"), seats, witness)
                     .build(_ -> new RecoveredTree.Table(new TableSchema(0, "a"), Map.of(), false)));

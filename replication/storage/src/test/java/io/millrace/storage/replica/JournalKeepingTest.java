@@ -11,8 +11,8 @@ import io.millrace.coordination.znode.Znodes;
 import io.millrace.storage.journal.Journal;
 import io.millrace.storage.journal.JournalKeeper;
 import io.millrace.storage.journal.JournalLimits;
-import io.millrace.storage.journal.Mirror;
 import io.millrace.storage.journal.RollbackDetector;
+import io.millrace.storage.journal.ZnodeCopy;
 import io.millrace.storage.replica.DiskLoad.Ending;
 import io.millrace.storage.store.PartStore;
 import java.nio.file.Path;
@@ -82,7 +82,7 @@ final class JournalKeepingTest {
 
     @Test
     void nothingChangesWhenTheZnodesAreDeletedWithinTheSession() {
-        Optional<Mirror> mirror = journal.mirror();
+        Optional<ZnodeCopy> znodeCopy = journal.znodeCopy();
         writer.znodes.multi(Stream.of("/cluster/id", DiskLoad.ledger(0).path())
                 .<ZnodeOp> map(path -> new ZnodeOp.Delete(path, Znodes.ANY_VERSION))
                 .toList());
@@ -90,7 +90,7 @@ final class JournalKeepingTest {
         letPass(30);
 
         assertThat(journal.records().intents()).hasSize(1);
-        assertThat(journal.mirror()).isEqualTo(mirror);
+        assertThat(journal.znodeCopy()).isEqualTo(znodeCopy);
     }
 
     @Test
@@ -156,26 +156,26 @@ final class JournalKeepingTest {
     }
 
     @Test
-    void aRebuiltZooKeeperRaisesNoAlarmAlthoughItsLedgersAreBehind() {
+    void aRecoveredZooKeeperRaisesNoAlarmAlthoughItsLedgersAreBehind() {
         cluster.killAll();
         cluster.restore(List.of());
-        MemoryZnodes rebuilt = cluster.zooKeeper.connect();
-        var _ = new Members(rebuilt, writer.context.ephemerals()).clusterId("another");
-        var _ = new Ledgers(rebuilt, cluster.ticker, Duration.ofSeconds(1), cluster::token)
+        MemoryZnodes recovered = cluster.zooKeeper.connect();
+        var _ = new Members(recovered, writer.context.ephemerals()).clusterId("another");
+        var _ = new Ledgers(recovered, cluster.ticker, Duration.ofSeconds(1), cluster::token)
                 .takeOwnership(DiskLoad.ledger(0), "new", "id", 0);
 
         try (PartStore store = cluster.open("a1")) {
-            assertThat(new RollbackDetector(new Journal(store), rebuilt).difference()).isEmpty();
+            assertThat(new RollbackDetector(new Journal(store), recovered).difference()).isEmpty();
         }
     }
 
     @Test
-    void whatIsTrimmedForItsSizeIsInTheMirror() {
+    void whatIsTrimmedForItsSizeIsInTheZnodeCopy() {
         String refresh = "/refreshes/view";
         JournalLimits usual = JournalLimits.DEFAULT;
         try (JournalKeeper small = new JournalKeeper(journal, writer.znodes, writer.context.fence(),
-                journal.mirror().orElseThrow().clusterId(), cluster.clock,
-                new JournalLimits(usual.look(), usual.mirror(), usual.kept(), 1), Set::of)) {
+                journal.znodeCopy().orElseThrow().clusterId(), cluster.clock,
+                new JournalLimits(usual.look(), usual.copyInterval(), usual.kept(), 1), Set::of)) {
             writer.znodes.ensurePath(refresh);
             small.doWork();
             writer.context.fence().writeOnce(List.of(new ZnodeOp.SetData(refresh, "done", 0)));
@@ -184,18 +184,19 @@ final class JournalKeepingTest {
         }
 
         assertThat(journal.records().intents()).isEmpty();
-        assertThat(journal.mirror().orElseThrow().znodes().get(refresh).text()).isEqualTo("done");
+        assertThat(journal.znodeCopy().orElseThrow().znodes().get(refresh).text()).isEqualTo("done");
     }
 
     @Test
-    void theEndOfABackupsJobIsMirroredAtOnce() {
-        String jobs = "/cluster/backups/jobs";
-        writer.znodes.ensurePath(jobs + "/one");
+    void theEndOfABackupIsCopiedAtOnce() {
+        String history = "/cluster/backups/jobs";
+        writer.znodes.ensurePath(history + "/one");
         writer.keeper.doWork();
 
-        writer.znodes.multi(List.of(new ZnodeOp.SetData(jobs + "/one", "ended", 0), new ZnodeOp.SetData(jobs, "", 0)));
+        writer.znodes
+                .multi(List.of(new ZnodeOp.SetData(history + "/one", "ended", 0), new ZnodeOp.SetData(history, "", 0)));
         writer.keeper.doWork();
 
-        assertThat(journal.mirror().orElseThrow().znodes().get(jobs + "/one").text()).isEqualTo("ended");
+        assertThat(journal.znodeCopy().orElseThrow().znodes().get(history + "/one").text()).isEqualTo("ended");
     }
 }

@@ -118,7 +118,7 @@ final class ReplicaRecoveryIT {
     }
 
     @Test
-    void aDamagedLastCopyIsRebuiltWithTheColumnsThatItHad() throws Exception {
+    void aDamagedLastCopyIsRepairedWithTheColumnsThatItHad() throws Exception {
         TestNode node = node("a", "a");
         TableReplica table = node.open();
         insert(node, table);

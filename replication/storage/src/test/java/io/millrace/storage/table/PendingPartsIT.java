@@ -57,7 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A store of the second layout on a real RocksDB. It counts the steps that reach the disk. */
 final class PendingPartsIT {
     private static final UUID TABLE = new UUID(1, 2);
-    /** Each makes RocksDB rebuild its list of files, or reads that list. */
+    /** Each makes RocksDB rewrite its list of files, or reads that list. */
     private static final String[] FILE_LIST_STEPS = {"ingest", "ingestLinked", "deleteIngested", "ingested", "relink"};
 
     @TempDir

@@ -54,7 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class TreeWriterTest {
     private static final UUID TABLE = new UUID(1, 2);
     private static final TablePath PATH = TablePath.of(TABLE, "01");
-    private static final ClusterRoot MARK = new ClusterRoot.Rebuilding("old", "a", "file");
+    private static final ClusterRoot MARK = new ClusterRoot.Recovering("old", "a", "file");
     private static final ClusterSuccessor STEP = new ClusterSuccessor("old", "new", ClusterSuccessor.Kind.OUTDATED, 3,
             List.of("a"),
             List.of());
@@ -77,7 +77,7 @@ final class TreeWriterTest {
         writer.finish("new");
     }
 
-    private NewTree rebuilt(long ddlIndex) {
+    private NewTree recovered(long ddlIndex) {
         ZkRecoveryPlan.Log log = new ZkRecoveryPlan.Log(TABLE, PATH, "a", 41, "hash", List.of(entry()),
                 new LinkedHashMap<>(),
                 new TreeMap<>(), new TreeMap<>());
@@ -103,7 +103,7 @@ final class TreeWriterTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 5000})
     void theDdlLogGoesOnRightAboveTheSnapshot(long index) {
-        replace(rebuilt(index));
+        replace(recovered(index));
 
         DdlLog log = new DdlLog(znodes, fence("a"));
         assertThat(DdlSeed.read(znodes)).contains(new DdlSnapshot(index, "x".repeat(250_000)));
@@ -114,7 +114,7 @@ final class TreeWriterTest {
 
     @Test
     void theBaseFollowsTheNewLogAndAReplicaThatIsBehindMustClone() {
-        replace(rebuilt(4));
+        replace(recovered(4));
 
         assertThat(indexesAbove(znodes, 41)).containsExactly(LogIndexes.of(1, 0), LogIndexes.of(1, 1));
         assertThatThrownBy(() -> indexesAbove(znodes, 40)).isInstanceOf(LogTruncatedException.class);
@@ -127,7 +127,7 @@ final class TreeWriterTest {
     @Test
     void aNodeThatWasLeftOutCannotWriteEvenIfItsSessionHasLasted() {
         WriterFence paused = fence("b");
-        replace(rebuilt(4));
+        replace(recovered(4));
 
         assertThatThrownBy(() -> paused.writeOnce(List.of(new ZnodeOp.Create("/late", "", CreateMode.PERSISTENT))))
                 .isInstanceOf(SupersededException.class);
@@ -140,7 +140,7 @@ final class TreeWriterTest {
         var seen = ClusterRoot.read(znodes);
         TreeWriter earlier = TreeWriter.claim(znodes, seen, MARK);
         assertThatThrownBy(() -> TreeWriter.claim(znodes, seen, MARK)).isInstanceOf(ConflictException.class);
-        replace(rebuilt(4));
+        replace(recovered(4));
         SavedTree written = SavedTree.read(znodes);
 
         assertThatThrownBy(earlier::clear).hasMessageContaining("another recovery");

@@ -22,9 +22,9 @@ public final class KeyReplay {
     /** Several times the largest merged part. */
     private static final long MOST_REMEMBERED_BYTES = 128 << 20;
 
-    private final Deque<Rebuilt> rebuilt = new ArrayDeque<>();
+    private final Deque<Replayed> replayed = new ArrayDeque<>();
 
-    private record Rebuilt(UUID table, long stream, long endOffsetExclusive, PassedKeys rows, long sizeBytes) {}
+    private record Replayed(UUID table, long stream, long endOffsetExclusive, PassedKeys rows, long sizeBytes) {}
 
     /**
      * Offers the rows of each table partition, until some are taken.
@@ -67,7 +67,7 @@ public final class KeyReplay {
         try (PartSnapshot parts = replica.storage().snapshot()) {
             source.table().read(parts, stream, range.firstOffset(), _ -> true, search::show);
         }
-        rebuilt.stream()
+        replayed.stream()
                 .filter(each -> each.table().equals(replica.tableId()) && each.stream() == stream
                         && each.endOffsetExclusive() <= range.firstOffset())
                 .forEach(each -> search.show(each.rows()));
@@ -77,12 +77,12 @@ public final class KeyReplay {
     private void remember(Deduplicator source, KeyTableRows more) {
         long shareBytes = more.blocks().getFirst().sizeBytes() / more.passed().size();
         more.passed()
-                .forEach((range, rows) -> rebuilt
-                        .add(new Rebuilt(source.table().replica().tableId(), source.streamOf(range),
+                .forEach((range, rows) -> replayed
+                        .add(new Replayed(source.table().replica().tableId(), source.streamOf(range),
                                 range.endOffsetExclusive(), rows, shareBytes)));
-        long sizeBytes = rebuilt.stream().mapToLong(Rebuilt::sizeBytes).sum();
+        long sizeBytes = replayed.stream().mapToLong(Replayed::sizeBytes).sum();
         while (sizeBytes > Math.min(MOST_REMEMBERED_BYTES, Runtime.getRuntime().maxMemory() / 8)) {
-            sizeBytes -= rebuilt.removeFirst().sizeBytes();
+            sizeBytes -= replayed.removeFirst().sizeBytes();
         }
     }
 }

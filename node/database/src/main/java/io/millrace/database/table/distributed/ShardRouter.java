@@ -93,8 +93,8 @@ public final class ShardRouter {
                 .orElseGet(() -> Map.of(withoutKey(target, topology, choice, seed), rows));
     }
 
-    /** Splits as a consumer may have done, and changes nothing. Where all rows went to one shard, no split is needed to rebuild them. */
-    public Splitter forRebuild(long seed) {
+    /** Splits as a consumer may have done, and changes nothing. Where all rows went to one shard, no split is needed to replay them. */
+    public Splitter forReplay(long seed) {
         return (target, rows) -> {
             Optional<ShardingKey> key = target.key();
             Optional<Placement> placement = withKey(storage.placements().read(target.table().uuid())).filter(

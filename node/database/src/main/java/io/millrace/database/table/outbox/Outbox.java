@@ -83,7 +83,7 @@ public final class Outbox {
         return storage.context().store().space(MARKS);
     }
 
-    /** The znodes with the sender ids of this node's outboxes. A rebuilt ZooKeeper needs them, or parts are sent twice. */
+    /** The znodes with the sender ids of this node's outboxes. A recovered ZooKeeper needs them, or parts are sent twice. */
     public static Set<String> senderIdPaths(PartStore store, String shard) {
         return store.space(MARKS)
                 .scan("")
@@ -207,7 +207,7 @@ public final class Outbox {
         });
     }
 
-    /** The same rows always give the same part, so a lost one can be rebuilt. */
+    /** The same rows always give the same part, so a lost one can be repaired. */
     public static InsertRows pack(OutboxDestination encoder, Block rows, List<SourceRange> ranges) {
         return OutboxTable.rowsOf(encoder.pack(rows), encoder.layout(), ranges);
     }

@@ -12,7 +12,7 @@ public interface OutboxQueue {
      * An outbox part: what one view made of one block.
      *
      * @param index         its log index
-     * @param mark          its lineage, which a rebuilt part has too. Not its checksum: a log that is filled again may get the same rows
+     * @param mark          its lineage, which a repaired part has too. Not its checksum: a log that is filled again may get the same rows
      * @param schemaVersion of the table when it was made
      * @param isHere        false until it is fetched
      */
@@ -49,7 +49,7 @@ public interface OutboxQueue {
     }
 
     /**
-     * Applies the log to its end, and tells whether a progress that was read before belongs to it. A rebuilt log gives its indexes out
+     * Applies the log to its end, and tells whether a progress that was read before belongs to it. A recovered log gives its indexes out
      * again. Parts are dropped in order, so the last that was sent is there while any is.
      *
      * @param mark empty if the destination has none

@@ -25,7 +25,7 @@
  *
  * <h2>After a crash</h2>
  * Any node goes on from the progress. One that is beyond the log, or names a part with another lineage, dates from before ZooKeeper
- * was rebuilt, and counts as none. RESTORE gives a table a new UUID, and so its outbox a new log and sender id: all restored parts are
+ * was recovered, and counts as none. RESTORE gives a table a new UUID, and so its outbox a new log and sender id: all restored parts are
  * sent.
  */
 @NullMarked

@@ -24,18 +24,18 @@ final class BackupIT {
     }
 
     @Test
-    void jobsAreSeenAndCancelledFromEveryNode() throws Exception {
-        new BackupJobCases(cluster).jobsAreSeenAndCancelledFromEveryNode();
+    void operationsAreSeenAndCancelledFromEveryNode() throws Exception {
+        new BackupOperationCases(cluster).operationsAreSeenAndCancelledFromEveryNode();
     }
 
     @Test
     void theCommandLineMakesChecksRestoresAndDeletes() throws Exception {
-        new BackupJobCases(cluster).theCommandLineMakesChecksRestoresAndDeletes(dir.resolve("s1r1/backups"));
+        new BackupOperationCases(cluster).theCommandLineMakesChecksRestoresAndDeletes(dir.resolve("s1r1/backups"));
     }
 
     @Test
     void theScheduleKeepsItsLatestBackupsAndWarnsOfFailures() throws Exception {
-        new BackupJobCases(cluster).theScheduleKeepsItsLatestBackupsAndWarnsOfFailures(dir.resolve("s1r1.yaml"));
+        new BackupOperationCases(cluster).theScheduleKeepsItsLatestBackupsAndWarnsOfFailures(dir.resolve("s1r1.yaml"));
     }
 
     @Test

@@ -224,7 +224,7 @@ final class DeduplicationIT {
     }
 
     @Test
-    void blocksThatNoReplicaHasAreRebuiltWithoutTheirRepeats(@TempDir Path own) throws Exception {
+    void blocksThatNoReplicaHasAreRepairedWithoutTheirRepeats(@TempDir Path own) throws Exception {
         loseReplica(own, "lost", false);
     }
 

@@ -176,7 +176,7 @@ final class NewFieldsIT {
     }
 
     @Test
-    void columnsReachInnerAndBufferTablesAndAnOlderPartIsRebuilt() throws Exception {
+    void columnsReachInnerAndBufferTablesAndAnOlderPartIsRepaired() throws Exception {
         create("deep", 1, ", s String", ADD);
         first().run("CREATE TABLE deep.buffer AS deep.rows ENGINE = Buffer(deep, rows, 1, 0, 1, 1, 1, 1, 1)",
                 "CREATE MATERIALIZED VIEW deep.inner ENGINE = MergeTree ORDER BY id"

@@ -115,7 +115,7 @@ final class PopulateIT {
     }
 
     @Test
-    void anInsertThatBeganBeforeTheViewRunsItFromTheCutOn() throws Exception {
+    void anInsertThatBeganBeforeTheViewRunsItFromTheCutoverOn() throws Exception {
         createSource("slow");
         one().run("CREATE MATERIALIZED VIEW slow_replaced ENGINE = MergeTree ORDER BY n AS SELECT n FROM slow");
         PipedOutputStream rows = new PipedOutputStream();
@@ -279,7 +279,7 @@ final class PopulateIT {
 
         cluster.stop("s1r1");
         TestNode late = cluster.start("s1r2");
-        late.run("CREATE VIEW missed_end AS SELECT 1"); // comes after the cut in the DDL log
+        late.run("CREATE VIEW missed_end AS SELECT 1"); // comes after the cutover in the DDL log
         String withoutHistory = late.ask(count);
         List<String> notices = late.send("skip_unavailable_parts=1", count).headers().allValues("X-Millrace-Notice");
         Deadline deadline = Deadline.after(Ticker.SYSTEM, Duration.ofSeconds(30));

@@ -68,7 +68,7 @@ final class Uniq extends DistinctCount {
             hasZero[group] = true;
         } else {
             if (2 * sizes[group] >= tables[group].length && sizes[group] < maxSize) {
-                rebuild(group, Math.max(4, 2 * tables[group].length));
+                rehash(group, Math.max(4, 2 * tables[group].length));
             }
             sizes[group] += put(tables[group], hash);
         }
@@ -94,11 +94,11 @@ final class Uniq extends DistinctCount {
     private void raiseDegree(int group, int degree) {
         if (degree > degrees[group]) {
             degrees[group] = (byte) degree;
-            rebuild(group, tables[group].length);
+            rehash(group, tables[group].length);
         }
     }
 
-    private void rebuild(int group, int length) {
+    private void rehash(int group, int length) {
         int[] table = new int[Allowance.arrayLength(length, Integer.BYTES)];
         sizes[group] = hasZero[group] ? 1 : 0;
         for (int hash : tables[group]) {
@@ -155,7 +155,7 @@ final class Uniq extends DistinctCount {
         raiseDegree(group, degree);
         int left = in.count(count, 4);
         if (2 * left > tables[group].length) {
-            rebuild(group, Integer.highestOneBit(4 * left - 1)); // at once, instead of doubling again and again
+            rehash(group, Integer.highestOneBit(4 * left - 1)); // at once, instead of doubling again and again
         }
         for (; left > 0; left--) {
             int hash = (int) in.signed(4);

@@ -178,8 +178,8 @@ public final class TimeRoundFunctions implements FunctionFamily {
         DateTime64Type from = (DateTime64Type) time.type();
         DataType type = new DateTime64Type(Math.max(digits, from.precision()), given == null ? from.zone() : given);
         long up = Integers.powerOfTen(Math.max(0, digits - from.precision()));
-        long cut = Integers.powerOfTen(Math.max(0, from.precision() - digits)) * count;
-        return ArithmeticFunctions.longs(type, List.of(time), (x, y) -> Math.floorDiv(x * up, cut) * cut);
+        long stepTicks = Integers.powerOfTen(Math.max(0, from.precision() - digits)) * count;
+        return ArithmeticFunctions.longs(type, List.of(time), (x, y) -> Math.floorDiv(x * up, stepTicks) * stepTicks);
     }
 
     /** toStartOfInterval(time, count, 'unit'[, zone]): the analysis has taken the interval apart. */

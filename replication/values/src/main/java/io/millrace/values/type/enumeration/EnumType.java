@@ -161,8 +161,8 @@ public final class EnumType implements DataType {
             return column -> EnumCasts.byName(column, other, this);
         }
         if (NumberRules.isFloating(from)) {
-            Conversion cut = context.between(from, NumberType.INT64);
-            return column -> EnumCasts.byValue(cut.apply(column), NumberType.INT64, this);
+            Conversion toInt64 = context.between(from, NumberType.INT64);
+            return column -> EnumCasts.byValue(toInt64.apply(column), NumberType.INT64, this);
         }
         return NumberRules.isInteger(from) ? column -> EnumCasts.byValue(column, from, this) : null;
     }

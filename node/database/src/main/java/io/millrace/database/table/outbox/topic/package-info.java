@@ -12,7 +12,7 @@
  * <ol>
  * <li>Open a producer with the transactional id. The brokers fence earlier senders and end their transactions.
  * <li>Read the progress. Then apply the log to its end. A progress beyond the log, or with another lineage, dates from before ZooKeeper was
- * rebuilt, and counts as none.
+ * recovered, and counts as none.
  * <li>Send the parts after the progress, in log order, up to the first one that is not fetched yet.
  * <li>Commit them and the new progress in one Kafka transaction.
  * <li>Drop the parts up to the progress. Go on at step 3.
