@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -135,6 +136,13 @@ class DroppedBlocksTest {
         insert(3, "a");
         blocks.forgetPart(part("a").at(dropped));
         assertThat(window()).containsExactly(1L, 3L);
+    }
+
+    @Test
+    void aPartTakesTheHashesOfItsInsertsBeyondTheFirstReadOfTheLog() {
+        List<PartFact> origins = LongStream.range(0, 300).mapToObj(hash -> part("a").at(insert(hash, "a"))).toList();
+        blocks.forgetPart(origins.getFirst(), origins);
+        assertThat(window()).isEmpty();
     }
 
     @Test

@@ -35,6 +35,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -105,6 +106,25 @@ final class TruncatedCommitTest {
         }
         new TableLog(other, TABLE).truncateBelow(last);
         return last;
+    }
+
+    @Test
+    void aTruncationBeforeTheCommitWasSentLeavesItsOutcomeKnown() {
+        long kept = truncate();
+        BlockCommit block = block(null, Optional.empty());
+        send(block, MultiFault.LOST_BEFORE_APPLY);
+        assertThat(((Logged) committer.commit(block).targets().getFirst()).logIndex()).isGreaterThan(kept);
+    }
+
+    @Test
+    void aChangeWhoseEntryMayHaveBeenTruncatedIsNotAppendedAgain() {
+        TableChange change = new TableChange(new LogPosition(TABLE, "i1", TableLog.START),
+                new LogEntry.PartsDropped(newToken(), "r1", List.of(), "test"), Map.of(), OptionalInt.empty(),
+                List.of());
+        znodes.failNext(MultiFault.LOST_AFTER_APPLY);
+        znodes.beforeNextMulti(() -> znodes.beforeNextMulti(this::truncate));
+
+        assertThatThrownBy(() -> committer.append(change)).isInstanceOf(UnknownOutcomeException.class);
     }
 
     @Test
