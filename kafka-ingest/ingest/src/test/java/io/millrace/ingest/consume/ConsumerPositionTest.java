@@ -15,14 +15,17 @@ import io.millrace.ingest.source.LeaderLog;
 import io.millrace.ingest.source.TopicIds;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where a consumer reads: at its first start, after a seek, and when the log has changed. */
 final class ConsumerPositionTest {
@@ -91,6 +94,89 @@ final class ConsumerPositionTest {
         f.produce(P0, 1);
         f.flush();
         assertThat(world.store().offsets().keySet()).containsExactly("events-0@5");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void aLogThatWasTruncatedAndHasGrownAgainIsReadFromWhereItDiverged(long divergentOffset) {
+        LoopFixture f = LoopFixture.of(world, "node1");
+        f.source.assign(List.of(P0));
+        f.produce(P0, 5);
+        f.flush();
+        f.produce(P0, 3);
+        f.source.failures
+                .add(new LogTruncationException(Map.of(P0, 5L), Map.of(P0, new OffsetAndMetadata(divergentOffset))));
+        f.flush();
+
+        assertThat(f.ledger(P0).gaps()).singleElement()
+                .satisfies(gap -> assertThat(gap.reason())
+                        .startsWith("LOG_TRUNCATED: offsets [" + divergentOffset + ", 5)"));
+        assertThat(world.store().rowCount()).isEqualTo(5 + 8 - divergentOffset);
+    }
+
+    private LoopFixture withPolicy(ResetPolicy policy) {
+        return new LoopFixture(world, "node1", new BlockLimits(1000, 1 << 20, Duration.ofSeconds(7)), ErrorMode.DEFAULT,
+                0, policy, new Random(1));
+    }
+
+    @Test
+    void aPolicyThatChoosesNoOffsetStopsAtAGapAndWithoutAPosition() {
+        LoopFixture f = withPolicy(ResetPolicy.FAIL);
+        f.ledgers.takeOwnership(new LedgerKey("group", TOPIC, 0), "before", "id-1", 2);
+        f.produce(P0, 9);
+        f.produce(P1, 9);
+        world.kafka().deleteBefore(P0, 5);
+        f.source.assign(List.of(P0, P1));
+        f.flush();
+
+        assertThat(List.of(f.phase(P0), f.phase(P1))).containsOnly(PartitionPhase.OFFSET_LOST);
+        assertThat(f.exceptions()).contains("does not allow skipping it", "does not allow choosing one");
+        assertThat(f.ledger(P0).nextOffset()).isEqualTo(2);
+        assertThat(world.store().rowCount()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"EARLIEST, 5", "LATEST, 9"})
+    void theOffsetsThatAGapPassesOverAreReportedAsLost(ResetPolicy policy, long resumedAt) {
+        LoopFixture f = withPolicy(policy);
+        f.ledgers.takeOwnership(new LedgerKey("group", TOPIC, 0), "before", "id-1", 2);
+        f.produce(P0, 9);
+        world.kafka().deleteBefore(P0, 5);
+        f.source.assign(List.of(P0));
+        f.flush();
+
+        assertThat(f.log.status().counts().offsetsLost()).isEqualTo(resumedAt - 2);
+        assertThat(f.exceptions()).contains("OFFSET_GAP: offsets [2, 5)");
+        assertThat(world.store().rowCount()).isEqualTo(9 - resumedAt);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LATEST, id-2, 4", "FAIL, id-1, 2"})
+    void thePolicyForGapsDecidesWhereARecreatedTopicIsRead(ResetPolicy policy, String topicId, long nextOffset) {
+        LoopFixture f = withPolicy(policy);
+        f.ledgers.takeOwnership(new LedgerKey("group", TOPIC, 0), "before", "id-1", 2);
+        world.kafka().recreate("id-2");
+        f.produce(P0, 4);
+        f.source.assign(List.of(P0));
+        f.flush();
+
+        assertThat(f.phase(P0))
+                .isEqualTo(policy == ResetPolicy.FAIL ? PartitionPhase.OFFSET_LOST : PartitionPhase.RUNNING);
+        assertThat(f.ledger(P0).topicId()).isEqualTo(topicId);
+        assertThat(f.ledger(P0).nextOffset()).isEqualTo(nextOffset);
+        assertThat(world.store().rowCount()).isZero();
+    }
+
+    /** Else the next owner would take the old offset for a reset, and read the messages since then again. */
+    @Test
+    void theOffsetOfAnotherToolIsMarkedAsOursBeforeAnyMessageIsRead() {
+        LoopFixture f = LoopFixture.of(world, "node1");
+        f.produce(P0, 2);
+        world.kafka().committed.put(P0, new OffsetAndMetadata(2, "another tool"));
+        f.source.assign(List.of(P0));
+        f.steps(2);
+
+        assertThat(world.kafka().committed.get(P0)).isEqualTo(new OffsetAndMetadata(2, "millrace;epoch=1"));
     }
 
     /** The consumer's own client knows only a leader with two of the five messages that were read. */

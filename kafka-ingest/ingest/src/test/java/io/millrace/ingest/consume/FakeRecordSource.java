@@ -45,6 +45,11 @@ final class FakeRecordSource implements RecordSource {
     int polls;
     /** Delivers each message twice. */
     boolean isStuttering;
+    /** Whether a poll returns runs that the consumer can divide between threads. */
+    boolean hasBatches;
+    int copiedSlices;
+    /** The next polls throw these. */
+    final Deque<RuntimeException> failures = new ArrayDeque<>();
     boolean isClosed;
 
     int rejoins;
@@ -130,6 +135,9 @@ final class FakeRecordSource implements RecordSource {
         while (!events.isEmpty()) {
             events.remove().run();
         }
+        if (!failures.isEmpty()) {
+            throw failures.remove();
+        }
         Map<TopicPartition, List<ConsumerRecord<ByteBuffer, ByteBuffer>>> records = new LinkedHashMap<>();
         Map<TopicPartition, OffsetAndMetadata> next = new HashMap<>();
         boolean isWaiting = isAnswerOnItsWay();
@@ -162,6 +170,13 @@ final class FakeRecordSource implements RecordSource {
         }
         if (records.isEmpty()) {
             ticker.advance(timeout);
+        }
+        if (hasBatches) {
+            return next.keySet()
+                    .stream()
+                    .<MessageRun> map(each -> new BatchedRun(each, records.getOrDefault(each, List.of()),
+                            next.get(each), () -> copiedSlices++))
+                    .toList();
         }
         return ListedRun.of(new ConsumerRecords<>(records, next));
     }

@@ -104,6 +104,11 @@ final class LoopFixture {
 
     LoopFixture(World world, String node, BlockLimits limits, ErrorMode mode, long skipBroken, ResetPolicy policy,
             Random random, TopicIds topicIds) {
+        this(world, node, limits, mode, skipBroken, policy, random, topicIds, ThreadPool.NONE);
+    }
+
+    LoopFixture(World world, String node, BlockLimits limits, ErrorMode mode, long skipBroken, ResetPolicy policy,
+            Random random, TopicIds topicIds, ThreadPool pool) {
         this.world = world;
         this.source = new FakeRecordSource(world.kafka(), world.ticker());
         this.znodes = world.zooKeeper().connect();
@@ -135,7 +140,7 @@ final class LoopFixture {
                         topicIds, pins),
                 new BlockRules("queue", TestNode.SCHEMA,
                         () -> new RecordDecoder(decoder, 0, List.of(), new ChangedTimes(), unknown), mode,
-                        skipBroken, limits, limits, ThreadPool.NONE, sink, world.commits()),
+                        skipBroken, limits, limits, pool, sink, world.commits()),
                 new Timing(world.ticker(), InstantSource.fixed(Instant.EPOCH), random, Duration.ofMillis(500),
                         Duration.ofMillis(500), TUNING),
                 pauses, awaited, Threads.PLATFORM, Failpoints.NONE, world.memory());

@@ -75,6 +75,28 @@ final class RestoredLedgerTest {
     }
 
     @Test
+    void theGroupsOffsetDoesNotOverrideARestoredLedgerForItsSecondOwnerEither() {
+        restorer.produce(P0, 3);
+        world.kafka().committed.put(P0, new OffsetAndMetadata(1, "another tool"));
+        restore(Map.of(FIRST, AT_THREE), ROOMY);
+        readToEnd(consumer(ResetPolicy.EARLIEST)); // it finds no message, so it commits nothing
+
+        assertThat(readToEnd(LoopFixture.of(world, "node3")).gaps()).isEmpty();
+        assertThat(world.store().rowCount()).isZero();
+    }
+
+    @Test
+    void aRestoreOfAnotherTopicLeavesTheGroupsOffsetInForce() {
+        restorer.produce(P0, 8);
+        world.kafka().committed.put(P0, new OffsetAndMetadata(7, "millrace;epoch=9"));
+        restorer.znodes.multi(restorer.ledgers.restores()
+                .ops(List.of(new GroupRestore("group", List.of("other"), Instant.EPOCH, Map.of())), ROOMY));
+        readToEnd(consumer(ResetPolicy.EARLIEST));
+
+        assertThat(world.store().offsets().keySet()).containsExactly("events-0@7");
+    }
+
+    @Test
     void aBlockFromBeforeIsFencedAndItsOwnerGoesOnFromTheCut() {
         LoopFixture owner = consumer(ResetPolicy.EARLIEST);
         owner.produce(P0, 6);

@@ -6,6 +6,7 @@ import io.millrace.coordination.commit.BlockCommit;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.commit.LedgerAdvance;
+import io.millrace.coordination.log.SourceRange;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.ErrorPolicy;
 import io.millrace.ingest.block.FlushDelay;
@@ -24,7 +25,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -99,6 +102,12 @@ final class StoreSink implements BlockSink {
     /** Null for a view that takes all rows. */
     volatile @Nullable PickyView view;
     volatile FlushDelay flushDelay = FlushDelay.NONE;
+    /** Called after a commit; throws while too few replicas have the block. */
+    volatile Runnable awaitCopies = () -> {};
+    volatile boolean canForgetRows;
+    /** So many messages of each range are reported as repeats. Their rows are stored all the same. */
+    volatile long repeatsInEachRange;
+    final AtomicInteger closedCount = new AtomicInteger();
 
     StoreSink(Store store, Committer committer) {
         this.store = store;
@@ -151,7 +160,25 @@ final class StoreSink implements BlockSink {
             }
 
             @Override
-            public void close() {}
+            public void awaitCopies() {
+                awaitCopies.run();
+            }
+
+            @Override
+            public boolean forgetRows() {
+                return canForgetRows;
+            }
+
+            @Override
+            public Map<SourceRange, Long> repeats() {
+                return repeatsInEachRange == 0 ? Map.of()
+                        : source.ranges().stream().collect(Collectors.toMap(range -> range, _ -> repeatsInEachRange));
+            }
+
+            @Override
+            public void close() {
+                closedCount.incrementAndGet();
+            }
         };
     }
 
