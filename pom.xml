@@ -1085,6 +1085,41 @@
   </build>
 
   <profiles>
+    <!-- Mutation testing of the classes in -DtargetClasses, against the tests in -DtargetTests. Reports in target/pit-reports.
+         PIT ignores the toolchain: unless Maven runs on JDK 25, it finds no test and reports every mutant as not covered. -->
+    <profile>
+      <id>pit</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.30.2</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>1.2.3</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <!-- The modules that -am adds have none of the classes. -->
+              <failWhenNoMutations>false</failWhenNoMutations>
+              <excludedTestClasses>*IT,*SimulationTest,*ChaosTest</excludedTestClasses>
+            </configuration>
+            <executions>
+              <execution>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- The inner loop: javac without Error Prone, no format check, no enforcer, no architecture test. Never the gate. -->
     <profile>
       <id>quick</id>
