@@ -19,6 +19,11 @@
   </properties>
 
   <dependencies>
+    <!-- This jar comes first, so that its NetworkReceive precedes Kafka's on the class path. A node does not start with Kafka's class. -->
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-ingest</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-database</artifactId>

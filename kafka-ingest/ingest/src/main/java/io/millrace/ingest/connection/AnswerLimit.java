@@ -2,7 +2,9 @@ package io.millrace.ingest.connection;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.network.NetworkReceive;
 
 /** How long an answer of a broker may be, and what a longer one means. */
 public final class AnswerLimit {
@@ -16,7 +18,26 @@ public final class AnswerLimit {
     private static final int TLS_LAST_TYPE = 23;
     private static final int TLS_MAJOR_VERSION = 3;
 
+    /** Marks Millrace's {@link NetworkReceive}, which enforces the limit. Kafka's class of that name does not have this mark. */
+    public interface Enforcer {}
+
     private AnswerLimit() {}
+
+    /**
+     * Checks that the JVM has loaded Millrace's {@link NetworkReceive} and not Kafka's. With Kafka's class, one answer from a wrong port
+     * could exhaust the heap, so a node must not start.
+     *
+     * @return a message that says how to correct the class path, or empty if the limit is enforced
+     */
+    public static Optional<String> whyNotEnforced() {
+        if (Enforcer.class.isAssignableFrom(NetworkReceive.class)) {
+            return Optional.empty();
+        }
+        return Optional.of("the class NetworkReceive was loaded from "
+                + NetworkReceive.class.getProtectionDomain().getCodeSource().getLocation()
+                + ", and does not limit the length of a broker's answer. Start the node with bin/millrace, or put the jar"
+                + " millrace-ingest before kafka-clients on the class path");
+    }
 
     /** The setting can only lower the node's limit. */
     public static int of(AbstractConfig config) {

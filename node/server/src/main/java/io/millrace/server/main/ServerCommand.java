@@ -6,6 +6,7 @@ import io.millrace.api.terminal.Arguments;
 import io.millrace.api.terminal.UsageException;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.ingest.connection.AnswerLimit;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.config.ConfigKeys;
 import io.millrace.server.config.NodeConfig;
@@ -125,6 +126,9 @@ public final class ServerCommand {
     }
 
     private static int serve(ConfigInForce inForce, List<InitialStatement> initial) {
+        AnswerLimit.whyNotEnforced().ifPresent(why -> {
+            throw new ConfigException(why);
+        });
         NodeConfig config = inForce.get();
         Logging.configure(config.logger());
         LibraryDirectory.choose(config.path());

@@ -14,12 +14,15 @@ import org.jspecify.annotations.Nullable;
  * One answer on its way in: four bytes of length, then so many bytes. Owned by the thread that polls its connection.
  *
  * <p>
- * This is Millrace's class. It takes the place of the one in Kafka's library, which comes later on the class path. That one allocates
- * whatever length it reads, and the library's consumer, producer, admin client and SASL login offer no way to set a limit: a TLS alert
- * reads as 336 MiB, and "HTTP" as 1,157 MiB. Here {@link #UNLIMITED} means {@link AnswerLimit#OF_NODE}. {@code NetworkReceiveTest}
- * fails if a new version of the library has other members, and {@code BacklogIT} if the distribution loads the library's class.
+ * This is Millrace's class, and it replaces the class of this name in Kafka's library. Kafka's class allocates whatever length it reads,
+ * and the library's consumer, producer, admin client and SASL login offer no way to set a limit: a TLS alert reads as 336 MiB, and
+ * "HTTP" as 1,157 MiB. Here {@link #UNLIMITED} means {@link AnswerLimit#OF_NODE}.
+ *
+ * <p>
+ * The JVM loads whichever of the two classes comes first on the class path. A node that has got Kafka's class refuses to start: see
+ * {@link AnswerLimit#whyNotEnforced}. {@code NetworkReceiveTest} fails if a new version of the library has other members.
  */
-public class NetworkReceive implements Receive {
+public class NetworkReceive implements Receive, AnswerLimit.Enforcer {
     public static final String UNKNOWN_SOURCE = "";
     public static final int UNLIMITED = -1;
     /** The JDK reads through a buffer outside the heap that is as large as the read, and each thread keeps its own. */
