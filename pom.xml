@@ -68,6 +68,7 @@
     <housepower.version>2.7.1</housepower.version>
     <iceberg.version>1.12.0</iceberg.version>
     <jackson.version>2.22.4</jackson.version>
+    <jacoco.version>0.8.15</jacoco.version>
     <jedis.version>5.2.0</jedis.version>
     <jline.version>3.30.17</jline.version>
     <jmh.version>1.37</jmh.version>
@@ -868,7 +869,7 @@
         <plugin>
           <groupId>org.jacoco</groupId>
           <artifactId>jacoco-maven-plugin</artifactId>
-          <version>0.8.15</version>
+          <version>${jacoco.version}</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -1188,7 +1189,7 @@
       </properties>
     </profile>
 
-    <!-- Reports in each module's target/site/jacoco. -->
+    <!-- Records what the tests of each module run, in its target/jacoco.exec. .ci/coverage makes one report of all these files. -->
     <profile>
       <id>coverage</id>
       <build>
@@ -1201,13 +1202,38 @@
                 <goals>
                   <goal>prepare-agent</goal>
                 </goals>
+                <configuration>
+                  <includes>
+                    <include>io.millrace.*</include>
+                    <include>org.apache.kafka.common.network.NetworkReceive</include>
+                  </includes>
+                </configuration>
               </execution>
+            </executions>
+          </plugin>
+          <!-- The plugin's own aggregate report would need a module that lists all others, so .ci/coverage uses JaCoCo's command line. -->
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
               <execution>
-                <id>report</id>
-                <phase>verify</phase>
+                <id>jacoco-cli</id>
+                <inherited>false</inherited>
+                <phase>initialize</phase>
                 <goals>
-                  <goal>report</goal>
+                  <goal>copy</goal>
                 </goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.jacoco</groupId>
+                      <artifactId>org.jacoco.cli</artifactId>
+                      <version>${jacoco.version}</version>
+                      <classifier>nodeps</classifier>
+                      <outputDirectory>${project.build.directory}/coverage</outputDirectory>
+                      <destFileName>jacoco-cli.jar</destFileName>
+                    </artifactItem>
+                  </artifactItems>
+                </configuration>
               </execution>
             </executions>
           </plugin>

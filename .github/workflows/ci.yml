@@ -33,7 +33,7 @@ jobs:
         uses: actions/cache@v4
         with:
           path: ~/.cache/millrace/older
-          key: older-${{ hashFiles('cluster-tests/build-older', '.ci/faults') }}
+          key: older-${{ hashFiles('cluster-tests/run', '.ci/faults') }}
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v6

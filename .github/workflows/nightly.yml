@@ -14,7 +14,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        step: [tests, backlog, monitoring, merges, packages, exactly-once, simulate, cells, shards, jobs, repeats, mirrors, backups, cold, soak, upgrades]
+        step: [tests, backlog, monitoring, merges, packages, exactly-once, simulate, mutants, cells, shards, jobs, repeats, mirrors, backups, cold,
+          soak, upgrades, coverage]
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     # As in ci.yml. The tests of the image and the packages also need --privileged, for namespaces and mounts.

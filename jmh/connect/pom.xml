@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Kafka Connect with Iceberg's sink, for ./jmh/lake. It is no module, and has no parent, so that the peer gets the libraries it asks for. -->
+<!-- Kafka Connect with Iceberg's sink, for ./jmh/run lake. It is no module, and has no parent, so that the peer gets the libraries it asks for. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.millrace</groupId>

@@ -139,7 +139,8 @@ final class DocumentLinks {
         return file.toString().replace('\\', '/');
     }
 
-    private static List<Path> filesUnder(Path root) throws IOException {
+    /** Lists the files of a source tree, relative to its root, without those that builds and git make. */
+    static List<Path> filesUnder(Path root) throws IOException {
         List<Path> files = new ArrayList<>();
         Files.walkFileTree(root, new SimpleFileVisitor<>() {
             @Override

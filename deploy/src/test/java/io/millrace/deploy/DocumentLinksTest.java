@@ -53,10 +53,10 @@ final class DocumentLinksTest {
         write(tree, "docs/sql/a.md", "# Title\n");
         write(tree, "node/src/main/java/A.java", "\"See docs/sql/a.md#title, docs/sql/a.md#gone and docs/a.md.\"");
         write(tree, "deploy/helm/chart/values.yaml", "# docs/b.md, but not https://example.org/docs/c.md");
-        write(tree, "jmh/compare", "# docs/d.md");
+        write(tree, "jmh/run", "# docs/d.md");
         assertThat(new DocumentLinks(tree).brokenMentions()).containsExactlyInAnyOrder(
                 "node/src/main/java/A.java -> docs/sql/a.md#gone", "node/src/main/java/A.java -> docs/a.md",
-                "deploy/helm/chart/values.yaml -> docs/b.md", "jmh/compare -> docs/d.md");
+                "deploy/helm/chart/values.yaml -> docs/b.md", "jmh/run -> docs/d.md");
     }
 
     @Test

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
 /** What to measure. */
-@Command(name = "./jmh/end-to-end", description = """
+@Command(name = "./jmh/run end-to-end", description = """
         Starts a Kafka broker, a ZooKeeper and one node as processes of their own, fills
         topics, lets the node read them one after the other into a MergeTree table through
         a Kafka table and a materialized view, and prints what that took.

@@ -1,4 +1,4 @@
-/** A node with a small heap meets more than it can hold at once. {@code cluster-tests/backlog} runs the long form. */
+/** A node with a small heap meets more than it can hold at once. {@code cluster-tests/run backlog} runs the long form. */
 @NullMarked
 package io.millrace.clustertests.backlog;
 

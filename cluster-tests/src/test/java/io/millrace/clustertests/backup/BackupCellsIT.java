@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The command {@code cluster-tests/backups}, and its short form. */
+/** The command {@code cluster-tests/run backups}, and its short form. */
 @Tag("slow")
 final class BackupCellsIT {
     private static final Series SERIES = new Series("backups", "W1", Setup.LEAN);

@@ -139,7 +139,7 @@ class CellsIT {
             on.cluster().lookForPool();
             report.add(cell.name(), setup.toString(), faults, checked.rows(), "passed");
         } catch (Exception | AssertionError failed) {
-            String again = "cluster-tests/cells --only " + cell.name() + " --seed " + SEED + " --setup " + setup;
+            String again = "cluster-tests/run cells --only " + cell.name() + " --seed " + SEED + " --setup " + setup;
             String text = cell.name() + ": " + failed + "\n  kept in " + on.cluster().directory() + "\n  again: "
                     + again;
             on.say("  FAILED " + text);

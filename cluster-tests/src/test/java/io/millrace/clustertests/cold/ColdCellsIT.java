@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The command {@code cluster-tests/cold}, and its short form. */
+/** The command {@code cluster-tests/run cold}, and its short form. */
 @Tag("slow")
 final class ColdCellsIT {
     private static final Series SERIES = new Series("cold", "I2.commit,T1.pieces", Setup.LEAN);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The command {@code cluster-tests/full-soak}, and its short form. Each {@link Setup} gets its share of the minutes. */
+/** The command {@code cluster-tests/run full-soak}, and its short form. Each {@link Setup} gets its share of the minutes. */
 @Tag("slow")
 final class FullSoakIT {
     private static final int MINUTES = Integer.getInteger("fullSoak.minutes", 2);
@@ -72,7 +72,7 @@ final class FullSoakIT {
             } catch (Exception | AssertionError failed) {
                 add(report, cluster, time, inspection, "FAILED: " + failed);
                 throw new AssertionError(
-                        "again: cluster-tests/full-soak --minutes " + MINUTES + " --seed " + SEED + "\n" + failed,
+                        "again: cluster-tests/run full-soak --minutes " + MINUTES + " --seed " + SEED + "\n" + failed,
                         failed);
             }
             add(report, cluster, time, inspection, "passed");

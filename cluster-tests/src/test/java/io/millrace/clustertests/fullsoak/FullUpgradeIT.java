@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The command {@code cluster-tests/upgrade --full}: the cluster of {@link FullSoakIT} begins with the last release. */
+/** The command {@code cluster-tests/run upgrade --full}: the cluster of {@link FullSoakIT} begins with the last release. */
 @Tag("slow")
 @EnabledIfSystemProperty(named = "upgrade.older", matches = ".+")
 final class FullUpgradeIT {

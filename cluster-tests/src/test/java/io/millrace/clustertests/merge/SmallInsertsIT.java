@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Run by {@code cluster-tests/merges}. System properties: {@code merges.inserts}, {@code merges.blocks}, {@code merges.rate}. */
+/** Run by {@code cluster-tests/run merges}. System properties: {@code merges.inserts}, {@code merges.blocks}, {@code merges.rate}. */
 @Tag("slow")
-@EnabledIfSystemProperty(named = "merges.inserts", matches = "\\d+", disabledReason = "cluster-tests/merges runs it")
+@EnabledIfSystemProperty(named = "merges.inserts", matches = "\\d+", disabledReason = "cluster-tests/run merges runs it")
 @Timeout(6 * 3_600)
 class SmallInsertsIT {
     private static final int INSERTS = Integer.getInteger("merges.inserts", 20_000);

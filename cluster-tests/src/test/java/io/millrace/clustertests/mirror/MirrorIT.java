@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Fixed workloads through real connectors. The gate runs the short form; {@code cluster-tests/mirrors} sets {@code mirrors.whole}. */
+/** Fixed workloads through real connectors. The gate runs the short form; {@code cluster-tests/run mirrors} sets {@code mirrors.whole}. */
 @Tag("slow")
 final class MirrorIT {
     private static final boolean IS_WHOLE = Boolean.getBoolean("mirrors.whole");

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
-/** What {@code cluster-tests/install-debezium} has installed. */
+/** What {@code cluster-tests/run install-debezium} has installed. */
 final class Programs {
     static final String HOST = "127.0.0.1";
     static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -23,7 +23,7 @@ final class Programs {
     /** Skips the test if it is not there. */
     static Path require(String path) {
         Assumptions.assumeTrue(Files.exists(HOME.resolve(path)),
-                path + " is missing: run cluster-tests/install-debezium --mysql");
+                path + " is missing: run cluster-tests/run install-debezium --mysql");
         return HOME.resolve(path);
     }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The command {@code cluster-tests/mirrors --random}: random changes on two shards, while nodes and the Connect worker are killed. */
+/** The command {@code cluster-tests/run mirrors --random}: random changes on two shards, while nodes and the Connect worker are killed. */
 @Tag("slow")
 final class RandomMirrorIT {
     private static final long SEED = Long.getLong("mirrors.seed", 1);

@@ -1,4 +1,4 @@
-/** Mirrors of real databases, through Kafka Connect and Debezium. {@code cluster-tests/install-debezium} installs those. */
+/** Mirrors of real databases, through Kafka Connect and Debezium. {@code cluster-tests/run install-debezium} installs those. */
 @NullMarked
 package io.millrace.clustertests.mirror;
 

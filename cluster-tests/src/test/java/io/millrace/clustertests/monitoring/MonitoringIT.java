@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node that ingests is watched with the files of {@code deploy/monitoring}. */
 @Tag("slow")
-@EnabledIfSystemProperty(named = "monitoring.prometheus", matches = "true", disabledReason = "cluster-tests/monitoring runs it")
+@EnabledIfSystemProperty(named = "monitoring.prometheus", matches = "true", disabledReason = "cluster-tests/run monitoring runs it")
 @Timeout(300)
 class MonitoringIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

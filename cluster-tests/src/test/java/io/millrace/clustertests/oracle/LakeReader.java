@@ -21,7 +21,7 @@ public final class LakeReader {
     /** @param directory gets what the last reading has printed */
     public LakeReader(Path directory) {
         assumeTrue(Files.isExecutable(python),
-                "pyiceberg is missing: run cluster-tests/install-pyiceberg, or set -Dmillrace.tests.python");
+                "pyiceberg is missing: run cluster-tests/run install-pyiceberg, or set -Dmillrace.tests.python");
         rows = directory.resolve("lake.tsv");
         errors = directory.resolve("lake.out");
     }

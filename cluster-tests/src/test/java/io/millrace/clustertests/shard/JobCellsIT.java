@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The command {@code cluster-tests/jobs}, and its short form. */
+/** The command {@code cluster-tests/run jobs}, and its short form. */
 @Tag("slow")
 final class JobCellsIT {
     private static final Series SERIES = new Series("jobs", "J3.kill.job.5.before,J4.kill.job.5.before", Setup.SHIPPED);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The command {@code cluster-tests/repeats}, and its short form. */
+/** The command {@code cluster-tests/run repeats}, and its short form. */
 @Tag("slow")
 final class RepeatCellsIT {
     private static final Series SERIES = new Series("repeats", "E1.commit.3.before,E2.commit.3.after", Setup.SHIPPED);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The command {@code cluster-tests/shards}, and its short form. */
+/** The command {@code cluster-tests/run shards}, and its short form. */
 @Tag("slow")
 final class ShardCellsIT {
     private static final Series SERIES = new Series("shards", "S2.hold.3.after", Setup.SHIPPED);

@@ -91,7 +91,7 @@ public final class Batch {
             return String.format(Locale.ROOT, "seed %d: fine; %d events, %.1f s", outcome.seed(), outcome.events(),
                     outcome.virtualNs() / 1e9);
         }
-        return String.format(Locale.ROOT, "seed %d, event %d, %.3f ms: %s (%s): %s%n  again: cluster-tests/simulate"
+        return String.format(Locale.ROOT, "seed %d, event %d, %.3f ms: %s (%s): %s%n  again: cluster-tests/run simulate"
                 + "%s --from %d --seeds 1 --trace", outcome.seed(), outcome.events(), outcome.virtualNs() / 1e6,
                 violation.kind().anomaly(), violation.kind().invariant(), violation.getMessage(),
                 outcome.size().option(), outcome.seed());

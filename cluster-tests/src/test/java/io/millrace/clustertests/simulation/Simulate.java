@@ -12,7 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
-/** The command {@code cluster-tests/simulate}. */
+/** The command {@code cluster-tests/run simulate}. */
 public final class Simulate {
     private long seeds = 2_000;
     private long from = System.nanoTime() % 1_000_000_000;

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * The short form of {@code cluster-tests/simulate}: always the same seeds, so that a change of the code, and not a draw, is what
+ * The short form of {@code cluster-tests/run simulate}: always the same seeds, so that a change of the code, and not a draw, is what
  * turns it red; new ones are the command's. A slow machine takes longer, and runs no fewer of them. {@code -Dsimulation.seed=S} sets
  * the first seed (1), {@code -Dsimulation.seeds=N} how many of each size.
  */

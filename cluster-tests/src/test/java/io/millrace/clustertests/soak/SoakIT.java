@@ -86,7 +86,7 @@ class SoakIT {
                 System.out.println("soak: FAILED in the " + setup + " setup after "
                         + (System.nanoTime() - startNs) / 60_000_000_000L
                         + " minutes: "
-                        + failed + "\n  kept in " + cluster.directory() + "\n  again: cluster-tests/soak --minutes "
+                        + failed + "\n  kept in " + cluster.directory() + "\n  again: cluster-tests/run soak --minutes "
                         + MINUTES + " --seed " + SEED + " --nodes " + NODES + " --rate " + Math.round(RATE)
                         + (ONLY.isEmpty() ? "" : " --only " + ONLY));
                 add(report, setup, time, "FAILED: " + failed);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Runs by {@code cluster-tests/upgrade}, which builds the older release: {@code upgrade.older} is its distribution, with which the
+ * Runs by {@code cluster-tests/run upgrade}, which builds the older release: {@code upgrade.older} is its distribution, with which the
  * nodes begin. With {@code upgrade.retired} the older one is below format level 8.
  */
 @Tag("slow")

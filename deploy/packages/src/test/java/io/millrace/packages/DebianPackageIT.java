@@ -10,7 +10,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The command {@code deploy/packages/test} with the package that the build has just made; {@code cluster-tests/packages} does it with the one for people. */
+/**
+ * Runs {@code deploy/packages/test} with the package that the build has just made. {@code cluster-tests/run packages} runs that script with
+ * a package that is made as for a release.
+ */
 @Tag("slow")
 final class DebianPackageIT {
     /** By which the command says that it cannot be tried here; automake's convention. */

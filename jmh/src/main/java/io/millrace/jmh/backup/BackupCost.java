@@ -31,7 +31,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code ./jmh/backup}. */
+/** The command {@code ./jmh/run backup}. */
 public final class BackupCost {
     private static final double MOST_TIME_BY_COPY = 1.5;
     private static final double MOST_MEMORY_BY_SIZE = 1.1;
@@ -56,7 +56,7 @@ public final class BackupCost {
         this.backups = backups;
     }
 
-    @Command(name = "./jmh/backup", description = """
+    @Command(name = "./jmh/run backup", description = """
             Compares BACKUP to a directory with cp -r and sync of the same files, the node's memory in
             a small and a large backup, and the rate of ingestion with and without a backup. It also
             makes an increment with nothing new, and restores it. The exit status is 1 if a row differs

@@ -59,7 +59,7 @@ public final class JobCost {
     private static final Shape COPY = new Shape("copy with another key", "MergeTree ORDER BY (actor_login, created_at)",
             "SELECT * FROM $source");
 
-    @Command(name = "./jmh/jobs", description = """
+    @Command(name = "./jmh/run jobs", description = """
             One node runs POPULATE, REBUILD and REPROCESS, and an INSERT SELECT of the same rows.
             It notes the memory of a job, and of one with a tenth of the rows.
             Then it reads a backlog from Kafka, alone and while a job copies that very table.

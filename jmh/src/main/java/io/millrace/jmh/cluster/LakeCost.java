@@ -35,7 +35,7 @@ public final class LakeCost {
     private static final Duration DEADLINE = Duration.ofMinutes(15);
     private static final double TARGET = 2;
 
-    @Command(name = "./jmh/lake", description = """
+    @Command(name = "./jmh/run lake", description = """
             One node reads the same topic into a MergeTree table without merges, and into an Iceberg
             table in a directory: once to warm up, and then in each round. Prints the node's CPU time
             until all rows are committed, and their size.

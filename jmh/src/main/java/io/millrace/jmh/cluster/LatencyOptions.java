@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What to produce, and to what. */
-@Command(name = "./jmh/latency", description = """
+@Command(name = "./jmh/run latency", description = """
         Starts a Kafka broker, a ZooKeeper and nodes, produces messages at a steady rate,
         polls the row count of every node, and prints how long each
         message took from the producer until it was visible on the node that ingested it,

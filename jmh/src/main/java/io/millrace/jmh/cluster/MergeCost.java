@@ -54,7 +54,7 @@ public final class MergeCost {
         this.rowCount = rowCount;
     }
 
-    @Command(name = "./jmh/merges", description = """
+    @Command(name = "./jmh/run merges", description = """
             One node reads a topic of GitHub events as fast as it can: once to warm up, then in
             each round into a table without merges and into one with the default merges. Prints
             both rates, and what merges did during the ingestion.

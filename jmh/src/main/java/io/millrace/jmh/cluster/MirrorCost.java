@@ -43,7 +43,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code ./jmh/mirror}. See {@code jmh/README.md}. Owned by one thread. */
+/** The command {@code ./jmh/run mirror}. See {@code jmh/README.md}. Owned by one thread. */
 public final class MirrorCost {
     private static final int PARTITIONS = 4;
     private static final int LARGE_BYTES = 3000;
@@ -51,7 +51,7 @@ public final class MirrorCost {
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final String TOTALS = "SELECT count(), sum(qty), toInt64(sum(total) * 100), sum(length(note)) FROM ";
 
-    @Command(name = "./jmh/mirror", description = """
+    @Command(name = "./jmh/run mirror", description = """
             One node mirrors Debezium's changes of a table of orders, and ClickHouse extracts the same messages with a view.
             Then the node reads updates with and without placeholders, and mirrors a database of many tables.
             """)

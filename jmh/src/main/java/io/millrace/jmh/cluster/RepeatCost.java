@@ -39,7 +39,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code ./jmh/repeats}. See {@code jmh/README.md}. Owned by one thread. */
+/** The command {@code ./jmh/run repeats}. See {@code jmh/README.md}. Owned by one thread. */
 public final class RepeatCost {
     private static final String TOPIC = "events";
     private static final int PARTITIONS = 8;
@@ -53,7 +53,7 @@ public final class RepeatCost {
     private static final int ROUNDS = 3;
     private static final Duration DEADLINE = Duration.ofMinutes(30);
 
-    @Command(name = "./jmh/repeats", description = """
+    @Command(name = "./jmh/run repeats", description = """
             One node stores many keys with kafka_deduplicate_by. It is restarted, so it meets them as a new owner does.
             Then it reads backlogs of events, one in a hundred of them a repeat, with and without that setting.
             """)

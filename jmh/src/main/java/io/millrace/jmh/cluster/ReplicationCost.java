@@ -81,7 +81,7 @@ public final class ReplicationCost {
         this.flushIntervalMs = flushIntervalMs;
     }
 
-    @Command(name = "./jmh/replication", description = """
+    @Command(name = "./jmh/run replication", description = """
             Starts a Kafka broker, a ZooKeeper and nodes, fills topics of one partition and lets
             the cluster read them one after the other: one node ingests, the others fetch its
             parts. Prints the CPU time of both until all nodes show all rows. The first topic

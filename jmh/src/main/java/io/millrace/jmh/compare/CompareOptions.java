@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
 /** What to compare. */
-@Command(name = "./jmh/compare", description = """
+@Command(name = "./jmh/run compare", description = """
         Millrace beside ClickHouse's Kafka engine, in one run on one machine: starts a Kafka
         broker, fills a topic, and lets each engine read it in a process that has never run
         before. Prints rows per CPU-second of the process from its start (all threads), rows

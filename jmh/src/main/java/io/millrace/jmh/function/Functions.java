@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code ./jmh/functions}: what views compute for each message, in Millrace and in ClickHouse. */
+/** The command {@code ./jmh/run functions}: what views compute for each message, in Millrace and in ClickHouse. */
 public final class Functions {
     private static final double MOST_MEAN = 0.8;
     private static final double MOST_WORST = 1.5;
@@ -32,7 +32,7 @@ public final class Functions {
 
     private Functions() {}
 
-    @Command(name = "./jmh/functions", description = """
+    @Command(name = "./jmh/run functions", description = """
             Fills the same Memory table of events in a new node and in ClickHouse 26.7, and computes over 200 expressions of all
             families of scalar functions in both. The first pass compares the answers and warms both up. The second takes the CPU
             time of each process for each expression. Prints the means of the rounds, and their ratio with 10 ms added to both.

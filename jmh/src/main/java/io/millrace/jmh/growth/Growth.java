@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** ZooKeeper's work by the size of the cluster. See {@code docs/operate/scaling.md}. */
-@Command(name = "./jmh/growth", description = """
+@Command(name = "./jmh/run growth", description = """
         What ZooKeeper has to do for a cluster, by the number of its nodes. Simulated: the
         code that nodes run against ZooKeeper, on a ZooKeeper in memory that counts, in
         virtual time; nodes idle for a while and then commit a block each flush interval.

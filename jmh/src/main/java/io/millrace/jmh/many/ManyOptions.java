@@ -8,7 +8,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The sizes of a run. */
-@Command(name = "./jmh/many-tables", description = """
+@Command(name = "./jmh/run many-tables", description = """
         Starts a Kafka broker, a ZooKeeper and one node. Creates many pipelines, each with its
         own topic, group, Kafka table, view and MergeTree table. Feeds them, lets them idle, and
         wakes some. A second node has pipelines that each get a message a second. A third reads

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/** The command {@code ./jmh/many-tables}. */
+/** The command {@code ./jmh/run many-tables}. */
 public final class ManyTables {
     private static final int SMALL_BYTES = 100;
     private static final String WIDE = "wide";

@@ -68,7 +68,8 @@ public record LocalBucket(String url) {
                 .map(folder -> Path.of(folder, "weed").toAbsolutePath())
                 .filter(Files::isExecutable)
                 .findFirst()
-                .orElseThrow(() -> new CommandException("SeaweedFS is missing: run cluster-tests/install-seaweedfs"));
+                .orElseThrow(
+                        () -> new CommandException("SeaweedFS is missing: run cluster-tests/run install-seaweedfs"));
     }
 
     private static List<Integer> freePorts() throws IOException {

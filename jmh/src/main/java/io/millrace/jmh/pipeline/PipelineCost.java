@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
-/** The command {@code ./jmh/pipelines}. Owned by one thread. */
+/** The command {@code ./jmh/run pipelines}. Owned by one thread. */
 public final class PipelineCost {
     private static final double LEAST_RATIO = 4;
     private static final double LEAST_MEAN_RATIO = 6;
@@ -41,9 +41,9 @@ public final class PipelineCost {
     private final Scratch scratch;
     private final String bootstrap;
 
-    @Command(name = "./jmh/pipelines", description = """
+    @Command(name = "./jmh/run pipelines", description = """
             Runs pipelines as teams write them, with the same statements in a new node and in
-            ClickHouse 26.7 (the npm package chdb, as for ./jmh/compare). Each reads a topic of one
+            ClickHouse 26.7 (the npm package chdb, as for ./jmh/run compare). Each reads a topic of one
             partition with zstd batches twice. Prints the CPU time of the process for the second
             reading: until all rows are visible, and until merges have ended. The exit status is 1
             if the answers differ or a target is missed. It takes a quarter of an hour.

@@ -1,4 +1,4 @@
-/** The command {@code ./jmh/pipelines}: the CPU time of pipelines as teams write them, in Millrace and in ClickHouse. */
+/** The command {@code ./jmh/run pipelines}: the CPU time of pipelines as teams write them, in Millrace and in ClickHouse. */
 @NullMarked
 package io.millrace.jmh.pipeline;
 

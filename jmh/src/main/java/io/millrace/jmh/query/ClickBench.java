@@ -8,13 +8,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code ./jmh/clickbench}: ClickBench's queries over generated rows, in Millrace and in ClickHouse. */
+/** The command {@code ./jmh/run clickbench}: ClickBench's queries over generated rows, in Millrace and in ClickHouse. */
 public final class ClickBench {
     private static final SideBySide.Targets TARGETS = new SideBySide.Targets(0.9, 2.5, 0.6);
 
     private ClickBench() {}
 
-    @Command(name = "./jmh/clickbench", description = """
+    @Command(name = "./jmh/run clickbench", description = """
             Creates ClickBench's table in a new node and in ClickHouse 26.7, fills both with the same
             generated rows, and times ClickBench's 43 queries in both, in turn. Prints the best time
             of each, and their ratio, with 10 ms added to both. Then it times those with a filter
@@ -26,7 +26,7 @@ public final class ClickBench {
             installs ClickHouse (550 MB). Without --heap the start script chooses the heap.
 
               git clone --depth 1 https://github.com/ClickHouse/ClickBench /tmp/ClickBench
-              ./jmh/clickbench --copy /tmp/ClickBench
+              ./jmh/run clickbench --copy /tmp/ClickBench
             """)
     private static final class Options {
         @Option(names = "--copy", paramLabel = "DIR", required = true, description = "a copy of ClickBench's repository")

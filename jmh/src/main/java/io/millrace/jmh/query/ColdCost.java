@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code ./jmh/cold}. */
+/** The command {@code ./jmh/run cold}. */
 public final class ColdCost {
     private static final int REPLICAS = 3;
     /** The bucket also has the cluster's marker. */
@@ -40,11 +40,11 @@ public final class ColdCost {
 
     private ColdCost() {}
 
-    @Command(name = "./jmh/cold", description = """
+    @Command(name = "./jmh/run cold", description = """
             Gives three replicas the same table twice, on their disks and in S3. Measures the size of
             the bucket, the bytes that a query of one column fetches, and the time of six queries with
             a warm cache. The exit status is 1 if a target is missed. It takes about three minutes,
-            and needs Linux and SeaweedFS (cluster-tests/install-seaweedfs).
+            and needs Linux and SeaweedFS (cluster-tests/run install-seaweedfs).
             """)
     private static final class Options {
         @Option(names = "--rows", paramLabel = "N", description = "in each table; with under 2.5 million, blocks stay in memory")

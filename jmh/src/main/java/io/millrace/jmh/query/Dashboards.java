@@ -24,7 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code ./jmh/dashboards}: how much of its rate ingestion keeps while a dashboard reads its table. */
+/** The command {@code ./jmh/run dashboards}: how much of its rate ingestion keeps while a dashboard reads its table. */
 public final class Dashboards {
     /** Also the name of the table. */
     private static final String TOPIC = "events";
@@ -46,7 +46,7 @@ public final class Dashboards {
         this.rowCount = rowCount;
     }
 
-    @Command(name = "./jmh/dashboards", description = """
+    @Command(name = "./jmh/run dashboards", description = """
             One node reads a topic of GitHub events as fast as it can: once to warm up, then in each
             round alone, and while ten queries read the growing table once a second each. Prints
             both rates, and how long the queries took. The exit status is 1 if ingestion keeps less

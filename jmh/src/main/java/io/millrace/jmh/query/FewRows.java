@@ -36,7 +36,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code ./jmh/few-rows}. See {@code jmh/README.md}. Owned by one thread. */
+/** The command {@code ./jmh/run few-rows}. See {@code jmh/README.md}. Owned by one thread. */
 public final class FewRows {
     private static final int CUSTOMERS = 20_000;
     private static final int COMPARED_QUERIES = 60;
@@ -49,7 +49,7 @@ public final class FewRows {
         CUSTOMER, LATENCY, FINAL
     }
 
-    @Command(name = "./jmh/few-rows", description = """
+    @Command(name = "./jmh/run few-rows", description = """
             What queries cost that need few rows of a large table. Part customer: a node and ClickHouse answer
             three queries about one customer. Part latency: 16 clients ask these beside ingestion from Kafka.
             Part final: a roll-up of scattered keys against that of all rows, and one key. The exit status is 1

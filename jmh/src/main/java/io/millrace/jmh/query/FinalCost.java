@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code ./jmh/keys}. See {@code jmh/README.md}. Owned by one thread. */
+/** The command {@code ./jmh/run keys}. See {@code jmh/README.md}. Owned by one thread. */
 public final class FinalCost {
     private static final String NO_MERGES = " SETTINGS max_bytes_to_merge_at_max_space_in_pool = 0";
     private static final String QUERY = "SELECT kind, count(), sum(amount) FROM %s GROUP BY kind ORDER BY kind";
@@ -34,7 +34,7 @@ public final class FinalCost {
     private static final int UPDATE_BLOCK_ROWS = 500_000;
     private static final int UPDATE_BLOCKS = 60;
 
-    @Command(name = "./jmh/keys", description = """
+    @Command(name = "./jmh/run keys", description = """
             One node and ClickHouse answer a GROUP BY with FINAL over a ReplacingMergeTree with unmerged updates.
             The node does so again while updates arrive, and over a SummingMergeTree on one thread and on all.
             Last, it takes random updates into a large table, without a reader and with one that uses FINAL.

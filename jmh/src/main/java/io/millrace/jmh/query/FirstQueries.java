@@ -24,7 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code ./jmh/first-queries}: how much longer a query takes the first time, in a node that has only ingested. */
+/** The command {@code ./jmh/run first-queries}: how much longer a query takes the first time, in a node that has only ingested. */
 public final class FirstQueries {
     /** Also the name of the table. */
     private static final String TOPIC = "events";
@@ -34,7 +34,7 @@ public final class FirstQueries {
 
     private FirstQueries() {}
 
-    @Command(name = "./jmh/first-queries", description = """
+    @Command(name = "./jmh/run first-queries", description = """
             A new node reads a topic of GitHub events, and finishes its merges. Then it runs ten
             queries of a dashboard, each six times. Prints the first time of each, the best one, and
             their ratio. The condition cache is off, so that all runs read the same granules.

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code ./jmh/json-paths}: queries for one path of a JSON column, against the same queries for a plain column. */
+/** The command {@code ./jmh/run json-paths}: queries for one path of a JSON column, against the same queries for a plain column. */
 public final class JsonPaths {
     private static final int PATH_COUNT = 200;
     private static final double MOST_RATIO = 2;
@@ -31,7 +31,7 @@ public final class JsonPaths {
 
     private JsonPaths() {}
 
-    @Command(name = "./jmh/json-paths", description = """
+    @Command(name = "./jmh/run json-paths", description = """
             Fills a JSON column of a new node with documents of 200 paths, and two plain columns with
             the values of two of these paths. Times queries for a path and for its column, in turn.
             The exit status is 1 if the answers differ, or a path takes over twice the time.

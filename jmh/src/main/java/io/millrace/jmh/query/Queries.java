@@ -4,13 +4,13 @@ import io.millrace.deploy.cli.Tool;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** The command {@code ./jmh/queries}: what dashboards ask of a table of events, in Millrace and in ClickHouse. */
+/** The command {@code ./jmh/run queries}: what dashboards ask of a table of events, in Millrace and in ClickHouse. */
 public final class Queries {
     private static final SideBySide.Targets TARGETS = new SideBySide.Targets(1, 2, 1);
 
     private Queries() {}
 
-    @Command(name = "./jmh/queries", description = """
+    @Command(name = "./jmh/run queries", description = """
             Fills the same table in a new node and in ClickHouse 26.7, and times twelve queries in
             both, in turn. Prints the best time of each, and their ratio, with 10 ms added to both.
             Then it times those with a filter again, with use_query_condition_cache = 0 in both.

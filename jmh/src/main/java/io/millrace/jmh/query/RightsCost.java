@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code ./jmh/rights}. */
+/** The command {@code ./jmh/run rights}. */
 public final class RightsCost {
     private static final double MOST_TIME = 1.1;
     private static final int GRANTS_PER_USER = 10;
@@ -30,7 +30,7 @@ public final class RightsCost {
 
     private RightsCost() {}
 
-    @Command(name = "./jmh/rights", description = """
+    @Command(name = "./jmh/run rights", description = """
             Compares the time of a short query on a node without users, and on one with many users and
             ten grants for each. The exit status is 1 if it is more than 10 %% slower there.
             It takes ten minutes.

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code ./jmh/shards}: what a second shard gains, what routing costs, and what a third one moves. */
+/** The command {@code ./jmh/run shards}: what a second shard gains, what routing costs, and what a third one moves. */
 public final class ShardGain {
     private static final double LEAST_INGESTION_GAIN = 1.7;
     private static final double LEAST_QUERY_GAIN = 1.6;
@@ -37,7 +37,7 @@ public final class ShardGain {
         this.first = Server.of(nodes.sql());
     }
 
-    @Command(name = "./jmh/shards", description = """
+    @Command(name = "./jmh/run shards", description = """
             Grows a cluster from one shard to three, each a node that taskset binds to one core.
             Compares two shards with one, in ingestion and in large GROUP BYs, and routing by key
             with writing to the own shard. Then it rebalances a table from two shards to three.

@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The command {@code ./jmh/spill}: queries that are far larger than the heap, while the node ingests. The table's {@code k} is a
+ * The command {@code ./jmh/run spill}: queries that are far larger than the heap, while the node ingests. The table's {@code k} is a
  * permutation of its {@code id}, so each query can count its rows and the wrong ones among them.
  */
 public final class Spill {
@@ -34,7 +34,7 @@ public final class Spill {
 
     private Spill() {}
 
-    @Command(name = "./jmh/spill", description = """
+    @Command(name = "./jmh/run spill", description = """
             A node with a heap of 512 MB reads 10,000 GitHub events a second from a topic. Meanwhile
             it groups, sorts and joins 50 million rows whose keys all differ, and each answer is
             checked. With --clickbench it then runs ClickBench's 43 queries on ten million rows.

@@ -14,13 +14,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code ./jmh/threads}: large queries on one thread and on several. */
+/** The command {@code ./jmh/run threads}: large queries on one thread and on several. */
 public final class ThreadGain {
     private static final double LEAST_GAIN_OF_TWO = 1.6;
 
     private ThreadGain() {}
 
-    @Command(name = "./jmh/threads", description = """
+    @Command(name = "./jmh/run threads", description = """
             Times large queries in a new node, with max_threads = 1 and with --threads, in turn.
             Prints the best times and their ratio. The exit status is 1 if an answer differs by a
             single byte, or if a GROUP BY is less than 1.6 times as fast. It takes two minutes.

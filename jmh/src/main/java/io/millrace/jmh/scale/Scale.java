@@ -25,13 +25,13 @@ public final class Scale {
 
     private Scale() {}
 
-    @Command(name = "./jmh/scale", description = """
+    @Command(name = "./jmh/run scale", description = """
             Measures whether a node's costs grow with what it holds or with the machine. Each
             trial starts nodes of its own, and runs at a usual size and at ten times it:
 
               parts      a small INSERT, and the start, beside 5,000 and 50,000 parts
               history    a query of one day in 300 and 3,000 days, against 20
-              cold       the same with the parts in S3 (needs cluster-tests/install-seaweedfs)
+              cold       the same with the parts in S3 (needs cluster-tests/run install-seaweedfs)
               scrub      what an idle node reads beside a part of 30 and 300 MB
               threads    the busiest thread's share for one topic partition on 16 cores
               consumers  parts for a million rows with 3 and 32 consumers, against one

@@ -1,4 +1,4 @@
-/** {@code ./jmh/scale}: whether costs grow with parts, history, cores or distance. Each trial prints counts beside its times. */
+/** {@code ./jmh/run scale}: whether costs grow with parts, history, cores or distance. Each trial prints counts beside its times. */
 @NullMarked
 package io.millrace.jmh.scale;
 

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
 /** What to vary. */
-@Command(name = "./jmh/sweep", description = """
+@Command(name = "./jmh/run sweep", description = """
         What a row costs, from Kafka to parts, as one parameter varies. One warm
         node reads all variants, round by round; over nodes and heap each variant has
         processes that have never run before.

@@ -69,7 +69,7 @@ final class PyicebergIT {
         Path python = Path.of(given == null ? "../../target/pyiceberg/bin/python" : given);
         return Files.isExecutable(python)
                 ? python
-                : abort("pyiceberg is missing: run cluster-tests/install-pyiceberg, or set -Dmillrace.tests.python");
+                : abort("pyiceberg is missing: run cluster-tests/run install-pyiceberg, or set -Dmillrace.tests.python");
     }
 
     private static Schema columns(String... more) {

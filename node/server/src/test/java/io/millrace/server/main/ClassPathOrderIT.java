@@ -28,7 +28,8 @@ final class ClassPathOrderIT {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            assertThat(node.waitFor(NodeProcess.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).as("the node has ended").isTrue();
+            assertThat(node.waitFor(NodeProcess.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).as("the node has ended")
+                    .isTrue();
         } finally {
             node.destroyForcibly().waitFor();
         }

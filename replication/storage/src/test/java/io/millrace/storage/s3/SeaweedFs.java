@@ -29,7 +29,8 @@ public final class SeaweedFs implements AutoCloseable {
     private final int port;
 
     public SeaweedFs(Path directory) throws IOException, InterruptedException {
-        Path program = program().orElseGet(() -> abort("SeaweedFS is missing: run cluster-tests/install-seaweedfs"));
+        Path program = program()
+                .orElseGet(() -> abort("SeaweedFS is missing: run cluster-tests/run install-seaweedfs"));
         Files.createDirectories(directory);
         Files.writeString(directory.resolve("s3.json"), """
                 {"identities": [{"name": "test", "credentials": [{"accessKey": "%s", "secretKey": "%s"}],

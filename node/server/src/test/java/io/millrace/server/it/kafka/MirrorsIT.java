@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Mirrors on two shards, with messages like Debezium's. Many steps of a schema change fail after their statement, as if their node
- * had died. {@code cluster-tests/mirrors} has the real connectors.
+ * had died. {@code cluster-tests/run mirrors} has the real connectors.
  */
 final class MirrorsIT {
     private static final String PLACEHOLDER = "'__debezium_unavailable_value'";
