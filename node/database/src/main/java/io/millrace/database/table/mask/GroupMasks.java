@@ -31,11 +31,16 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Steps 1 to 4 for one group. Used once, by the query's thread. */
+/** Computes the masks of one group of parts whose key ranges overlap (steps 1 to 4). An instance is used once, by the query's thread. */
 final class GroupMasks {
-    /** New parts are merged together until their first granules have so many rows. */
+    /**
+     * Limits how many new parts have their keys merged in one pass. A merge holds a granule of each part in memory, so parts are added to a
+     * pass only until their first granules have this many rows together.
+     */
     private static final int MOST_MERGED_ROWS = 64 * PartLayout.GRANULE_ROWS;
-    /** Keys are looked up when there are so many bytes of them. */
+    /**
+     * The merged keys of new parts are collected until they take this many bytes, and are then looked up in the other parts as one batch.
+     */
     private static final long LOOKUP_BYTES = 4 << 20;
     private static final Field PLACE = new Field(" place", NumberType.INT64);
 
@@ -45,7 +50,10 @@ final class GroupMasks {
     private final Allowance allowance;
     private final LongConsumer growth;
     private final PartMask.Builder[] masks;
-    /** The positions of the parts whose rows have been compared with each other. */
+    /**
+     * The positions in {@code parts} of the parts whose rows have already been compared with each other. New keys are looked up in these
+     * parts.
+     */
     private final List<Integer> compared = new ArrayList<>();
 
     private GroupMasks(KeyedParts source, List<VisiblePart> parts, Workers workers, Allowance allowance,
@@ -59,10 +67,11 @@ final class GroupMasks {
     }
 
     /**
-     * The mask of each part, in their order.
+     * Returns the mask of each part of the group, in the order of {@code parts}.
      *
-     * @param isGone whether the snapshot lacks a part
-     * @param growth is told now and then how large the masks are, and may throw
+     * @param before the masks of an earlier set of parts, which are reused where possible
+     * @param isGone tells whether a part is absent from the query's snapshot
+     * @param growth receives the size of the masks in bytes from time to time, and may throw to stop the work
      */
     static List<PartMask> of(KeyedParts source, List<VisiblePart> parts, TableMasks before, Predicate<PartId> isGone,
             QueryContext context, LongConsumer growth) {
@@ -75,14 +84,18 @@ final class GroupMasks {
                             isGone));
             long keptRows = parts.stream().filter(before::has).mapToLong(part -> part.fact().rowCount()).sum();
             long allRows = parts.stream().mapToLong(part -> part.fact().rowCount()).sum();
-            // After a large merge it is cheaper to look the small parts up in its result.
+            // If most rows are in new parts, as after a large merge, start from scratch: it is cheaper to look up the keys of the small old
+            // parts in the merged part than the other way round.
             return derive.apply(2 * keptRows < allRows ? TableMasks.NONE : before)
                     .or(() -> derive.apply(TableMasks.NONE))
                     .orElseThrow();
         }
     }
 
-    /** Empty if the masks before are of no use. */
+    /**
+     * Computes the group's masks by updating earlier ones. The result is empty if a row that a removed part had replaced is not hidden
+     * again (step 4), in which case the caller must start from scratch.
+     */
     private Optional<List<PartMask>> derive(TableMasks before, Predicate<PartId> isGone) {
         List<Integer> fresh = new ArrayList<>();
         for (int position = 0; position < parts.size(); position++) {
@@ -94,7 +107,8 @@ final class GroupMasks {
         fresh.forEach(this::hideDeleted);
         fresh.sort(Comparator.comparingLong(position -> -parts.get(position).fact().rowCount()));
         if (compared.isEmpty() && parts.get(fresh.getFirst()).fact().level() > 0) {
-            compared.add(fresh.removeFirst()); // a merge has left one row of each key
+            // A merged part has only one row for each key, so its rows need not be compared with each other.
+            compared.add(fresh.removeFirst());
         }
         for (int from = 0, end = 0; from < fresh.size(); from = end) {
             for (long rows = 0; end < fresh.size() && rows < MOST_MERGED_ROWS; end++) {
@@ -125,7 +139,10 @@ final class GroupMasks {
         return ColumnShapes.sequence(PartLayout.granuleCount(parts.get(position).fact().rowCount()));
     }
 
-    /** Steps 2 and 3 for some new parts. */
+    /**
+     * Merges the keys of some new parts, hides all but the winning row of each key, and compares the winners with the parts that were
+     * handled before (steps 2 and 3).
+     */
     private void compare(List<Integer> fresh) {
         List<PlacedKeys> sources = fresh.stream().map(PlacedKeys::new).toList();
         SortedRows merged = MergedRows.inLevels(List.copyOf(sources));
@@ -135,7 +152,8 @@ final class GroupMasks {
         for (KeyedBlock next = merged.next(); next != null; next = merged.next()) {
             allowance.nextBatch();
             KeyedBlock reduced = bestOfEachKey(open == null ? next : KeyedBlock.concat(List.of(open, next)));
-            open = reduced.slice(reduced.rowCount() - 1, reduced.rowCount()); // its key may go on in the next block
+            // Hold back the last row, because the next block may have more rows with its key.
+            open = reduced.slice(reduced.rowCount() - 1, reduced.rowCount());
             best.add(reduced.slice(0, reduced.rowCount() - 1));
             bestBytes += sizeOf(reduced);
             if (bestBytes >= LOOKUP_BYTES) {
@@ -154,7 +172,10 @@ final class GroupMasks {
         return rows.block().sizeBytes() + rows.key().columns().stream().mapToLong(Column::sizeBytes).sum();
     }
 
-    /** Step 2. Rows with one key come in the order of the table. */
+    /**
+     * Returns the winning row of each key, and hides the others (step 2). The highest version wins. Rows with the same key arrive in the
+     * order of the table, so the later row wins a tie.
+     */
     private KeyedBlock bestOfEachKey(KeyedBlock rows) {
         RowComparator keys = rows.keyComparator(rows);
         RowComparator versions = KeyLookup.versions(rows, rows);
@@ -174,7 +195,10 @@ final class GroupMasks {
         return last + 1 == best.length ? rows : rows.gather(best, last + 1);
     }
 
-    /** Step 3. */
+    /**
+     * Looks up the winning rows of new parts in the parts that were handled before, and hides the loser of each pair with equal keys (step
+     * 3).
+     */
     private void lookUp(KeyedBlock best) {
         List<KeyLookup> lookups = compared.stream()
                 .flatMap(position -> KeyLookup.plan(source, parts.get(position), position, best).stream())
@@ -194,7 +218,9 @@ final class GroupMasks {
         masks[KeyLookup.positionOf(place)].replace((int) place, parts.get(KeyLookup.positionOf(byPlace)).partId());
     }
 
-    /** The keys of a part, with the place of each row as their last column. */
+    /**
+     * Reads the keys of a part granule by granule, and adds a last column with each row's place: its part's position and its row number.
+     */
     private final class PlacedKeys implements SortedRows {
         private final int position;
         private final int granuleCount;
@@ -222,7 +248,8 @@ final class GroupMasks {
                     Stream.concat(keys.block().columns().stream(), Stream.of(new LongColumn(places, 0, places.length)))
                             .toList(),
                     places.length), keys.key());
-            hold(2 * sizeOf(placed)); // the merge copies them
+            // Count the keys twice, because the merge copies them.
+            hold(2 * sizeOf(placed));
             return placed;
         }
 

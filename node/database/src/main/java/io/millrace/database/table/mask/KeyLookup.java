@@ -16,19 +16,23 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * Looks for some keys in a few granules of a part. The <i>place</i> of a row is the position of its part in the group, and then its number.
- * Pure; any thread.
+ * One task of looking up sorted keys in a few granules of a part, to find the rows that replace each other. The <i>place</i> of a row is a
+ * long with the position of its part in the group in the high half, and its row number in the low half. Immutable and thread-safe.
  *
- * @param sought distinct keys in their order, with the columns version, if there is one, and place
- * @param reader by {@link Slice#number}. It gives no versions if all are below those of the sought keys
+ * @param sought the distinct keys to look up, sorted. Its columns are the version, if the table has one, and the place
+ * @param reader reads the stored keys of a granule, given a {@link Slice#number}. It omits the versions if all stored versions are known to
+ *     be lower than those of the sought keys
  */
 record KeyLookup(KeyedBlock sought, int position, IntFunction<KeyedBlock> reader, List<Slice> slices) {
     private static final int GRANULES_PER_TASK = 16;
 
-    /** The sought keys that a granule may have. */
+    /** One granule to read, and the range of rows of {@code sought} whose keys that granule may have. */
     record Slice(int number, int granule, int fromRow, int endRowExclusive) {}
 
-    /** By bisection of the marks, so it costs what the keys cost, however large the part is. */
+    /**
+     * Finds the granules of a part that may have the sought keys, and divides them into tasks. The granules are found by bisection of the
+     * part's marks, so the cost depends on the number of keys and hardly on the size of the part.
+     */
     static List<KeyLookup> plan(KeyedParts source, VisiblePart part, int position, KeyedBlock sought) {
         KeyedBlock marks = source.marks(part);
         RowComparator order = marks.keyComparator(sought);
@@ -43,7 +47,8 @@ record KeyLookup(KeyedBlock sought, int position, IntFunction<KeyedBlock> reader
                 if (from < end) {
                     slices.add(new Slice(slices.size(), granule, from, end));
                 }
-                row = Bisection.first(from, end, each -> order.compare(granule + 1, each) <= 0); // a mark may be in two granules
+                // A key that equals the next mark may be in both granules, so it is sought in the next granule too.
+                row = Bisection.first(from, end, each -> order.compare(granule + 1, each) <= 0);
             }
             next = granule + 1;
         }
@@ -69,7 +74,10 @@ record KeyLookup(KeyedBlock sought, int position, IntFunction<KeyedBlock> reader
                         .allMatch(row -> order.compare(slice.granule(), row) < 0));
     }
 
-    /** For each two rows with one key: the place of the replaced one, and that of the other. */
+    /**
+     * Runs the lookup. For each stored row that has a sought key, the result has two places: that of the replaced row, and that of the
+     * winner.
+     */
     long[] pairs() {
         LongStream.Builder pairs = LongStream.builder();
         for (Slice slice : slices) {
@@ -84,7 +92,8 @@ record KeyLookup(KeyedBlock sought, int position, IntFunction<KeyedBlock> reader
         RowComparator versions = versions(stored, sought);
         LongColumn places = placesOf(sought);
         int at = 0;
-        // Marks with only a part of the key leave more than the granule can have.
+        // Skip the sought keys that are below the granule's first key. The slice can include such keys if the marks have only a prefix of
+        // the key.
         int fromRow = Bisection.first(slice.fromRow(), slice.endRowExclusive(), row -> keys.compare(0, row) <= 0);
         for (int row = fromRow; row < slice.endRowExclusive() && at < stored.rowCount(); row++) {
             int wanted = row;
@@ -100,7 +109,12 @@ record KeyLookup(KeyedBlock sought, int position, IntFunction<KeyedBlock> reader
         return pairs;
     }
 
-    /** @param placed has the column place too */
+    /**
+     * Returns a comparator of the versions of {@code rows} with those of {@code placed}. All rows tie if the table has no version column.
+     * If {@code rows} was read without its versions, its rows compare as older.
+     *
+     * @param placed rows whose last column is the place
+     */
     static RowComparator versions(KeyedBlock rows, KeyedBlock placed) {
         if (placed.block().columns().size() == 1) {
             return (_, _) -> 0;

@@ -8,20 +8,28 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
-/** What masks are made of, for the parts of one snapshot. Any thread. */
+/** Gives access to what masks are computed from: the sorting keys, versions and delete flags of the parts of one snapshot. Thread-safe. */
 public interface KeyedParts {
-    /** Each in the order of the table. */
+    /** Returns the parts in groups whose key ranges overlap. Within a group, the parts are in the order of the table. */
     List<List<VisiblePart>> groups();
 
-    /** A row for the first key of each granule, and one for the last key. It may have only the first columns of the key. */
+    /**
+     * Returns the part's sparse index: a row with the first key of each granule, and a final row with the part's last key. The rows may
+     * have only a prefix of the key's columns.
+     */
     KeyedBlock marks(VisiblePart part);
 
-    /** Reads these granules, by their place in the array. A block has the version as its only column, if that is wanted and there is one. */
+    /**
+     * Returns a reader of the sorting keys of these granules, which takes an index into the array {@code granules}. Beside the keys, each
+     * block has the version as its only column, if the version is wanted and the table has one.
+     */
     IntFunction<KeyedBlock> keys(VisiblePart part, int[] granules, boolean wantsVersion);
 
-    /** A row for each granule. Empty if they are not known. */
+    /** Returns a column with the greatest version in each granule of the part, or empty if these versions are not known. */
     Optional<Column> greatestVersions(VisiblePart part);
 
-    /** Reads which rows of a granule are deleted. Empty if the table has no such column. */
+    /**
+     * Returns a reader that gives, for a granule's number, the flags that mark its rows as deleted. Empty if the table has no such column.
+     */
     Optional<IntFunction<ByteColumn>> deleted(VisiblePart part);
 }

@@ -26,39 +26,54 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The masks of all tables of a node. They take at most a quarter of its memory for queries; the least recently used go first. Any thread. */
+/**
+ * Caches the masks of all tables of a node, which tell FINAL the rows to hide, and decides when computing them pays off. The masks take at
+ * most a quarter of the node's memory for queries; the least recently used are evicted first. Thread-safe.
+ */
 public final class MaskCache {
     private static final Logger LOG = LoggerFactory.getLogger(MaskCache.class);
-    /** Looking keys up in a row costs about this part of merging it. */
+    /** For the estimate of costs: searching this many stored rows for keys costs about as much as merging one row. */
     private static final int LOOKUPS_PER_MERGED_ROW = 16;
-    /** Masks need only the keys, and serve later queries too. So they may cost this many times the rows that queries have merged. */
+    /**
+     * Masks are computed once their estimated cost is at most this many times the rows that FINAL queries have merged without them. The
+     * factor is above 1 because computing masks reads only the keys, and later queries profit too.
+     */
     private static final int ADVANCE = 4;
     private static final long LOCK_CHECK_MS = 50;
 
     private final MemoryBudget memory;
-    /** In the order of their use. Guarded by this. */
+    /** The cached masks, from the least to the most recently used. Guarded by this object's monitor. */
     private final Map<Key, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
     private long sizeBytes;
 
-    /** @param isByPartition no row replaces one of another table partition */
+    /**
+     * Identifies one cached set of masks.
+     *
+     * @param isByPartition whether FINAL treats each table partition separately, so that no row replaces a row of another partition
+     */
     public record Key(UUID table, int schemaVersion, boolean isByPartition) {}
 
     /**
-     * What a query wants.
+     * A FINAL query's request for the masks of the parts that it reads.
      *
-     * @param rowCount  that it would merge without masks
-     * @param isPresent whether the table has a part now. The query's parts may be of a moment before
+     * @param rowCount how many rows the query would have to merge without masks
+     * @param isPresent tells whether the table has a part now. The query's own parts may be from an older snapshot
      */
     public record Request(Key key, List<VisiblePart> parts, KeyedParts source, long rowCount,
             Predicate<PartId> isPresent) {}
 
     private static final class Entry {
-        /** Held while masks are derived. It is fair, so that newer sets of parts mostly come later. */
+        /**
+         * Held while this table's masks are computed. The lock is fair, so that queries with newer snapshots mostly get their turn later.
+         */
         private final Lock deriving = new ReentrantLock(true);
-        /** What queries have merged since the masks were derived. */
+        /**
+         * How many rows FINAL queries have had to merge since the masks were last computed. Masks are computed again when this justifies
+         * the cost.
+         */
         private final AtomicLong mergedRows = new AtomicLong();
         private volatile TableMasks masks = TableMasks.NONE;
-        /** From so many rows on, the table's masks have been too large. */
+        /** The table's row count from which masks are not attempted, because an earlier attempt exceeded the memory limit. */
         private volatile long tooManyRows = Long.MAX_VALUE;
     }
 
@@ -74,7 +89,10 @@ public final class MaskCache {
         return memory.limitBytes() / 4;
     }
 
-    /** Derives them on the query's threads, if need be. Empty if merging is cheaper, or they do not fit into the memory. */
+    /**
+     * Returns the masks for the request's parts, and computes them on the query's threads if they are not cached. The result is empty if
+     * merging the rows is cheaper, or if the masks do not fit into memory; the query must merge in that case.
+     */
     public Optional<TableMasks> masksFor(Request request, QueryContext context) {
         Entry entry = entryOf(request.key());
         TableMasks known = entry.masks;
@@ -90,13 +108,15 @@ public final class MaskCache {
         if (request.rowCount() >= work / ADVANCE) {
             lock(entry.deriving, context);
         } else if (!entry.deriving.tryLock()) {
-            return Optional.empty(); // merging is quicker than the wait
+            // Another query is computing masks. This query is small, so merging its rows is quicker than waiting.
+            return Optional.empty();
         }
         try {
             entry.mergedRows.set(0);
             return Optional.of(update(entry, request, context));
         } catch (UserException e) {
-            entry.mergedRows.set(-work); // so that a limit of time or memory does not fail each try
+            // Delay the next attempt, so that not every query runs into the same limit of time or memory.
+            entry.mergedRows.set(-work);
             if (e.code() != ErrorCode.MEMORY_LIMIT_EXCEEDED) {
                 throw e;
             }
@@ -148,7 +168,9 @@ public final class MaskCache {
         return next;
     }
 
-    /** The next try is when merges have removed a tenth of the rows. */
+    /**
+     * Throws if the table's masks exceed the cache's limit. They are not attempted again until the table has shrunk by a tenth of its rows.
+     */
     private void requireRoom(Entry entry, Request request, long bytes) {
         if (bytes > limitBytes()) {
             entry.tooManyRows = rowsOf(request.parts().stream()) / 10 * 9;
@@ -164,7 +186,8 @@ public final class MaskCache {
     }
 
     private synchronized void keep(Key key, Entry entry, TableMasks masks) {
-        if (entry.equals(entries.get(key))) { // unless the table is forgotten
+        // The entry is no longer in the cache if the table was forgotten while its masks were being computed.
+        if (entry.equals(entries.get(key))) {
             resize(entry, masks);
         }
         for (Iterator<Entry> oldest = entries.values().iterator(); sizeBytes > limitBytes();) {
@@ -179,7 +202,7 @@ public final class MaskCache {
         memory.lend(moreBytes);
     }
 
-    /** For a table that is altered, detached or dropped. */
+    /** Drops the cached masks of a table. Call this method when the table is altered, detached or dropped. */
     public synchronized void forget(UUID table) {
         for (Key key : entries.keySet().stream().filter(key -> key.table().equals(table)).toList()) {
             resize(Objects.requireNonNull(entries.remove(key)), TableMasks.NONE);

@@ -12,12 +12,15 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Granules without their hidden rows, so that no expression meets those. Any thread. */
+/** A view of a table's granules without the rows that FINAL hides, so that no expression is ever evaluated on a hidden row. Thread-safe. */
 public final class MaskedGranules implements Granules {
-    /** The columns of a granule are read soon after each other, so a few granules keep the numbers of their rows. */
+    /**
+     * How many granules have the numbers of their visible rows cached. A few suffice, since a granule's columns are read soon after each
+     * other.
+     */
     private static final int RECENT_COUNT = 64;
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // instances are never compared, so the array's identity equality does no harm
     private record Shown(int granule, int[] rows) {}
 
     private final Granules stored;
@@ -26,7 +29,7 @@ public final class MaskedGranules implements Granules {
     private final int[] rowCounts;
     private final AtomicReferenceArray<@Nullable Shown> recent = new AtomicReferenceArray<>(RECENT_COUNT);
 
-    /** Takes ownership of the granules, which are those of the list. */
+    /** Takes ownership of {@code stored}, which must read exactly the granules of {@code list}. */
     public MaskedGranules(Granules stored, GranuleList list, TableMasks masks) {
         this.stored = stored;
         this.list = list;
@@ -111,7 +114,10 @@ public final class MaskedGranules implements Granules {
         return stored.mayContain(granule, column, value);
     }
 
-    /** The parts keep outcomes for all scans. That no shown row passes says nothing of the hidden ones. */
+    /**
+     * Returns what is known about which granules have a row that meets the condition. The parts share this knowledge with all scans, also
+     * those without FINAL. So "no row matches" is not recorded for a granule with hidden rows, since a hidden row might match.
+     */
     @Override
     public KnownOutcomes outcomesOf(String condition, List<Integer> columns) {
         KnownOutcomes ofAllRows = stored.outcomesOf(condition, columns);
@@ -135,7 +141,9 @@ public final class MaskedGranules implements Granules {
         };
     }
 
-    /** Also of the hidden rows, so no row may have them. */
+    /**
+     * Returns the least or greatest value of each granule. The bounds include hidden rows, so it may be that no visible row has that value.
+     */
     @Override
     public Optional<Column> bounds(int column, boolean isGreatest) {
         return stored.bounds(column, isGreatest);

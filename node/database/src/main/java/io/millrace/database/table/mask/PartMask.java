@@ -10,15 +10,15 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.roaringbitmap.RoaringBitmap;
 
-/** The hidden rows of one part. Immutable. */
+/** The rows of one part that FINAL hides, because they are deleted or replaced by another row with the same key. Immutable. */
 final class PartMask {
     private static final int GRANULE_ROWS = PartLayout.GRANULE_ROWS;
     private static final int WORDS = GRANULE_ROWS / Long.SIZE;
     private static final int OBJECT_BYTES = 64;
 
-    /** By granule, a bit for each row; null if none is set. */
+    /** For each granule, a bit set in which the hidden rows are set; null for a granule without hidden rows. */
     private final long[][] hidden;
-    /** Each replaced row is in one of them. */
+    /** The replaced rows of this part, grouped by the part whose row replaces them. Each replaced row is in exactly one bitmap. */
     private final Map<PartId, RoaringBitmap> byReplacer;
     private final long sizeBytes;
 
@@ -55,7 +55,9 @@ final class PartMask {
         return count;
     }
 
-    /** The first so many rows of a granule that are not hidden. It has a hidden one. */
+    /**
+     * Returns the numbers of the first {@code count} rows of a granule that are not hidden. The granule must have at least one hidden row.
+     */
     int[] shownRows(int granule, int count) {
         long[] words = Objects.requireNonNull(hidden[granule]);
         int[] rows = new int[count];
@@ -68,7 +70,10 @@ final class PartMask {
         return rows;
     }
 
-    /** For ascending rows of a granule that has a hidden one: the numbers that the shown ones have among all shown rows. */
+    /**
+     * Translates ascending row numbers of a stored granule into positions among the granule's visible rows, and omits the hidden rows. The
+     * granule must have at least one hidden row.
+     */
     int[] placesAmongShown(int granule, int[] rows) {
         long[] words = Objects.requireNonNull(hidden[granule]);
         int[] places = new int[rows.length];
@@ -86,12 +91,13 @@ final class PartMask {
         return Arrays.copyOf(places, found);
     }
 
-    /** The reverse of {@link #placesAmongShown}. */
+    /** Translates ascending positions among a granule's visible rows into stored row numbers; the reverse of {@link #placesAmongShown}. */
     int[] storedRows(int granule, int[] places) {
         long[] words = Objects.requireNonNull(hidden[granule]);
         int[] rows = new int[places.length];
         int word = 0;
-        // The shown rows of the word that are not passed yet, and the place of the first of them.
+        // The variable left has the visible rows of the current word that are not passed yet, and place is the position of the first of
+        // them.
         long left = ~words[0];
         int place = 0;
         for (int i = 0; i < places.length; i++) {
@@ -106,7 +112,10 @@ final class PartMask {
         return rows;
     }
 
-    /** Copies only the granules that it changes. Owned by one thread. */
+    /**
+     * Builds a mask by changing an earlier one. A granule's bits are copied only when they change, and are shared otherwise. Not
+     * thread-safe.
+     */
     static final class Builder {
         private final PartMask before;
         private final long[][] hidden;
@@ -119,7 +128,7 @@ final class PartMask {
             this.byReplacer = new HashMap<>(before.byReplacer);
         }
 
-        /** Step 1. */
+        /** Makes the rows visible again that were replaced by a part that is gone (step 1). */
         void forget(Predicate<PartId> isGone) {
             before.byReplacer.forEach((replacer, rows) -> {
                 if (isGone.test(replacer)) {
@@ -130,17 +139,25 @@ final class PartMask {
             shownAgain.forEach((int row) -> ownWords(row)[row % GRANULE_ROWS / Long.SIZE] &= ~(1L << row));
         }
 
-        /** Step 4. */
+        /** Returns whether every row that {@link #forget} made visible has been hidden again since (step 4). */
         boolean hidesAllAgain() {
             return shownAgain.stream().allMatch(this::isHidden);
         }
 
-        /** Before any row is replaced. */
+        /**
+         * Hides a row without recording a part that replaces it. Mark deleted rows before any row is replaced, so that they stay hidden
+         * whichever parts go away.
+         */
         void delete(int row) {
             ownWords(row)[row % GRANULE_ROWS / Long.SIZE] |= 1L << row;
         }
 
-        /** @param replacer it or this part is new, so its rows are not shared with the mask before */
+        /**
+         * Hides a row because a row of another part, or of this one, replaces it. A row that is hidden already is left as it is.
+         *
+         * @param replacer the part of the winning row. Either that part or this one is new, so the bitmap that is changed here is not
+         *     shared with the earlier mask
+         */
         void replace(int row, PartId replacer) {
             if (!isHidden(row)) {
                 delete(row);
@@ -153,7 +170,7 @@ final class PartMask {
             return words != null && (words[row % GRANULE_ROWS / Long.SIZE] & 1L << row) != 0;
         }
 
-        @SuppressWarnings("ReferenceEquality") // whether the array is shared, not what it holds
+        @SuppressWarnings("ReferenceEquality") // the test is whether the array is shared, not what it holds
         private long[] ownWords(int row) {
             int granule = row / GRANULE_ROWS;
             long[] words = hidden[granule];

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** The masks of one set of parts. Immutable. */
+/** The masks of one exact set of a table's parts: for each part, the rows that FINAL hides. Immutable. */
 public final class TableMasks {
     static final TableMasks NONE = new TableMasks(Map.of());
 
@@ -47,7 +47,7 @@ public final class TableMasks {
         return PartLayout.granuleRows(part.fact().rowCount(), granule) - of(part).hiddenCount(granule);
     }
 
-    /** It also leaves out the granules that show no row. */
+    /** Returns a pruner that skips what {@code other} skips, and also the granules whose rows are all hidden. */
     public GranulePruner narrowing(GranulePruner other) {
         return new GranulePruner() {
             @Override

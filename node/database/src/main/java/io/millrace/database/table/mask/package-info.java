@@ -1,28 +1,31 @@
 /**
- * FINAL of a ReplacingMergeTree as a plain scan that leaves rows out.
+ * Runs FINAL on a ReplacingMergeTree as a plain scan that leaves out the hidden rows, instead of merging the parts in every query.
  *
  * <h2>Terms</h2>
- * The <i>mask</i> of a part has the rows that FINAL hides: deleted ones, and those that a row with the same key <i>replaces</i>, because it
- * has a higher version, or the same and a later place in the table. A <i>group</i> is parts whose ranges of keys overlap.
+ * A row <i>replaces</i> another row with the same key if it has a higher version, or the same version and a later place in the table. The
+ * <i>mask</i> of a part is the set of its rows that FINAL hides: the deleted rows and the replaced rows. A <i>group</i> is a set of parts
+ * whose ranges of keys overlap.
  *
  * <h2>Layout</h2>
- * Masks are only in memory, and hold for exactly one set of parts. For each replaced row they name one part that replaces it.
+ * Masks exist only in memory, and are valid for exactly one set of parts. For each replaced row, the mask names one part that replaces it.
  *
  * <h2>Steps</h2>
- * A query that meets other parts than the masks are for derives new ones, group by group:
+ * If a query's parts differ from the parts that the cached masks are for, the query computes new masks, group by group:
  * <ol>
- * <li>Show the rows again that a part replaced which is gone.</li>
- * <li>Merge the keys of the new parts. Of each key, hide all rows but the best.</li>
- * <li>Look those up in the other parts, and hide the worse of each pair. Only granules that may have one of the keys are read.</li>
- * <li>After a merge, the rows of step 1 are hidden again now. If one is not, its replacement was deleted, and the group is done anew.</li>
+ * <li>Make the rows visible again that were replaced by a part that is gone.</li>
+ * <li>Merge the keys of the new parts. For each key, hide all rows but the winner.</li>
+ * <li>Look up the winners' keys in the other parts, and hide the loser of each pair. Only granules that may have one of the keys are
+ * read.</li>
+ * <li>Check that the rows of step 1 are hidden again, as they are if the missing part was merged into a new one. If a row is still visible,
+ * the row that replaced it was removed, and the group's masks are computed from scratch.</li>
  * </ol>
  *
  * <h2>Guarantees</h2>
- * Parts never change, and a row is hidden only while the part that replaces it is there. So the masks depend on the set of parts alone,
- * whichever inserts, merges, mutations, drops or fetches have made it.
+ * Parts never change, and a replaced row is hidden only while the part that replaces it exists. So the masks depend on the set of parts
+ * alone, whichever inserts, merges, mutations, drops or fetches have produced that set.
  *
  * <h2>After a crash</h2>
- * The first query that reads enough rows makes them again.
+ * The masks are lost. The first query that reads enough rows computes them again.
  */
 @NullMarked
 package io.millrace.database.table.mask;

@@ -33,22 +33,32 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The keys, versions and delete markers of a snapshot of a ReplacingMergeTree. Any thread; valid while the snapshot is open. */
+/**
+ * Reads the keys, versions and delete flags of a snapshot of a ReplacingMergeTree, from which the masks for FINAL are computed.
+ * Thread-safe, and valid while the snapshot is open.
+ */
 record SnapshotKeys(MergeTreeSource table, PartSnapshot snapshot, KeyRule rule,
         QueryContext context) implements KeyedParts {
-    /** Merging only the versions of single keys takes about as long for so many granules as merging one whole. */
+    /**
+     * For the estimate of costs: when a query seeks single keys, merging their rows in this many granules takes about as long as merging
+     * one whole granule.
+     */
     private static final int GRANULES_SOUGHT_PER_MERGED = 8;
 
-    /** Empty where FINAL has to merge, or that is cheaper. */
+    /**
+     * Returns the masks that let a FINAL query scan the snapshot without merging. The result is empty if masks cannot be used for this
+     * table or query, or if merging is cheaper.
+     */
     static Optional<TableMasks> masksFor(MergeTreeSource table, PartSnapshot snapshot, ScanRequest request,
             KeySeek seek, QueryContext context) {
         MergeTreeRows keys = table.keys().get();
         KeyRule rule = keys.rule().filter(KeyRule::isReplacing).orElse(null);
         long leastRows = context.settings().get(QuerySettings.MIN_ROWS_FOR_FINAL_MASKS);
-        // A merge reads only as far as a limit lets it, and masks need all keys.
+        // Take the query's LIMIT into account: a merge can stop at the limit, whereas masks need the keys of all rows.
         long wantedRows = Math.min(snapshot.rowCount(), request.limitHint().orElse(Long.MAX_VALUE));
         int saving = seek.keyCount().isPresent() ? GRANULES_SOUGHT_PER_MERGED : 1;
-        if (seek.keyCount().isPresent()) { // a key is in about one granule of each part
+        if (seek.keyCount().isPresent()) {
+            // Estimate the rows to merge by assuming that each sought key lies in one granule of each part.
             wantedRows = Math.min(wantedRows,
                     (long) seek.keyCount().getAsInt() * snapshot.parts().size() * PartLayout.GRANULE_ROWS / saving);
         }
@@ -84,7 +94,10 @@ record SnapshotKeys(MergeTreeSource table, PartSnapshot snapshot, KeyRule rule,
         return marksOf(table, part);
     }
 
-    /** Only the columns that still have their types, since an ALTER may have changed those. An Enum keeps its numbers. */
+    /**
+     * Returns the part's sparse index, reduced to the leading key columns whose types no ALTER has changed since the part was written. A
+     * changed Enum of the same width still counts, because it keeps its numbers.
+     */
     static KeyedBlock marksOf(MergeTreeSource table, VisiblePart part) {
         PartManifest manifest = part.manifest();
         List<DataType> types = table.keys().get().sortingTypes();
