@@ -6,10 +6,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Which rows of a Kafka table are repeats.
+ * The settings by which a Kafka table recognises and drops repeated events: {@code kafka_deduplicate_by} and its window of time.
  *
- * @param key    an SQL expression, as it was written
- * @param window rows with one key are the same event if their messages' timestamps differ by less
+ * @param key the SQL expression that computes the key of a row, as the user wrote it
+ * @param window two rows with the same key are the same event if the timestamps of their messages differ by less than this duration
  */
 public record DeduplicationSettings(String key, Duration window) {
     public static final String KEY = "kafka_deduplicate_by";
@@ -18,7 +18,11 @@ public record DeduplicationSettings(String key, Duration window) {
 
     private static final Duration LONGEST_WINDOW = Duration.ofDays(3660);
 
-    /** @throws UserException BAD_ARGUMENTS (36) */
+    /**
+     * Validates the two settings. The result is empty if the key is blank, which turns deduplication off.
+     *
+     * @throws UserException BAD_ARGUMENTS (36) if the window is out of range, or is set without a key
+     */
     static Optional<DeduplicationSettings> parse(String key, Optional<Long> windowSeconds) {
         long seconds = windowSeconds.orElse(DEFAULT_WINDOW.toSeconds());
         if (seconds < 1 || seconds > LONGEST_WINDOW.toSeconds()) {

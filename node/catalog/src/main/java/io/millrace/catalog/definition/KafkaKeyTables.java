@@ -21,13 +21,17 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The table in which a Kafka table with {@code kafka_deduplicate_by} stores the keys that it has seen. It is named after the Kafka table
- * and outlasts it, so that DROP and CREATE keep the keys. Its definition is part of format level 8. Pure.
+ * The catalog's rules for <i>key tables</i>. A key table is the hidden table in which a Kafka table with {@code kafka_deduplicate_by}
+ * stores the keys that it has seen. It is named after the Kafka table and outlasts it, so that the keys survive a DROP and a CREATE. Its
+ * definition is part of format level 8. Stateless and thread-safe.
  */
 public final class KafkaKeyTables {
     private static final String PREFIX = ".inner_keys.";
 
-    /** One log for all shards, since any node may get a topic partition. Parts expire whole, so they are kept small and many. */
+    /**
+     * The definition of every key table. All shards share one log, because any node may be assigned a topic partition. Only whole parts
+     * expire, so the settings keep the parts small and allow many of them.
+     */
     private static final DdlStatement.CreateTable MODEL = (DdlStatement.CreateTable) SqlParser.parse("""
             CREATE TABLE model (is_repeat UInt8, stream UInt64, offset UInt64, row_in_message UInt32, timestamp_ms Int64, hash UInt64,
                 key String)
@@ -45,7 +49,7 @@ public final class KafkaKeyTables {
         return name.name().startsWith(PREFIX);
     }
 
-    /** Whether it is a Kafka table whose own definition names a key. */
+    /** Returns whether the table is a Kafka table whose own definition sets {@code kafka_deduplicate_by} to a key. */
     public static boolean deduplicates(TableEntry table) {
         return table.kind() == TableKind.KAFKA && Stream
                 .concat(CollectionArguments.overrides(table.engine().orElseThrow()).stream(),
@@ -57,12 +61,15 @@ public final class KafkaKeyTables {
                 .isPresent();
     }
 
-    /** Whether an ALTER takes the repeats away from a job that reads the table's topics. */
+    /**
+     * Returns whether an ALTER turns deduplication off. A job that reads the table's topics again must not meet such a change, because the
+     * job could no longer look up which rows were dropped as repeats.
+     */
     static boolean stopsDeduplicating(TableEntry before, TableEntry after) {
         return deduplicates(before) && !deduplicates(after);
     }
 
-    /** Empty for a table that does not deduplicate. */
+    /** Returns the key table of a Kafka table, or empty if the table does not deduplicate. */
     public static Optional<TableEntry> of(TableEntry table, Catalog catalog) {
         return deduplicates(table) ? catalog.entry(nameOf(table.name())) : Optional.empty();
     }
@@ -73,7 +80,7 @@ public final class KafkaKeyTables {
                 keyTable.name().substring(PREFIX.length()));
     }
 
-    /** The Kafka table that needs this key table. It may be detached. */
+    /** Returns the Kafka table that uses this key table, even if that Kafka table is detached. Empty if no table uses the key table. */
     public static Optional<TableEntry> ownerOf(QualifiedName keyTable, Catalog catalog) {
         return Optional.of(keyTable)
                 .filter(KafkaKeyTables::isKeyTable)
@@ -81,7 +88,12 @@ public final class KafkaKeyTables {
                 .filter(KafkaKeyTables::deduplicates);
     }
 
-    /** @throws UserException QUERY_NOT_ALLOWED if a statement itself changes a key table, other than by dropping one that is not needed */
+    /**
+     * Refuses a DDL statement that creates, alters, renames, detaches or drops a key table directly. The one exception is the drop of a key
+     * table that no Kafka table uses.
+     *
+     * @throws UserException QUERY_NOT_ALLOWED
+     */
     static void check(CatalogStep step) {
         for (Effect effect : step.effects()) {
             Stream<QualifiedName> changed = switch (effect) {
@@ -96,7 +108,11 @@ public final class KafkaKeyTables {
         }
     }
 
-    /** @throws UserException QUERY_NOT_ALLOWED for a key table */
+    /**
+     * Refuses the name of a key table, since users may not change the name or the definition of key tables.
+     *
+     * @throws UserException QUERY_NOT_ALLOWED if the name is that of a key table
+     */
     public static void requireOther(QualifiedName name) {
         if (isKeyTable(name)) {
             throw new UserException(ErrorCode.QUERY_NOT_ALLOWED, "Table " + name + " is kept by the setting "
@@ -105,7 +121,10 @@ public final class KafkaKeyTables {
         }
     }
 
-    /** The step, and what makes the key tables fit its Kafka tables. */
+    /**
+     * Extends a change of the catalog so that the key tables follow their Kafka tables: a key table is renamed with its Kafka table, and is
+     * created for a deduplicating Kafka table that lacks one.
+     */
     static CatalogStep follow(Catalog before, CatalogStep step) {
         return withMissing(withRenamed(before, step));
     }

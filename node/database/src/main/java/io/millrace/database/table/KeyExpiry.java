@@ -48,13 +48,19 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Drops the expired parts of key tables, and the key tables that have lost their Kafka table. Owned by the thread {@code key-expiry}. */
+/**
+ * Background cleanup of key tables, the hidden tables that store the keys for {@code kafka_deduplicate_by}. It drops the parts that have
+ * expired, and the key tables that no Kafka table uses any more. Not thread-safe; owned by the thread {@code key-expiry}.
+ */
 public final class KeyExpiry {
     private static final Logger LOG = LoggerFactory.getLogger(KeyExpiry.class);
     private static final Duration INTERVAL = Duration.ofSeconds(20);
-    /** Repeats stay as long as their messages, so the brokers are seldom asked only for them. */
+    /**
+     * How often the brokers are asked when the only old parts are those that record repeats. Such parts stay as long as Kafka keeps their
+     * messages, so asking in every round would be wasted.
+     */
     private static final Duration REPEATS_INTERVAL = Duration.ofMinutes(10);
-    /** So long after a DROP, a Kafka table that is created again goes on with its keys. */
+    /** How long a key table is kept after no Kafka table uses it. A Kafka table that is created again within this time keeps its keys. */
     private static final Duration KEPT_WITHOUT_OWNER = Duration.ofHours(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -62,11 +68,15 @@ public final class KeyExpiry {
     private final StorageServices storage;
     private final CurrentCatalog catalog;
     private final Consumer<DdlStatement> ddl;
-    /** By key table. */
+    /** When each key table, by its UUID, was first found to have no Kafka table. */
     private final Map<UUID, Instant> ownerlessSince = new HashMap<>();
     private final Map<UUID, Instant> askedAt = new HashMap<>();
 
-    /** @param ddl runs a statement on all nodes */
+    /**
+     * Creates the cleanup; {@link #start} starts its thread.
+     *
+     * @param ddl runs a DDL statement on all nodes
+     */
     public KeyExpiry(LiveTables tables, CurrentCatalog catalog, Consumer<DdlStatement> ddl) {
         this.tables = tables;
         this.storage = tables.services().storage();
@@ -82,7 +92,7 @@ public final class KeyExpiry {
                 .start();
     }
 
-    /** One round. */
+    /** Runs one round of the cleanup over all key tables. If a table's data is damaged or unavailable, a later round tries again. */
     public void doWork(Instant now) {
         tables.inserts().freeIdle();
         Catalog applied = catalog.applied().get();
@@ -140,7 +150,8 @@ public final class KeyExpiry {
                     .filter(expired::includes)
                     .map(VisiblePart::partId)
                     .collect(Collectors.toSet());
-            // A missing part may have to be decided again, with the keys before it.
+            // Drop nothing while this replica lacks a part. If that part is lost, its repair decides its rows again, which needs the
+            // earlier keys.
             if (!ids.isEmpty() && isWhole(stored, merges.get().sync(TIMEOUT))) {
                 var _ = merges.get()
                         .drop(part -> ids.contains(part.partId()), () -> requireSame(owner), "expired keys", TIMEOUT);
@@ -154,14 +165,17 @@ public final class KeyExpiry {
                         () -> stored.index().holds(0, upToIndex), () -> {});
     }
 
-    /** Its window may have grown. */
+    /** Aborts the drop if the Kafka table was changed meanwhile. Its window may have grown, so the keys may not have expired after all. */
     private void requireSame(TableEntry owner) {
         if (!catalog.require().entry(owner.name()).equals(Optional.of(owner))) {
             throw new UserException(ErrorCode.ABORTED, "Table " + owner.name() + " has changed");
         }
     }
 
-    /** If each shard has a consumer group of its own, the slowest counts. */
+    /**
+     * Asks the brokers and the ledgers which messages still exist and which are unread, since that decides which parts have expired. If
+     * each shard has a consumer group of its own, the group that is furthest behind counts.
+     */
     private ExpiredParts ask(KafkaEngine kafka, Deduplicator source, Instant now) {
         KafkaServices services = tables.services().kafka();
         Ledgers ledgers = services.ledgers();

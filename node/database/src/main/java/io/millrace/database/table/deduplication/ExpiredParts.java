@@ -12,16 +12,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Which parts of a key table no consumer or job can need any more. It only reads.
+ * Decides which parts of a key table have expired, which means that no consumer or job can need them any more. It drops nothing itself.
  *
- * @param held   the offsets that each topic partition has
- * @param unread for each topic partition that is not read to its end, the earliest timestamp of its next messages
+ * @param held the range of offsets that Kafka still has in each topic partition
+ * @param unread for each topic partition that is not read to its end, the earliest timestamp among its next messages
  */
 public record ExpiredParts(Deduplicator source, Instant now, List<SourceRange> held, Map<SourceRange, Long> unread) {
-    /** Keys stay so much longer than the window, for messages that are out of order and clocks that differ. */
+    /** How much longer than the window keys are kept, to allow for messages that are out of order and for clocks that differ. */
     private static final Duration SLACK = Duration.ofMinutes(2);
 
-    /** Whether it has been here for longer than the window. No other part expires. */
+    /** Returns whether the part has been stored for longer than the window plus some slack. Only such a part can expire. */
     public static boolean isOld(VisiblePart part, Duration window, Instant now) {
         return part.changedAtMs() + window.plus(SLACK).toMillis() < now.toEpochMilli();
     }
@@ -31,7 +31,8 @@ public record ExpiredParts(Deduplicator source, Instant now, List<SourceRange> h
     }
 
     public boolean includes(VisiblePart part) {
-        // Brokers that do not list a topic may only lack the right to, or lag behind.
+        // A part does not expire if the brokers fail to list one of its topics. The topic may still exist: a permission may be missing, or
+        // the brokers may lag behind.
         Set<String> listed = held.stream().map(SourceRange::topic).collect(Collectors.toSet());
         if (!isOld(part, source.window(), now)
                 || !part.fact().sourceRanges().stream().map(SourceRange::topic).allMatch(listed::contains)) {
@@ -44,7 +45,10 @@ public record ExpiredParts(Deduplicator source, Instant now, List<SourceRange> h
                                 .anyMatch(span -> span.lastOffset() >= range.firstOffset()));
     }
 
-    /** A timestamp in the future counts as the time when it was stored, or it would keep its part for ever. */
+    /**
+     * Returns whether the part has a key that an unread message of this topic partition could still repeat. A key's timestamp counts as no
+     * later than the time when the part was stored; otherwise a timestamp far in the future would keep the part for ever.
+     */
     private boolean isNeeded(VisiblePart part, SourceRange range, long unreadMs) {
         long neededFromMs = unreadMs - source.window().plus(SLACK).toMillis();
         List<StreamSpan> spans = spansOf(part, source.streamOf(range));

@@ -3,14 +3,14 @@ package io.millrace.database.table.deduplication;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Shares {@code kafka_key_index_size} among the indexes of a node. Any thread. */
+/** Divides the off-heap memory that {@code kafka_key_index_size} allows among the key indexes of a node. Thread-safe. */
 final class IndexMemory {
     private static final Logger LOG = LoggerFactory.getLogger(IndexMemory.class);
-    /** Every index gets this much, whatever the limit. */
+    /** The number of keys for which every index gets room, even if the memory limit is used up. */
     private static final int LEAST_CAPACITY = 16_384;
 
     private final long limitBytes;
-    /** Both are guarded by this. */
+    /** The bytes that all indexes take now. This field and {@code hasWarned} are guarded by this object's monitor. */
     private long usedBytes;
     private boolean hasWarned;
 
@@ -18,7 +18,10 @@ final class IndexMemory {
         this.limitBytes = limitBytes;
     }
 
-    /** With room for as many keys again while memory is plentiful, and for fewer than these if there is no more. */
+    /**
+     * Allocates a hash table for {@code keyCount} keys. While memory is plentiful, the table has room for twice as many. When memory is
+     * short, it may have room for fewer than {@code keyCount}.
+     */
     KeySlots allocate(long keyCount) {
         return new KeySlots(reserve(keyCount));
     }

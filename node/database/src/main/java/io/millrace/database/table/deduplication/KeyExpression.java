@@ -47,16 +47,22 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Computes the keys of a Kafka table's rows, as bytes. These are part of the format. Immutable; any thread. */
+/**
+ * Evaluates the expression of {@code kafka_deduplicate_by}, and encodes the key of each row as bytes. The bytes are stored in key tables,
+ * so their encoding must not change. Immutable and thread-safe.
+ */
 public final class KeyExpression {
     private final CompiledExpressions elements;
     private final String identity;
-    /** Virtual columns that mark a row whose other columns are only defaults. */
+    /**
+     * The names of the virtual columns that flag a row as a broken message or a tombstone. Such a row has only defaults, so it gets no key.
+     */
     private final List<String> marks;
 
     /**
-     * @param table with its virtual columns
-     * @throws UserException what is wrong with the expression
+     * Compiles the key expression, as the user wrote it, over the Kafka table's columns and virtual columns.
+     *
+     * @throws UserException if the expression is invalid, constant, not deterministic, or of a type that cannot be a key
      */
     public KeyExpression(String written, TableEntry table, Schema columns, List<Field> virtuals,
             Supplier<QueryContext> contexts) {
@@ -103,7 +109,10 @@ public final class KeyExpression {
         return Stream.of(type.text());
     }
 
-    /** Differs for two expressions whose equal bytes need not be equal keys. */
+    /**
+     * Returns the text of the expression together with its types. Stored keys may be compared only if they were computed under the same
+     * identity, because equal bytes from different expressions need not mean the same key.
+     */
     String identity() {
         return identity;
     }
@@ -115,9 +124,9 @@ public final class KeyExpression {
     }
 
     /**
-     * The key of each row; empty for a row that has none.
+     * Returns the encoded key of each row. A row that has no key gets an empty string, and is never treated as a repeat.
      *
-     * @throws UserException the expression fails on a row
+     * @throws UserException if the expression fails on a row
      */
     StringColumn apply(Block rows) {
         BitSet marked = marked(rows);
@@ -168,7 +177,10 @@ public final class KeyExpression {
         return keys.build();
     }
 
-    /** False if the value, or an element of it, is NULL or empty. Fixed bytes are empty if all are zero, as a missing UUID is. */
+    /**
+     * Appends the bytes of one value to the key. Returns false if the value, or an element of it, is NULL or empty, in which case the row
+     * has no key. A value of fixed bytes counts as empty if all bytes are zero, as in a missing UUID.
+     */
     private static boolean write(Column column, int row, boolean isElement, ByteWriter out) {
         switch (column) {
             case NullableColumn c -> {

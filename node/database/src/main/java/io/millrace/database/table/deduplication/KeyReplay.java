@@ -15,11 +15,12 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * Decides blocks again whose part of a key table is lost. The blocks of a merged part are rebuilt one by one, and none is in the table
- * before the last. So it remembers their keys for the later ones. Owned by the thread that repairs parts.
+ * Repairs a lost part of a key table, by deciding again which rows of its Kafka messages pass and which are repeats. The blocks of a merged
+ * part are replayed one by one, and none is in the table before the last is done. So the keys of replayed blocks are remembered here, for
+ * the decisions about later blocks. Not thread-safe; owned by the thread that repairs parts.
  */
 public final class KeyReplay {
-    /** Several times the largest merged part. */
+    /** The most memory for the remembered keys of replayed blocks. It is several times the size of a key table's largest merged part. */
     private static final long MOST_REMEMBERED_BYTES = 128 << 20;
 
     private final Deque<Replayed> replayed = new ArrayDeque<>();
@@ -27,10 +28,11 @@ public final class KeyReplay {
     private record Replayed(UUID table, long stream, long endOffsetExclusive, PassedKeys rows, long sizeBytes) {}
 
     /**
-     * Offers the rows of each table partition, until some are taken.
+     * Computes the key table's rows for one replayed block, and offers the rows of each table partition to {@code taker} until it accepts
+     * some. Returns whether it did.
      *
-     * @param messages in the order of a {@link SourceBlock}
-     * @throws RetriableException none were taken, and the part of an earlier block is missing too
+     * @param messages the block's rows, in the order of a {@link SourceBlock}
+     * @throws RetriableException if no rows were accepted, and a part with earlier keys is missing too, which may be the reason
      */
     public boolean offer(Deduplicator source, Block messages, List<SourceRange> ranges, Predicate<Block> taker) {
         KeyTableReader table = source.table();

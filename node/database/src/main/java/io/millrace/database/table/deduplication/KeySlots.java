@@ -6,19 +6,26 @@ import java.lang.foreign.ValueLayout;
 import java.util.BitSet;
 
 /**
- * A hash table of a fixed size, outside the heap, that says at which offsets a key may be. It never misses a key that was added. A slot has
- * 32 bits: some of the hash, and the number of a stretch of offsets. A bucket is one cache line, whose first slot counts the others. A full
- * bucket goes on in the next. Owned by one thread at a time.
+ * An off-heap hash table of a fixed size that tells at which Kafka offsets a key may be stored. It may report false matches, but never
+ * misses a key that was added.
+ *
+ * <p>Keys are added in <i>stretches</i>, each of which covers a range of offsets. A slot has 32 bits: a part of the key's hash, and the
+ * number of the key's stretch. A bucket is one cache line, whose first slot counts the used slots. A full bucket overflows into the next
+ * bucket. Not thread-safe; owned by one thread at a time.
  */
 final class KeySlots implements AutoCloseable {
     private static final int BUCKET_BYTES = 64;
     private static final int BUCKET_SLOTS = BUCKET_BYTES / Integer.BYTES - 1;
-    /** On average, in a full table. */
+    /** The average number of keys in a bucket when the hash table is filled to its capacity. */
     private static final int BUCKET_KEYS = 11;
-    /** A stretch ends with the first addition that brings it to so many keys. */
+    /**
+     * The usual number of keys in a stretch of offsets. A stretch ends after the call of {@code add} that brings it to at least this many.
+     */
     private static final int STRETCH_KEYS = 4096;
     private static final int MOST_SHORT_STRETCHES = 32;
-    /** The buckets of so many hashes are counted before any is used, so that the cache misses overlap. */
+    /**
+     * How many hashes are processed together. The buckets of a whole batch are read before any is used, so that the cache misses overlap.
+     */
     private static final int BATCH = 64;
     private static final long LOW_BITS = 0x0000_0001_0000_0001L;
     private static final long HIGH_BITS = 0x8000_0000_8000_0000L;
@@ -27,9 +34,9 @@ final class KeySlots implements AutoCloseable {
     private final MemorySegment buckets;
     private final long bucketCount;
     private final long capacity;
-    /** The low bits of a slot, which hold the number of its stretch. */
+    /** Selects the low bits of a slot, which hold the number of the key's stretch of offsets. The other bits hold a part of the hash. */
     private final int stretchMask;
-    /** Both are included. */
+    /** The lowest Kafka offset of each stretch, by the stretch's number. {@code lastOffsets} has the highest; both bounds are inclusive. */
     private final long[] firstOffsets;
     private final long[] lastOffsets;
     private final int[] counts = new int[BATCH];
@@ -60,12 +67,15 @@ final class KeySlots implements AutoCloseable {
         return capacity;
     }
 
-    /** How many more keys it takes. */
+    /** Returns how many more keys can be added. */
     long room() {
         return capacity - keyCount;
     }
 
-    /** Adds keys whose offsets are between these two, both included. There must be {@link #room}. */
+    /**
+     * Adds the hashes of keys whose offsets lie between {@code firstOffset} and {@code lastOffset}, inclusive. The caller checks
+     * {@link #room} first.
+     */
     void add(long[] hashes, long firstOffset, long lastOffset) {
         if (hashes.length > room()) {
             throw new IllegalStateException("count=" + hashes.length + " room=" + room());
@@ -74,7 +84,8 @@ final class KeySlots implements AutoCloseable {
         lastOffsets[stretch] = stretchKeyCount == 0 ? lastOffset : Math.max(lastOffset, lastOffsets[stretch]);
         for (int from = 0; from < hashes.length; from += BATCH) {
             int end = Math.min(hashes.length, from + BATCH);
-            readCounts(hashes, from, end); // only to fetch them: two hashes may share a bucket
+            // Prefetch the buckets into the CPU cache. The counts are not used, since they go stale if two hashes share a bucket.
+            readCounts(hashes, from, end);
             for (int i = from; i < end; i++) {
                 put(hashes[i]);
             }
@@ -98,7 +109,10 @@ final class KeySlots implements AutoCloseable {
                 ((int) hash & ~stretchMask) | stretch);
     }
 
-    /** Call it if the next keys are far from the last ones. Otherwise all offsets in between would be read for them. */
+    /**
+     * Starts a new stretch of offsets. Call this method if the next keys are far from the last ones: if both shared a stretch, a match
+     * would make the caller read all offsets in between. The number of early ends is limited, and further calls do nothing.
+     */
     void endStretch() {
         if (stretchKeyCount > 0 && shortStretchCount < MOST_SHORT_STRETCHES) {
             shortStretchCount++;
@@ -107,7 +121,7 @@ final class KeySlots implements AutoCloseable {
         }
     }
 
-    /** Adds the stretches in which one of the first hashes may be. */
+    /** Looks up the first {@code count} hashes, and adds to {@code out} every range of offsets that may hold a key with one of them. */
     void find(long[] hashes, int count, OffsetRanges out) {
         BitSet found = new BitSet();
         for (int from = 0; from < count; from += BATCH) {
@@ -122,7 +136,10 @@ final class KeySlots implements AutoCloseable {
         found.stream().forEach(each -> out.add(firstOffsets[each], lastOffsets[each]));
     }
 
-    /** Compares two slots at a time without a branch. The count and unused slots may match too. */
+    /**
+     * Returns whether the bucket at this byte position may hold the hash. The test compares two slots at a time without a branch. It can
+     * give false matches, because the bucket's count and its unused slots are compared too.
+     */
     private boolean mayHave(long at, int hash) {
         long wanted = Integer.toUnsignedLong(hash) * LOW_BITS;
         long compared = Integer.toUnsignedLong(~stretchMask) * LOW_BITS;

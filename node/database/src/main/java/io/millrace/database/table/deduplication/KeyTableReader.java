@@ -22,12 +22,20 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Reads this node's replica of a key table. Any thread. */
+/**
+ * Reads this node's replica of a key table, which stores the keys that a Kafka table has seen and the repeats it has dropped. Thread-safe.
+ */
 public final class KeyTableReader {
-    /** The timeout is short, because the caller asks again and shows the reason meanwhile. */
+    /**
+     * How long a call waits for the replica to catch up or to get a part. It is short, because the caller retries and shows the reason
+     * meanwhile.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** An early flush makes no larger part. Larger ones may never be merged, since parts expire whole. */
+    /**
+     * Only unmerged parts below this size count as a backlog of merges. An early flush makes no larger part, and larger parts may never be
+     * merged, since a key table keeps its parts small so that they can expire whole.
+     */
     private static final long SMALL_PART_BYTES = 1 << 20;
     private static final int MOST_UNMERGED_PARTS = 200;
 
@@ -53,7 +61,9 @@ public final class KeyTableReader {
         return known;
     }
 
-    /** How seldom consumers should flush early, for the merges of this table to keep up. */
+    /**
+     * Returns how long consumers should wait between early flushes, so that the merges of this key table keep up with its new small parts.
+     */
     public FlushDelay flushDelay() {
         long count = replica.storage()
                 .index()
@@ -66,9 +76,10 @@ public final class KeyTableReader {
     }
 
     /**
-     * Applies every block that the ledgers had when this node last read or wrote them.
+     * Waits until the replica has applied the key table's log to its current end. The replica then knows every block that the ledgers
+     * covered when this node last read or wrote them.
      *
-     * @throws RetriableException not yet
+     * @throws RetriableException if the replica has not caught up in time
      */
     void catchUp() {
         try {
@@ -80,7 +91,10 @@ public final class KeyTableReader {
         }
     }
 
-    /** The parts of one table partition that this node lacks, and that may have rows of the range's topic partition below an offset. */
+    /**
+     * Returns the parts of one table partition that this node lacks, and that may have rows of the range's topic partition below the
+     * offset.
+     */
     List<PartFact> missing(String partition, SourceRange range, long endOffsetExclusive) {
         return replica.storage()
                 .index()
@@ -99,9 +113,9 @@ public final class KeyTableReader {
     }
 
     /**
-     * The parts at a moment when none was {@link #missing}. Close the result.
+     * Takes a snapshot of the key table at a moment when no needed part is {@link #missing}. The caller must close the snapshot.
      *
-     * @throws RetriableException there was no such moment in time
+     * @throws RetriableException if a part is still missing after a short wait, or the table is closed
      */
     PartSnapshot completeSnapshot(String partition, SourceRange range, long endOffsetExclusive) {
         Deadline deadline = replica.deadline(TIMEOUT);
@@ -129,7 +143,7 @@ public final class KeyTableReader {
                 + ", which this node does not have yet. See system.replication_queue");
     }
 
-    /** Those of a stream that begin below an offset. */
+    /** Returns the spans of one stream, which are its rows in one granule each, that begin below the given offset. */
     Stream<StreamSpan> spans(PartSnapshot parts, long stream, long endOffsetExclusive) {
         return parts.parts()
                 .stream()
@@ -137,7 +151,10 @@ public final class KeyTableReader {
                 .filter(span -> span.firstOffset() < endOffsetExclusive);
     }
 
-    /** Hands out the wanted spans of a stream, without the rows from an offset on. A stream is in one table partition only. */
+    /**
+     * Passes the rows of each wanted span of a stream to {@code out}, leaving out the rows at or above {@code endOffsetExclusive}. There is
+     * no need to choose a table partition, since all rows of a stream are in the same one.
+     */
     void read(PartSnapshot parts, long stream, long endOffsetExclusive, Predicate<StreamSpan> isWanted,
             Consumer<SpanRows> out) {
         for (VisiblePart part : parts.parts()) {
@@ -158,10 +175,10 @@ public final class KeyTableReader {
     }
 
     /**
-     * The rows that consumers have dropped, among those of messages that are read again.
+     * Returns the positions of the rows that consumers dropped as repeats, in a block of messages that is being read from Kafka again.
      *
-     * @param ranges one for each topic partition of the rows
-     * @throws RetriableException this node does not have all of them yet
+     * @param ranges the offsets of the block, one range for each of its topic partitions
+     * @throws RetriableException if this node does not have all records of repeats yet
      */
     public BitSet recordedRepeats(Block rows, List<SourceRange> ranges) {
         catchUp();
@@ -176,9 +193,10 @@ public final class KeyTableReader {
     }
 
     /**
-     * For a consumer that has applied all blocks up to its ledger.
+     * Returns what the key table has recorded about repeats among the run's rows. There are records only if the messages were read before.
+     * The caller is a consumer whose node has applied all blocks up to its ledger.
      *
-     * @throws RetriableException the messages were read before, and this node lacks a part of that time
+     * @throws RetriableException if the messages were read before, and this node lacks a part with records of that time
      */
     RepeatRecords recordsOf(MessageRuns.Run run) {
         SourceRange range = run.range();

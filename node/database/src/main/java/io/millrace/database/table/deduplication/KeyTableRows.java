@@ -26,10 +26,11 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * The rows that one block gives the key table. See the package's layout. They share no memory with the block.
+ * The rows that one Kafka block adds to the key table: the keys that passed, and the records of repeats. The package documentation
+ * describes their layout. The rows share no memory with the Kafka block.
  *
- * @param blocks at most one for each table partition, in the table's order
- * @param passed a view of the keys of each range that has rows
+ * @param blocks at most one block for each table partition of the key table, sorted by the table's key
+ * @param passed for each range that has rows, a view of its keys that passed
  */
 record KeyTableRows(List<Block> blocks, Map<SourceRange, PassedKeys> passed) {
     static final Schema SCHEMA = new Schema(List.of(new Field("is_repeat", NumberType.UINT8),
@@ -37,11 +38,13 @@ record KeyTableRows(List<Block> blocks, Map<SourceRange, PassedKeys> passed) {
             new Field("row_in_message", NumberType.UINT32), new Field("timestamp_ms", NumberType.INT64),
             new Field("hash", NumberType.UINT64), new Field("key", StringType.STRING)));
 
-    /** The ids of the table partitions. */
+    /**
+     * The id of the key table's partition for the keys that passed. {@code REPEATS} is the id of the partition for the records of repeats.
+     */
     static final String KEYS = "0";
     static final String REPEATS = "1";
 
-    /** Positions in the schema. */
+    /** The position of the column {@code stream} in the schema. The following constants give the positions of the other columns. */
     static final int STREAM = 1;
     static final int OFFSET = 2;
     static final int ROW_IN_MESSAGE = 3;
@@ -49,22 +52,35 @@ record KeyTableRows(List<Block> blocks, Map<SourceRange, PassedKeys> passed) {
     static final int HASH = 5;
     static final int KEY = 6;
 
-    /** A run after step 3. Its rows are counted from its first. */
+    /**
+     * The rows of one topic partition in a block, after step 3 has decided which of them are repeats. The keys, the hashes and the bits of
+     * {@code repeats} are indexed from the run's first row, not from the block's.
+     */
     record Decided(MessageRuns.Run run, StringColumn keys, LongColumn hashes, BitSet repeats) {}
 
-    /** Not negative, so that it sorts alike with and without a sign. */
+    /**
+     * Returns the stream, a hash of the topic partition and the key expression, under which the keys of the range are stored. The number is
+     * never negative, so that it sorts the same as a signed and as an unsigned value.
+     */
     static long streamOfKeys(SourceRange range, String keyIdentity) {
         byte[] name = (range.topicId() + " " + range.topic() + " " + range.topicPartition() + " " + keyIdentity)
                 .getBytes(StandardCharsets.UTF_8);
         return Xxh3.hash(name, 0, name.length) >>> 1;
     }
 
-    /** A repeat stays one when the key's expression changes, until it is read again. */
+    /**
+     * Returns the stream under which the repeats of the range's topic partition are recorded. It does not depend on the key expression, so
+     * a dropped row stays recorded as a repeat after the expression changes, until a consumer reads the row again.
+     */
     static long streamOfRepeats(SourceRange range) {
         return streamOfKeys(range, "");
     }
 
-    /** @param recorded what the table says of a run so far */
+    /**
+     * Builds the key table's rows from the decisions about a block.
+     *
+     * @param recorded returns the records of repeats that the key table already has for a run
+     */
     static KeyTableRows of(List<Decided> runs, String keyIdentity, Function<MessageRuns.Run, RepeatRecords> recorded) {
         Map<SourceRange, PassedKeys> passed = new HashMap<>();
         return new KeyTableRows(
@@ -113,7 +129,10 @@ record KeyTableRows(List<Block> blocks, Map<SourceRange, PassedKeys> passed) {
                 count);
     }
 
-    /** Also of the rows that were repeats, and pass now. */
+    /**
+     * Builds a record for each repeat in the runs. A row that an earlier read recorded as a repeat, and that passes now, also gets a
+     * record, which overrides the earlier one.
+     */
     private static Block repeatsOf(List<Decided> runs, Function<MessageRuns.Run, RepeatRecords> recorded) {
         int count = runs.stream().mapToInt(each -> each.repeats().cardinality()).sum();
         LongColumnBuilder streams = new LongColumnBuilder(count);

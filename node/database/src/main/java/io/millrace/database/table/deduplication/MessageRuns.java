@@ -17,9 +17,11 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Divides the rows of Kafka messages by their topic partitions. Pure. */
+/** Splits a block of rows from Kafka into <i>runs</i>, which are the adjacent rows of one topic partition. Stateless and thread-safe. */
 final class MessageRuns {
-    /** The virtual columns that it reads. */
+    /**
+     * The virtual columns that a block must have to be split into runs: the topic, partition, offset and timestamp of each row's message.
+     */
     static final List<String> COLUMNS = Stream
             .of(VirtualColumn.TOPIC, VirtualColumn.PARTITION, VirtualColumn.OFFSET, VirtualColumn.TIMESTAMP_MS)
             .map(VirtualColumn::columnName)
@@ -28,22 +30,22 @@ final class MessageRuns {
     private MessageRuns() {}
 
     /**
-     * Neighbouring rows of one range, in the order of their offsets.
+     * The adjacent rows of a block that come from one topic partition, in the order of their offsets.
      *
-     * @param firstRow in the block
-     * @param timesMs  0 for a message without a timestamp
+     * @param firstRow the position of the run's first row in the block
+     * @param timesMs the timestamp of each row's message; 0 for a message without one
      */
     record Run(SourceRange range, int firstRow, LongColumn offsets, LongColumn timesMs) {
         int rowCount() {
             return offsets.rowCount();
         }
 
-        /** How many rows of the same message come before this one. */
+        /** Returns how many rows of the same Kafka message come before this row. One message can give several rows. */
         int rowInMessage(int row) {
             return row - firstAtOrAbove(offsets, offsets.valueAt(row));
         }
 
-        /** How many messages have no other rows than these. */
+        /** Returns how many messages have all of their rows in the given set of rows. */
         long messagesWithin(BitSet rows) {
             long count = 0;
             for (int row = rows.nextSetBit(0); row >= 0;) {
@@ -55,7 +57,11 @@ final class MessageRuns {
         }
     }
 
-    /** @param ranges one for each topic partition of the rows */
+    /**
+     * Splits a block into one run of rows for each topic partition.
+     *
+     * @param ranges the offsets of the block, one range for each of its topic partitions
+     */
     static List<Run> of(Block rows, List<SourceRange> ranges) {
         if (rows.rowCount() == 0) {
             return List.of();
@@ -91,7 +97,7 @@ final class MessageRuns {
         return RepeatSearch.areEqual(texts, Cells.plainRow(column, one), texts, Cells.plainRow(column, other));
     }
 
-    /** The first row of ascending values that is not below this one, or the row count. */
+    /** Returns the first row of an ascending column whose value is at least {@code value}, or the row count if there is no such row. */
     static int firstAtOrAbove(LongColumn values, long value) {
         return Bisection.first(0, values.rowCount(), row -> values.valueAt(row) >= value);
     }

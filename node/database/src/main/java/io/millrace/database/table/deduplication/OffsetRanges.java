@@ -4,9 +4,9 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** A set of offsets, made of ranges that include both their ends. Owned by one thread. */
+/** A set of Kafka offsets, kept as ranges that include both of their ends. Not thread-safe. */
 final class OffsetRanges {
-    /** By its first offset, the last one of each range. They do not overlap. */
+    /** Maps the first offset of each range to its last offset. The ranges do not overlap. */
     private final NavigableMap<Long, Long> ranges = new TreeMap<>();
 
     void add(long first, long last) {

@@ -3,10 +3,13 @@ package io.millrace.database.table.deduplication;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.StringColumn;
 
-/** Rows of one stream that have passed and are still in memory, in the order of their offsets. */
+/**
+ * The keys of rows of one topic partition that passed deduplication, in the order of their offsets. They are held in memory, so they can be
+ * indexed or searched without reading the key table.
+ */
 record PassedKeys(LongColumn offsets, LongColumn timesMs, LongColumn hashes,
         StringColumn keys) implements RepeatSearch.Earlier {
-    /** A view. */
+    /** Returns a view of a range of rows, which shares the arrays of this object. */
     PassedKeys slice(int fromRow, int endRowExclusive) {
         return new PassedKeys(offsets.slice(fromRow, endRowExclusive), timesMs.slice(fromRow, endRowExclusive),
                 hashes.slice(fromRow, endRowExclusive), keys.slice(fromRow, endRowExclusive));

@@ -4,15 +4,18 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * What the key table says of the rows of one run. Messages may be read again with another key or window, so each record has a
- * <i>generation</i>, and the highest counts. An even one says that the row was a repeat, and an odd one that it has passed since. Owned by one
- * thread.
+ * Collects what the key table has recorded about which rows of one run are repeats. Messages may be read again with another key or window
+ * and be decided differently, so each record has a <i>generation</i>, and the highest one counts. An even generation says that the row was
+ * a repeat, and an odd one says that the row has passed since. Not thread-safe.
  */
 final class RepeatRecords {
     private static final long NONE = -1;
 
     private final MessageRuns.Run run;
-    /** By row. Empty until there is a record, and most runs are read for the first time. */
+    /**
+     * The highest recorded generation of each row. The array stays empty until a record is added, since most runs are read for the first
+     * time.
+     */
     private long[] generations = new long[0];
     private final BitSet repeats = new BitSet();
 
@@ -20,7 +23,10 @@ final class RepeatRecords {
         this.run = run;
     }
 
-    /** After a truncation of the topic's log an offset has another message, which its timestamp tells. */
+    /**
+     * Adds stored records of repeats. A record applies to a row only if the timestamp matches as well as the offset, because an offset can
+     * belong to a different message after Kafka has truncated the topic's log.
+     */
     void add(SpanRows stored) {
         if (generations.length == 0) {
             generations = new long[run.rowCount()];
@@ -37,12 +43,14 @@ final class RepeatRecords {
         }
     }
 
-    /** A copy. */
+    /** Returns a copy of the set of rows whose latest record says that they are repeats. */
     BitSet repeats() {
         return (BitSet) repeats.clone();
     }
 
-    /** That of a new record for the row. */
+    /**
+     * Returns the generation for a new record of the row: the recorded one if the decision is unchanged, and otherwise the next higher one.
+     */
     long generationOf(int row, boolean isRepeat) {
         long last = generations.length == 0 ? NONE : generations[row];
         return isRepeat == repeats.get(row) ? last : last + 1;

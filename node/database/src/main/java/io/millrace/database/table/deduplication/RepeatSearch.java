@@ -11,13 +11,19 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/** Step 3 for the rows of one topic partition. It is shown the earlier keys, and then asked once. Owned by one thread. */
+/**
+ * Decides which rows of one topic partition in a block are repeats (step 3). The caller first passes the keys of earlier rows to
+ * {@code show}, and then calls {@code decide} once. Not thread-safe.
+ */
 final class RepeatSearch {
-    /** Few enough to be stored in six bytes, and enough for the index of billions of keys. */
+    /** Keeps 48 bits of a key's hash. They can be stored in six bytes, and still suffice for an index of billions of keys. */
     private static final long HASH_MASK = (1L << 48) - 1;
     private static final long NEVER = Long.MIN_VALUE;
     private static final int NO_KEY = -1;
-    /** So a hash that is not here seldom gets past the filter. */
+    /**
+     * The size of the bit filter for each slot of the hash table. With this many bits, a hash that is not in the table seldom passes the
+     * filter.
+     */
     private static final int FILTER_BITS_FOR_EACH_SLOT = 8;
     private static final int LEAST_SLOTS = 1024;
 
@@ -26,18 +32,27 @@ final class RepeatSearch {
     private final LongColumn timesMs;
     private final long windowMs;
     private final long[] hashes;
-    /** Open addressing: one more than the first row of each distinct key. */
+    /**
+     * A hash table of the run's distinct keys, with open addressing. A slot holds the first row with the key, plus one; 0 marks a free
+     * slot.
+     */
     private final int[] table;
-    /** A bit for each hash in the table. Millions of earlier hashes may be shown, and this answers for most without a missed branch. */
+    /**
+     * A bit filter in which each hash of the run's keys sets one bit. Millions of earlier hashes may be tested, and the filter rejects most
+     * of them without a mispredicted branch.
+     */
     private final long[] filter;
-    /** By row, the first row with the same key. */
+    /** For each row, the first row of the run that has the same key, or {@code NO_KEY}. */
     private final int[] firstOf;
-    /** By such a first row, when its key has passed. */
+    /** For each distinct key, indexed by its first row: the timestamp of a message with that key that has passed, or {@code NEVER}. */
     private final long[] passedAtMs;
-    /** The further times of the few keys that have passed more than once. */
+    /** The further timestamps of the few keys that have passed more than once, by the key's first row. */
     private final Map<Integer, NavigableSet<Long>> alsoPassedAtMs = new HashMap<>();
 
-    /** Rows that have passed earlier. The columns besides the hashes are asked for only if one of those matches. */
+    /**
+     * Earlier rows that passed deduplication, against which new rows are compared. Their keys and timestamps are requested only if a hash
+     * matches, so an implementation can read those columns lazily.
+     */
     interface Earlier {
         LongColumn hashes();
 
@@ -46,7 +61,11 @@ final class RepeatSearch {
         StringColumn keys();
     }
 
-    /** @param keysOfBlock empty for a row without one */
+    /**
+     * Prepares the search by hashing the keys of the run's rows.
+     *
+     * @param keysOfBlock the key of each row of the whole block; an empty string for a row without a key
+     */
     RepeatSearch(MessageRuns.Run run, StringColumn keysOfBlock, long windowMs) {
         int rowCount = run.rowCount();
         this.run = run;
@@ -136,7 +155,10 @@ final class RepeatSearch {
         }
     }
 
-    /** Timestamps are not negative, so their differences do not overflow. */
+    /**
+     * Returns whether the key of row {@code first} has passed with a timestamp that is less than the window away from {@code timeMs}.
+     * Timestamps are not negative, so their differences do not overflow.
+     */
     private boolean hasPassedNear(int first, long timeMs) {
         if (passedAtMs[first] == NEVER) {
             return false;

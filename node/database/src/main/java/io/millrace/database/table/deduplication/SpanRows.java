@@ -8,14 +8,14 @@ import io.millrace.values.column.StringColumn;
 import io.millrace.values.type.ColumnShapes;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the columns of one span, each when it is first asked for. Owned by one thread. */
+/** Reads the key table's rows of one span, which is one stream's rows in one granule. Each column is read on first use. Not thread-safe. */
 final class SpanRows implements RepeatSearch.Earlier {
     private final PartReader reader;
     private final StreamSpan span;
     private final @Nullable Column[] columns = new Column[KeyTableRows.SCHEMA.size()];
     private final int rowCount;
 
-    /** Without the rows from this offset on. */
+    /** Opens the span, leaving out the rows at or above {@code endOffsetExclusive}. */
     SpanRows(PartReader reader, StreamSpan span, long endOffsetExclusive) {
         this.reader = reader;
         this.span = span;

@@ -13,15 +13,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Steps 1 and 2 for one stream. The index has the keys from some offset up to the ledger. The hashes of older keys are scanned for every
- * block, and each block may let the index reach further back. So no block waits for all keys to be loaded, and keys that do not fit into the
- * memory only cost time. Owned by one thread at a time.
+ * An in-memory index of one topic partition's keys, which narrows down where the key table must be read for a block (steps 1 and 2).
+ *
+ * <p>The index covers the keys from some offset up to the ledger's position. The hashes of older keys are scanned in the table for every
+ * block, and each block may load some more of them into the index. So no block waits for all keys to be loaded, and keys that do not fit
+ * into memory only cost time. Not thread-safe; owned by one thread at a time.
  */
 final class StreamIndex implements AutoCloseable {
 
-    /** Loading leaves one slot in so many for new keys. */
+    /** Loading older keys leaves one slot in this many free, so that the index has room for the keys of new blocks. */
     private static final int KEPT_FREE = 6;
-    /** A key is hashed with its period of time, which is at least so many windows long. So even a frequent key has few equal slots. */
+    /**
+     * The least length of a period of time, in deduplication windows. The index hashes a key together with the period of its timestamp. A
+     * key passes at most once in a window, so even a frequent key has few slots with the same hash.
+     */
     private static final int WINDOWS_IN_PERIOD = 8;
 
     private final long stream;
@@ -29,14 +34,17 @@ final class StreamIndex implements AutoCloseable {
     private final int periodShift;
     private final IndexMemory memory;
     private @Nullable KeySlots slots;
-    /** The slots have all keys from this offset up to the position. */
+    /** The lowest offset that the index covers: {@code slots} has every key from this offset up to {@code position}. */
     private long firstOffset;
     private Position position = Position.NONE;
     private boolean isNew = true;
     private long firstPeriod;
     private long lastPeriod;
 
-    /** Where a ledger stands. The counter tells whether it was somewhere else in between. */
+    /**
+     * A position of a topic partition's ledger. The counter of consumed messages reveals a ledger that moved and came back to the same
+     * offset, as it does when messages are read again after a seek.
+     */
     record Position(long nextOffset, long consumed) {
         static final Position NONE = new Position(-1, -1);
     }
@@ -49,11 +57,11 @@ final class StreamIndex implements AutoCloseable {
     }
 
     /**
-     * Shows the search the stored keys that may equal its own.
+     * Passes to {@code search} the stored keys that may equal keys of the run, and loads more of the older keys into the index.
      *
-     * @param ledger stands where the run's range begins
-     * @param budget how many more keys may be loaded for this block, over all its streams
-     * @throws RetriableException this node lacks a part of the table
+     * @param ledger the ledger's position, which is where the run's range begins
+     * @param budget how many more keys may be loaded for this block; all topic partitions of the block share it
+     * @throws RetriableException if this node lacks a part of the key table, or has not applied its log yet
      */
     void showEarlier(RepeatSearch search, MessageRuns.Run run, Position ledger, KeyTableReader table,
             AtomicLong budget) {
@@ -62,7 +70,8 @@ final class StreamIndex implements AutoCloseable {
             close();
             table.catchUp();
         }
-        boolean isFirstBlock = isNew; // a new owner commits sooner if it only scans
+        // The first block loads no index and only scans the table, so that a new owner of the topic partition commits sooner.
+        boolean isFirstBlock = isNew;
         isNew = false;
         if (!isFirstBlock && (slots == null || firstOffset > 0) && budget.get() > 0) {
             try (PartSnapshot parts = table.completeSnapshot(KeyTableRows.KEYS, run.range(), end)) {
@@ -82,7 +91,8 @@ final class StreamIndex implements AutoCloseable {
     }
 
     private void startAt(Position ledger, long keyCount, AtomicLong budget) {
-        budget.addAndGet(-keyCount / 2); // to get the memory takes about half as long as to fill it
+        // Charge the allocation to the budget: allocating the memory takes about half as long as filling it.
+        budget.addAndGet(-keyCount / 2);
         slots = memory.allocate(keyCount);
         firstOffset = ledger.nextOffset();
         firstPeriod = Long.MAX_VALUE;
@@ -105,7 +115,10 @@ final class StreamIndex implements AutoCloseable {
         }
     }
 
-    /** The least offset such that the spans which reach it have at most so many rows. */
+    /**
+     * Returns how far back keys can be loaded: the lowest offset such that the spans that end at or above it have at most {@code rowCount}
+     * rows.
+     */
     private static long offsetWithin(Stream<StreamSpan> spans, long rowCount) {
         long left = rowCount;
         for (StreamSpan span : spans.sorted(Comparator.comparingLong(StreamSpan::lastOffset).reversed()).toList()) {
@@ -118,9 +131,10 @@ final class StreamIndex implements AutoCloseable {
     }
 
     /**
-     * Step 4. An index that is full, or does not stand where the block began, starts anew with the next block. So it loses expired keys.
+     * Adds the keys of a committed block to the index (step 4). If the index is full, or is not at the position where the block began, it
+     * is discarded, and the next block starts a new one. This is also how the index gets rid of expired keys.
      *
-     * @param passed empty if the messages gave no row
+     * @param passed the keys that passed; empty if the block's messages gave no row
      */
     void committed(Optional<PassedKeys> passed, Position before, Position after) {
         int count = passed.map(rows -> rows.hashes().rowCount()).orElse(0);
@@ -149,7 +163,10 @@ final class StreamIndex implements AutoCloseable {
         Objects.requireNonNull(slots).add(mixed, first, last);
     }
 
-    /** The window around a row reaches into two periods at most. */
+    /**
+     * Returns the ranges of offsets in which the key table must be searched for these keys: those where the index has a match, and all that
+     * it does not cover. The window around a row's timestamp touches at most two periods, so each key is looked up at most twice.
+     */
     private OffsetRanges find(LongColumn hashes, LongColumn timesMs) {
         OffsetRanges found = new OffsetRanges();
         KeySlots known = slots;
@@ -166,7 +183,8 @@ final class StreamIndex implements AutoCloseable {
             for (int row = from; row < Math.min(hashes.rowCount(), from + PartLayout.GRANULE_ROWS); row++) {
                 long timeMs = timesMs.valueAt(row);
                 long first = Math.max(firstPeriod, (timeMs - windowMs) >> periodShift);
-                long last = Math.min(lastPeriod, (timeMs + windowMs) >>> periodShift); // the sum may need the sign's bit
+                // The shift is unsigned because the sum may overflow into the sign bit.
+                long last = Math.min(lastPeriod, (timeMs + windowMs) >>> periodShift);
                 if (first <= last) {
                     mixed[count++] = mix(hashes.valueAt(row), first);
                 }

@@ -16,24 +16,31 @@ import java.util.WeakHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** What this node has derived from its key tables. An index outlasts its consumer, so that an ALTER or a rebalance need not load it. Any thread. */
+/**
+ * This node's cache of the in-memory indexes of its key tables, and of where each stream lies in their parts. An index outlasts the
+ * consumer that used it, so that it need not be loaded again after an ALTER or a rebalance. Thread-safe.
+ */
 public final class StreamIndexes implements AutoCloseable {
     private static final Duration LONGEST_IDLE = Duration.ofMinutes(10);
 
     private final IndexMemory memory;
     private final Ticker ticker;
     private final ThreadPool pool = new ThreadPool("key-search", Runtime.getRuntime().availableProcessors());
-    /** An index that is in use is not here. Guarded by this. */
+    /** The indexes that no thread is using. An index is removed from the map while it is in use. Guarded by this object's monitor. */
     private final Map<Id, Idle> idle = new HashMap<>();
     private final Map<StoredPart, Map<Long, List<StreamSpan>>> spans = Collections.synchronizedMap(new WeakHashMap<>());
-    /** Guarded by this. */
+    /** Once set, an index that is handed back is freed instead of kept. Guarded by this object's monitor. */
     private boolean isClosed;
 
     record Id(UUID table, long stream, long windowMs) {}
 
     private record Idle(StreamIndex index, Deadline keptUntil) {}
 
-    /** @param limitBytes for all indexes together, outside the heap */
+    /**
+     * Creates an empty cache.
+     *
+     * @param limitBytes the off-heap memory that all indexes may take together
+     */
     public StreamIndexes(long limitBytes, Meters meters, Ticker ticker) {
         this.memory = new IndexMemory(limitBytes);
         meters.gauge("millrace_kafka_key_index_bytes",
@@ -42,12 +49,17 @@ public final class StreamIndexes implements AutoCloseable {
         this.ticker = ticker;
     }
 
-    /** For the streams of one block. Not the pool of ingestion, which a node with two cores does not have. */
+    /**
+     * Returns the threads that search the topic partitions of one block in parallel. Ingestion's own pool is not used, because a node with
+     * two cores has none.
+     */
     ThreadPool pool() {
         return pool;
     }
 
-    /** Lends an index, which is a new one if another thread has it. */
+    /**
+     * Runs {@code work} with exclusive use of an index. If the index is not cached, or another thread is using it, the work gets a new one.
+     */
     void use(Id id, Consumer<StreamIndex> work) {
         StreamIndex index = take(id).orElseGet(() -> new StreamIndex(id.stream(), id.windowMs(), memory));
         try {
@@ -61,7 +73,10 @@ public final class StreamIndexes implements AutoCloseable {
         return Optional.ofNullable(idle.remove(id)).map(Idle::index);
     }
 
-    /** Returns the index that is left over. */
+    /**
+     * Puts an index back into the cache after use. Returns an index that the caller must close: one that was cached under the same id
+     * meanwhile, or the given one if the cache is closed.
+     */
     private synchronized Optional<StreamIndex> putBack(Id id, StreamIndex index) {
         return isClosed ? Optional.of(index)
                 : Optional.ofNullable(idle.put(id, new Idle(index, Deadline.after(ticker, LONGEST_IDLE))))

@@ -15,9 +15,15 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of one stream in one granule of a key table. Both offsets are those of a row. */
+/**
+ * The rows of one stream, which stands for a topic partition, in one granule of a key table. {@code firstOffset} and {@code lastOffset} are
+ * the Kafka offsets of the first and the last of these rows.
+ */
 record StreamSpan(int granule, int firstRow, int endRowExclusive, long firstOffset, long lastOffset) {
-    /** By stream. Only the granules that have several streams are read. */
+    /**
+     * Returns all spans of a part, grouped by stream. The part's manifest describes a granule that has only one stream, so only the
+     * granules with several streams are read.
+     */
     static Map<Long, List<StreamSpan>> allIn(StoredPart part) {
         PartReader reader = part.newOnePassReader();
         PartManifest manifest = reader.manifest();
