@@ -11,13 +11,15 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * One block to be committed: everything in it, or nothing.
+ * The request to commit one block: its parts enter the logs of all target tables and its Kafka offsets advance, or nothing happens.
  *
- * @param token   random and new for each block; the same when the same commit is repeated
- * @param ledgers the topic partitions it advances; empty for an INSERT
- * @param targets the tables it goes into, in the caller's order; may be empty if no row is left
- * @param others  more operations for the same multi. Asked before each try; after a conflict in them the commit tries again
- * @param spread  the hashes that count in all shards, each with the logs of its table there
+ * @param token a random identifier that is new for each block. A retry of the commit must use the same token
+ * @param ledgers the Kafka offsets to advance, one for each topic partition; empty for an INSERT
+ * @param targets the tables that get the block, in the caller's order; may be empty if no row is left
+ * @param others supplies more operations for the ZooKeeper multi. The committer calls the supplier before each attempt, and tries again if
+ *     one of these operations conflicts
+ * @param guard adds the checks that must hold when the multi is applied
+ * @param spread the block hashes that deduplicate across shards, each with the paths of its table in all shards
  */
 public record BlockCommit(String token, List<LedgerAdvance> ledgers, List<TargetCommit> targets,
         Supplier<List<ZnodeOp>> others, CommitGuard guard, Map<BlockHash, List<TablePath>> spread) {
@@ -53,7 +55,10 @@ public record BlockCommit(String token, List<LedgerAdvance> ledgers, List<Target
         }
     }
 
-    /** The value of a target's hash znode. A hash that counts in all shards lists the table partitions of all, so each sees their drop. */
+    /**
+     * Returns the value to store in the znode of the target's block hash. If the hash deduplicates across shards, the value lists the table
+     * partitions that the block has in any shard, so that each shard marks the hash when one of those partitions is dropped.
+     */
     BlockRecord recordOf(TargetCommit target) {
         if (target.hash().filter(spread::containsKey).isEmpty()) {
             return BlockRecord.of(target.entry());

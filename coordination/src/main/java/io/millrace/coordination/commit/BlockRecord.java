@@ -13,16 +13,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The value of {@code <table>/blocks/<hash>}. Older releases write and read only the token.
+ * The value of the znode {@code <table>/blocks/<hash>}, which records that a table has had a block, so that a repeated insert is
+ * recognised. Older releases write and read only the token.
  *
+ * @param token identifies the commit that inserted the block
  * @param partitions the table partitions that the block went into; empty if not known
- * @param dropped    the table partitions where its rows were dropped since
- * @param firstTxn   the transaction that inserted the block; kept only with {@code dropped}, since that rewrites the znode
- * @param viewPath   only for {@link GatheredHashes}: with the token, it names the log entry that has the block's rows
+ * @param dropped the table partitions from which the block's rows have been dropped since
+ * @param firstTxn the ZooKeeper transaction that inserted the block. It is stored only together with {@code dropped}, because recording a
+ *     drop rewrites the znode and so changes the znode's own transaction id
+ * @param viewPath set only for {@link GatheredHashes}, whose log entries carry no hash: the token and the view path identify the entry that
+ *     has the block's rows
  */
 public record BlockRecord(String token, List<String> partitions, List<String> dropped, long firstTxn, String viewPath) {
 
-    /** Stands for the dropped table partitions of a partition key that the table no longer has. */
+    /** A placeholder in {@code dropped} for table partitions that were dropped under a partition key that the table no longer has. */
     public static final String OF_FORMER_KEY = "(former key)";
 
     private static final ValueFormat FORMAT = new ValueFormat("block", 1);
@@ -33,8 +37,10 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
     }
 
     /**
-     * @param check   fails once the record has changed or is gone
-     * @param dropped the table partitions where the block's rows were dropped since
+     * Evidence that a table has had a block.
+     *
+     * @param check an operation that makes a ZooKeeper multi fail if the block's record has changed or is gone
+     * @param dropped the table partitions from which the block's rows have been dropped since
      */
     public record Witness(ZnodeOp check, List<String> dropped) {
         public boolean isWholeRepeat() {
@@ -42,7 +48,7 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
         }
     }
 
-    /** Empty unless the table has had the block with this hash. */
+    /** Reads the record of a block hash. The result is empty if the hash is not in the table's deduplication window. */
     public static Optional<Witness> witness(Znodes znodes, TablePath table, BlockHash hash) {
         String path = path(table, hash);
         return znodes.read(path)
@@ -50,7 +56,10 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
                         decode(znode.text(), path).dropped()));
     }
 
-    /** Whether a repeat of a block with these dropped table partitions stores nothing. */
+    /**
+     * Returns whether a repeated insert of a block is skipped entirely, given the table partitions from which the block was dropped. A
+     * repeat stores the rows of dropped partitions again, except for partitions of a former partition key.
+     */
     public static boolean isWholeRepeat(List<String> dropped) {
         return dropped.stream().allMatch(OF_FORMER_KEY::equals);
     }
@@ -63,7 +72,7 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
         return table.blocks() + "/" + hash;
     }
 
-    /** The block's place in the window. */
+    /** Returns the ZooKeeper transaction that inserted the block, which orders the hashes of the deduplication window by age. */
     static long insertedTxn(Znode znode, String where) {
         return znode.version() == 0 ? znode.writtenTxn() : decode(znode.text(), where).firstTxn();
     }

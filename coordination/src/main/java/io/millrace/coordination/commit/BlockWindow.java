@@ -22,8 +22,10 @@ import java.util.Set;
 import java.util.stream.Gatherers;
 
 /**
- * The dedup window of one table: forgets its oldest block hashes. Owned by one thread at a time, the one that runs the table's log
- * maintenance. It remembers the age of the hashes it has read, so each is read once.
+ * Maintains the deduplication window of one table, which is the set of recent block hashes in ZooKeeper, by deleting the oldest hashes. The
+ * age of each hash is cached, so that a run need not read all hashes again.
+ *
+ * <p>Not thread-safe. Owned by whichever thread runs the table's log maintenance.
  */
 public final class BlockWindow {
     /** ClickHouse's default of {@code replicated_deduplication_window}. */
@@ -40,14 +42,21 @@ public final class BlockWindow {
     private final int maxHashes;
     private final Map<String, Age> ages = new HashMap<>();
 
-    /** The transaction that inserted a block, and the last write of its hash by ZooKeeper's clock. */
+    /**
+     * The age of a block hash: the ZooKeeper transaction that inserted the block, and the time of the znode's last write by ZooKeeper's
+     * clock.
+     */
     private record Age(long txn, long writtenAtMs) {
         static Age of(Znode znode, String path) {
             return new Age(BlockRecord.insertedTxn(znode, path), znode.writtenAtMs());
         }
     }
 
-    /** @param maxHashes how many of the newest are kept */
+    /**
+     * Creates the window of one incarnation of a table.
+     *
+     * @param maxHashes how many of the newest hashes are kept, unless the table's settings give another number
+     */
     public BlockWindow(Znodes znodes, TablePath table, String incarnation, int maxHashes) {
         if (maxHashes < 0) {
             throw new IllegalArgumentException("maxHashes=" + maxHashes);
@@ -60,16 +69,21 @@ public final class BlockWindow {
     }
 
     /**
-     * Deletes the oldest hashes beyond the window. Harmless to repeat and to run on several nodes at once.
+     * Deletes the oldest hashes that exceed the default size of the window. It is safe to repeat the call, and to run it on several nodes
+     * at once.
      *
-     * @return how many this call deleted
-     * @throws RetriableException interrupted by a lost connection; the next call goes on
+     * @return how many hashes this call deleted
+     * @throws RetriableException if the connection was lost; the next call continues the work
      */
     public int prune() {
         return prune(WindowLimits.DEFAULT, 0);
     }
 
-    /** @param nowMs by this node's clock; a hash is too old only if ZooKeeper's clock agrees */
+    /**
+     * Deletes the hashes that exceed the count or the age that the limits allow, and returns how many were deleted.
+     *
+     * @param nowMs the time by this node's clock. A hash is deleted for its age only if ZooKeeper's clock agrees
+     */
     public int prune(WindowLimits limits, long nowMs) {
         int keptCount = limits.maxHashes().orElse(maxHashes);
         Optional<LogHead> head = tables.head(table, incarnation).map(Versioned::value);
@@ -105,7 +119,10 @@ public final class BlockWindow {
         return deleted;
     }
 
-    /** Hashes from before this time are too old. Reading ZooKeeper's time takes a write, so it is done only when a hash looks old. */
+    /**
+     * Returns the time before which hashes are too old, by both this node's clock and ZooKeeper's. Reading ZooKeeper's time takes a write,
+     * so it is done only when a hash looks old by this node's clock.
+     */
     private long cutoffMs(ZnodeOp sameLife, Duration maxAge, long nowMs) {
         if (ages.values().stream().noneMatch(age -> age.writtenAtMs() < nowMs - maxAge.toMillis())) {
             return Long.MIN_VALUE;
@@ -118,10 +135,11 @@ public final class BlockWindow {
     }
 
     /**
-     * Adds the hashes of another table that this one lacks, oldest first, for a table that takes the other's place. Harmless to repeat.
+     * Copies the block hashes that this table lacks from another table, oldest first. A table that replaces the other one thus still
+     * recognises repeats of earlier inserts. It is safe to repeat the call.
      *
-     * @param hasSamePartitions if not, what is known of a block's table partitions is left out
-     * @throws RetriableException not done, or only in part
+     * @param hasSamePartitions whether both tables have the same partition key. If not, the copies omit the names of table partitions
+     * @throws RetriableException if some or all hashes were not copied
      */
     public void copyFrom(TablePath other, boolean hasSamePartitions) {
         Set<String> missing = new HashSet<>(znodes.children(other.blocks()));
@@ -153,8 +171,8 @@ public final class BlockWindow {
     }
 
     /**
-     * Leaves out the hashes that were rewritten since their age was read. A hash that a partition drop or another node's pruning deleted
-     * may have been inserted again: it is then young, and must protect its block. The next call reads its new age.
+     * Returns the hashes that are unchanged since their age was read. A hash that a partition drop or another node's pruning deleted may
+     * have been inserted again. Such a hash is young and must stay to protect its block, so it is left out, and its new age is cached.
      */
     private List<String> withoutRewritten(List<String> names) {
         List<String> out = new ArrayList<>();
@@ -178,7 +196,8 @@ public final class BlockWindow {
 
     private int delete(ZnodeOp sameLife, List<String> names) {
         List<ZnodeOp> ops = new ArrayList<>(List.of(sameLife));
-        // A hash that is deleted and created again just now loses its place in the window: it has the same version as the old one.
+        // A check of the version would not help: a hash that is deleted and created again just now has the same version as the old one.
+        // Such a hash leaves the window early.
         names.forEach(name -> ops.add(new ZnodeOp.Delete(path(name), Znodes.ANY_VERSION)));
         try {
             znodes.multi(ops);

@@ -26,11 +26,16 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The multi of a block commit for the targets that are still wanted (step 3). Used by one call on one thread. The
- * result is the log indexes of these targets, in order; of an entry that was truncated since, an index at or above its own.
+ * Builds the ZooKeeper multi that commits a block (step 3), and finds out after a lost reply whether the multi was applied. Only the
+ * <i>wanted</i> targets get a log entry: those that have not been found to have the block already.
+ *
+ * <p>The result is the log index of each wanted target's entry, in order. If an entry was truncated from its log before it could be found,
+ * the result holds an upper bound of its index. An instance is used by one call on one thread.
  */
 final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
-    /** What an operation of the multi is for. */
+    /**
+     * The purpose of an operation in the multi. When ZooKeeper reports which operation failed, the role tells the committer how to react.
+     */
     sealed interface Role {
         record Ledger(LedgerAdvance advance) implements Role {}
 
@@ -40,10 +45,13 @@ final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
 
         record Entry(TargetCommit target) implements Role {}
 
-        /** The block of a target that is left out must be there still when the others get theirs. */
+        /**
+         * Checks that a target that is skipped as a duplicate still has the block's hash at the moment when the other targets get the
+         * block.
+         */
         record LeftOut(int targetIndex) implements Role {}
 
-        /** One of {@link BlockCommit#others}, of its guard, or a stripe. */
+        /** An operation from {@link BlockCommit#others}, from the commit's guard, or from {@link SpreadHashes}. */
         record Other() implements Role {}
     }
 
@@ -64,8 +72,10 @@ final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
     private boolean isAnswered;
 
     /**
-     * @param results   null where the target is still wanted
-     * @param headOf    the log head of a table that is there
+     * Builds the operations for the ledgers and the targets.
+     *
+     * @param results for each target of the commit, the earlier finding that it has the block already, or null if it is to get the block
+     * @param headOf returns the log head of a table, and throws if the table is gone
      */
     BlockWrite(BlockCommit commit, List<@Nullable TargetResult> results, SpreadHashes spread, ScopeDetail detail,
             Function<LogPosition, Versioned<LogHead>> headOf, Map<TablePath, Long> lowerBounds, LogSearch search,
@@ -144,7 +154,10 @@ final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
         return indexes;
     }
 
-    /** The entries as ZooKeeper has them, given the result of the write. None if the reply was lost, as an index may be a bound then. */
+    /**
+     * Returns the log entries that this multi wrote, with their indexes. The list is empty if ZooKeeper's reply was lost, because an index
+     * that was found by a search may be only an upper bound.
+     */
     List<WrittenEntry> written(List<TargetResult.Logged> indexes) {
         return !isAnswered ? List.of()
                 : IntStream.range(0, wanted.size())
@@ -156,8 +169,8 @@ final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
     @Override
     public Optional<List<TargetResult.Logged>> find() {
         if (wanted.isEmpty()) {
-            // No entry to search for: the ledger's token is the proof. If another has written the ledger since, the
-            // next attempt is fenced, which is the same to a caller that has no parts to keep.
+            // There is no log entry to search for, so only the token in the ledger can prove the commit. If a new owner has written the
+            // ledger since, the next attempt is fenced. That answer is good enough for a caller that has no parts to keep.
             return hasOwnLedgerToken() ? Optional.of(List.of()) : Optional.empty();
         }
         Map<TablePath, LogSearch.Found> byTable = new HashMap<>();
@@ -173,20 +186,22 @@ final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
             }
         }
         if (gone != null && byTable.isEmpty()) {
-            if (commit.ledgers().isEmpty()) { // a job may have copied its rows into the table that has taken this one's place
+            if (commit.ledgers().isEmpty()) {
+                // The commit cannot be reported as failed: a job may have copied its rows into the table that replaced the dropped one.
                 throw new UnknownOutcomeException(
                         "the tables of commit " + commit.token() + " were dropped before its outcome was known", gone);
             }
-            return Optional.empty(); // the next attempt reports the tables, and the ledgers decide
+            return Optional.empty(); // the next attempt reports the dropped tables; the ledgers show what was consumed
         }
-        // Two targets in one table: their entries follow each other in the commit's order.
+        // If several targets are in one table, their log entries follow each other in the order of the targets.
         Map<TablePath, Integer> taken = new HashMap<>();
         List<TargetResult.Logged> indexes = new ArrayList<>();
         boolean isFound = false;
         boolean isMissing = false;
         for (TargetCommit target : wanted) {
             LogSearch.Found found = byTable.get(target.table());
-            if (found == null) { // the other logs decide for one that is gone; it gets the next index that its writer would apply
+            if (found == null) {
+                // This table was dropped, so the other logs decide the outcome. Its result is the next index that its writer would apply.
                 indexes.add(new TargetResult.Logged(target.after().index() + 1));
                 continue;
             }
@@ -218,7 +233,7 @@ final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
                 decidedBy);
     }
 
-    /** A ledger or a block hash is still as this commit wrote it. */
+    /** Returns whether a ledger or a block hash still carries this commit's token, which proves that the commit was applied. */
     private boolean hasOwnToken() {
         for (LedgerAdvance advance : commit.ledgers()) {
             String path = advance.key().path();
@@ -239,7 +254,10 @@ final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
         return false;
     }
 
-    /** A ledger still has the version that the multi would have changed, or another has changed just that one. */
+    /**
+     * Returns whether a ledger's version proves that the commit was not applied: the version is either still the expected one, or exactly
+     * one write later. The caller has checked that no ledger carries this commit's token, so that one write was somebody else's.
+     */
     private boolean isSomeLedgerWithoutIt() {
         for (LedgerAdvance advance : commit.ledgers()) {
             Optional<Znode> ledger = reader.apply(advance.key().path());

@@ -1,8 +1,8 @@
 package io.millrace.coordination.commit;
 
-/** How a change of a table's log ended, when that is known. */
+/** The known outcome of appending a {@link TableChange} to a table's log. An unknown outcome is reported by an exception instead. */
 public sealed interface ChangeOutcome {
-    /** The fact is in the log. */
+    /** The change was applied, and its entry has this index in the table's log. */
     record Appended(long logIndex) implements ChangeOutcome {}
 
     /** Nothing was applied: the structure of a table partition has changed since it was read. */

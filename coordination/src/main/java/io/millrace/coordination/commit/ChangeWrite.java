@@ -19,9 +19,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The multi of a change that is not an insert. Used by one call on one thread. */
+/**
+ * Builds the ZooKeeper multi that appends a {@link TableChange} to a table's log, and searches the log for the change after a lost reply.
+ * The result is the entry's log index. An instance is used by one call on one thread.
+ */
 final class ChangeWrite implements FencedWrite<Long> {
-    /** What an operation of the multi is for. */
+    /**
+     * The purpose of an operation in the multi. When ZooKeeper reports which operation failed, the role tells the committer how to react.
+     */
     enum Role {
         HEAD, STRUCTURE, SCHEMA, HASH, ENTRY
     }

@@ -8,19 +8,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What must still be true when a block is committed. Asked on the committing thread. */
+/**
+ * A condition that must still hold when a block is committed. The guard adds operations to the commit's ZooKeeper multi, so the condition
+ * is checked atomically with the commit. Its methods are called on the committing thread.
+ */
 public interface CommitGuard {
     CommitGuard NONE = _ -> List.of();
 
     /**
-     * More operations for the next try. No earlier try is under way any more.
+     * Returns the operations to add to the next attempt of the commit. No earlier attempt is in flight when this method is called.
      *
-     * @param heads of the logs that the try writes to, at the versions that it checks
-     * @throws RetriableException ends the commit, which is not applied
+     * @param heads the heads of the logs that the attempt writes to, at the versions that the attempt checks
+     * @throws RetriableException to end the commit without applying it
      */
     List<ZnodeOp> ops(Map<TablePath, Versioned<LogHead>> heads);
 
-    /** An operation on this znode did not fit. It may be another guard's. The commit tries again. */
+    /**
+     * Tells the guard that an operation on this znode conflicted, so that it can read the znode again before the commit is retried. The
+     * operation may have been another guard's.
+     */
     default void failed(String path) {}
 
     default CommitGuard and(CommitGuard second) {

@@ -6,17 +6,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** How a block commit ended, when that is known. */
+/** The known outcome of a block commit. An unknown outcome is reported by an exception instead. */
 public sealed interface CommitOutcome {
-    /** In the order of the commit's targets; empty unless the rows are known to be stored. */
+    /**
+     * Returns the result for each target table, in the order of the commit's targets. The list is empty unless the rows are known to be
+     * stored.
+     */
     default List<? extends TargetResult> targets() {
         return List.of();
     }
 
     /**
-     * Applied: at least one target was written, or there were none.
+     * The commit was applied: the ledgers have advanced, and at least one target got the block, unless the commit had no targets.
      *
-     * @param targets        in the order of the commit's targets
+     * @param targets in the order of the commit's targets
      * @param ledgerVersions the versions that the next commit of each ledger expects
      */
     record Committed(List<TargetResult> targets, Map<LedgerKey, Integer> ledgerVersions) implements CommitOutcome {
@@ -27,9 +30,9 @@ public sealed interface CommitOutcome {
     }
 
     /**
-     * Every target had the block before. The ledgers, if any, have advanced.
+     * Every target table had the block already, so no rows were added. The ledgers, if any, have advanced.
      *
-     * @param targets        in the order of the commit's targets
+     * @param targets in the order of the commit's targets
      * @param ledgerVersions the versions that the next commit of each ledger expects
      */
     record Duplicate(List<TargetResult.AlreadyThere> targets, Map<LedgerKey, Integer> ledgerVersions)
@@ -41,7 +44,7 @@ public sealed interface CommitOutcome {
         }
     }
 
-    /** Nothing was applied: these ledgers have been written by someone else, their new owner. */
+    /** Nothing was applied, because another consumer has taken over these ledgers and has written to them. */
     record Fenced(Set<LedgerKey> ledgers) implements CommitOutcome {
         public Fenced {
             ledgers = Set.copyOf(ledgers);
@@ -49,9 +52,12 @@ public sealed interface CommitOutcome {
     }
 
     /**
-     * Others have written all its ledgers since it was sent, and the logs were truncated past where its entries would be: nothing
-     * tells whether it was applied. For the ledgers that is as {@link Fenced}: they say what was consumed. The parts must be kept
-     * until the state of each table at its index, or above, names them or not.
+     * The outcome can no longer be read from ZooKeeper: other consumers have written all ledgers of the commit since it was sent, and the
+     * logs were truncated past the place where its entries would be.
+     *
+     * <p>The consumer treats the ledgers as it does after {@link Fenced}, since they record what was consumed either way. It must keep the
+     * prepared parts until each table's state has reached the log index in {@code decidedBy}. That state lists the parts if the commit was
+     * applied.
      */
     record Overtaken(Set<LedgerKey> ledgers, Map<TablePath, Long> decidedBy) implements CommitOutcome {
         public Overtaken {

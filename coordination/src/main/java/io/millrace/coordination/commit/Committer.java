@@ -36,10 +36,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits blocks: step 3 of the commit. One per process; for any thread, each call blocking its own. What it remembers
- * between calls (log heads, commits whose outcome is unknown) may be lost without harm to
- * what is committed, except that a commit without ledger and without hash must not be repeated after a restart: by then
- * the log says whether it was applied.
+ * Commits blocks to ZooKeeper (step 3 of the commit), and appends other changes to the logs of tables. A process has one instance.
+ * Thread-safe; each call blocks its thread.
+ *
+ * <p>The committer keeps log heads and commits with an unknown outcome in memory only. Losing them harms nothing that is committed.
+ * However, a commit that has neither a ledger nor a block hash must not be repeated after a restart, because nothing would recognise the
+ * repeat. After a restart, the log shows whether such a commit was applied.
  */
 public final class Committer {
     private static final Duration CONFLICT_PAUSE = Duration.ofMillis(2);
@@ -54,12 +56,17 @@ public final class Committer {
     /** Commits whose outcome was reported to the caller as unknown, by token. */
     private final Map<String, Unresolved> unresolved = new ConcurrentHashMap<>();
 
-    /** Where to search for a commit's entries, which of its targets were found to have the block before, and the heads that it has checked. */
+    /**
+     * What a later call needs to find out whether a commit was applied: the log index above which to search in each table, the targets that
+     * were found to have the block already, and the log heads that the commit checked.
+     */
     private record Unresolved(Map<TablePath, Long> lowerBounds, List<@Nullable TargetResult> results,
             Map<TablePath, Versioned<LogHead>> heads) {}
 
     /**
-     * @param timeout how long one call tries, in all
+     * Creates the committer of this process.
+     *
+     * @param timeout how long one call keeps trying, over all of its attempts
      */
     public Committer(Znodes znodes, WriterFence fence, Duration timeout, Failpoints failpoints) {
         this.znodes = znodes;
@@ -70,19 +77,21 @@ public final class Committer {
         this.search = new LogSearch(znodes);
     }
 
-    /** Nobody will try this commit again; what is remembered of it goes. */
+    /** Discards what is remembered about a commit with an unknown outcome. Call this method when the commit will never be retried. */
     public void forget(String token) {
         unresolved.remove(token);
     }
 
     /**
-     * Commits a block.
+     * Commits a block to all of its target tables and advances its ledgers, atomically.
      *
-     * @throws RetriableException       certainly not applied, and it never will be; the same commit may be tried again
-     * @throws UnknownOutcomeException  still unknown after the timeout: delete nothing, call again with the same commit
-     * @throws io.millrace.coordination.fence.SupersededException             another run of this node has begun and
-     *                                                                          finds out; this process must stop
-     * @throws io.millrace.coordination.failure.RequestTooLargeException      not applied; cut the block smaller
+     * @throws RetriableException if the commit was not applied and no attempt can still be; the same commit may be tried again
+     * @throws UnknownOutcomeException if the outcome is still unknown after the timeout. Delete nothing, and call again with the same
+     *     commit
+     * @throws io.millrace.coordination.fence.SupersededException if a newer run of this node has started. That run finds out the outcome,
+     *     and this process must stop
+     * @throws io.millrace.coordination.failure.RequestTooLargeException if the commit is too large for ZooKeeper and was not applied; split
+     *     the block
      */
     public CommitOutcome commit(BlockCommit commit) {
         return commit(commit, () -> {
@@ -90,24 +99,28 @@ public final class Committer {
     }
 
     /**
-     * As {@link #commit(BlockCommit)}.
+     * Commits a block like {@link #commit(BlockCommit)}, and runs a callback before each attempt.
      *
-     * @param beforeEachTry called when no try before is under way any more; a RetriableException that it throws ends the call
+     * @param beforeEachTry runs when no earlier attempt is in flight. It can end the call by throwing a RetriableException
      */
     public CommitOutcome commit(BlockCommit commit, Runnable beforeEachTry) {
         return commit(commit, beforeEachTry, _ -> {});
     }
 
-    /** @param onWritten gets the entries, before the call returns, if ZooKeeper's reply has named their indexes */
+    /**
+     * Commits a block like {@link #commit(BlockCommit, Runnable)}, and reports the log entries that were written.
+     *
+     * @param onWritten receives each entry before the call returns. It is not called if ZooKeeper's reply, which has the indexes, was lost
+     */
     public CommitOutcome commit(BlockCommit commit, Runnable beforeEachTry, Consumer<WrittenEntry> onWritten) {
         return new BlockCall(commit, beforeEachTry, onWritten).run();
     }
 
     /**
-     * Appends a fact that is not an insert.
+     * Appends an entry other than an insert, such as a merge or a schema change, to a table's log.
      *
-     * @throws RetriableException      certainly not applied, and it never will be
-     * @throws UnknownOutcomeException still unknown after the timeout: call again with the same change
+     * @throws RetriableException if the change was not applied and no attempt can still be
+     * @throws UnknownOutcomeException if the outcome is still unknown after the timeout; call again with the same change
      */
     public ChangeOutcome append(TableChange change) {
         Deadline deadline = deadline();
@@ -158,7 +171,7 @@ public final class Committer {
                     case SCHEMA -> {
                         return new ChangeOutcome.SchemaMoved();
                     }
-                    // Pruned from the window before; there is nothing to forget.
+                    // The hash has left the deduplication window already, so the next attempt does not try to delete it.
                     case HASH -> missingHashes.add(e.path());
                 }
                 requireTime(deadline, e);
@@ -183,13 +196,13 @@ public final class Committer {
         }
     }
 
-    /** One call of commit. Used by one thread. */
+    /** The state of one call of {@code commit}, over all of its attempts. Used only by the calling thread. */
     private final class BlockCall {
         private final BlockCommit commit;
         private final Runnable beforeEachTry;
         private final Consumer<WrittenEntry> onWritten;
         private final Deadline deadline = deadline();
-        /** Null while the target is still wanted. */
+        /** For each target, the finding that it has the block already, or null if the target is still to get the block. */
         private List<@Nullable TargetResult> results;
         private final Map<TablePath, Long> lowerBounds = new HashMap<>();
         private final Map<TablePath, Versioned<LogHead>> usedHeads = new HashMap<>();
@@ -213,7 +226,7 @@ public final class Committer {
                     return resolveThenCommit();
                 }
                 for (TargetCommit target : commit.targets()) {
-                    var _ = headOf(target.after()); // refuses another table, and keeps the head for a search
+                    var _ = headOf(target.after()); // throws if another table has the path now, and keeps the head for a later search
                     lowerBounds.computeIfAbsent(target.table(), _ -> search.lowerBound(target.after()));
                 }
                 return commitOnce();
@@ -224,7 +237,7 @@ public final class Committer {
                     unresolved.put(commit.token(), new Unresolved(lowerBounds, results, usedHeads));
                     throw e;
                 }
-                // The writer of the ledgers since then is their new owner; the ledgers record what was consumed.
+                // Other consumers have written the ledgers since and own them now. The ledgers record what was consumed either way.
                 unresolved.remove(commit.token());
                 Set<LedgerKey> moved = new HashSet<>();
                 commit.ledgers().forEach(advance -> moved.add(advance.key()));
@@ -238,7 +251,10 @@ public final class Committer {
             }
         }
 
-        /** An earlier call ended with an unknown outcome, so the commit's entry may already be in the log. */
+        /**
+         * Retries a commit whose earlier call ended with an unknown outcome. The log is searched first, because the entries may already be
+         * there.
+         */
         private CommitOutcome resolveThenCommit() {
             Optional<List<TargetResult.Logged>> found = find();
             unresolved.remove(commit.token());
@@ -290,7 +306,10 @@ public final class Committer {
             }
         }
 
-        /** It reads no head again: a failure of that would be taken to mean that the commit is not applied. */
+        /**
+         * Searches for the log entries of this commit, and returns their indexes if it was applied. The search uses the log heads of the
+         * earlier attempt. Reading them again could fail, and the caller would take that failure to mean that the commit was not applied.
+         */
         private Optional<List<TargetResult.Logged>> find() {
             BlockWrite sent = write(known -> Objects.requireNonNull(usedHeads.get(known.table())));
             return fence.settle(sent::find, deadline);
@@ -316,13 +335,19 @@ public final class Committer {
             return Optional.empty();
         }
 
-        /** Its block has left the window, or was dropped, since it was found: then this target gets it like the others. */
+        /**
+         * Makes the next attempt write the block to a target that was skipped as a duplicate. The target's block hash has disappeared since
+         * it was found, because the hash left the deduplication window or the block's rows were dropped.
+         */
         private Optional<CommitOutcome> wantAgain(Role.LeftOut leftOut) {
             results.set(leftOut.targetIndex(), null);
             return Optional.empty();
         }
 
-        /** A ledger has another version: it is another owner's, or this very commit was applied earlier. */
+        /**
+         * Decides the outcome after a ledger did not have the expected version. Either another consumer has taken the ledger over, or an
+         * earlier attempt of this commit was applied; the token in the ledger tells which.
+         */
         private CommitOutcome fencedOrCommitted() {
             Set<LedgerKey> moved = new HashSet<>();
             for (LedgerAdvance advance : commit.ledgers()) {
@@ -350,7 +375,7 @@ public final class Committer {
             String path = e.path();
             Optional<Znode> existing = readSettled(path);
             if (existing.isEmpty()) {
-                // It has left the window since, or this server does not see it yet: try again.
+                // The hash has left the window since the conflict, or this ZooKeeper server does not see it yet. Try again.
                 return Optional.empty();
             }
             BlockRecord found = BlockRecord.decode(existing.get().text(), path);
@@ -361,7 +386,10 @@ public final class Committer {
             return Optional.empty();
         }
 
-        /** The commit's own token is there, so an entry is too: it is searched for in all of the log. */
+        /**
+         * Returns the outcome of a commit whose token was found in a ledger or a block hash, which proves that an earlier attempt was
+         * applied. The indexes of its entries are not known, so each log is searched from its start.
+         */
         private CommitOutcome appliedBefore() {
             lowerBounds.replaceAll((_, _) -> TableLog.START);
             for (int i = 0; i < results.size(); i++) {

@@ -24,15 +24,18 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
- * Takes dropped rows out of a table's dedup window, so that they can be inserted again. Called after the drop is in the log: a hash
- * that went first would let a repeated insert double rows. Harmless to repeat. Stateless; for any thread.
+ * Removes the hashes of dropped blocks from a table's deduplication window, so that their rows can be inserted again. Call it only after
+ * the drop is in the log: if a hash went first, a repeated insert could store the rows twice. Every call is safe to repeat. Stateless and
+ * thread-safe.
  */
 public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, String incarnation) {
 
     private static final int BATCH = 100;
 
     private record Hash(String path, BlockRecord block, int version, long insertedTxn) {
-        /** Where the block's rows were dropped; empty if its log entry is not among these. */
+        /**
+         * Returns the table partitions from which this block's rows were dropped, or empty if {@code logged} lacks the block's log entry.
+         */
         Optional<List<String>> droppedIn(Map<EntryName, List<String>> logged) {
             return Optional.ofNullable(logged.get(new EntryName(block.token(), path, "")))
                     .or(() -> Optional.ofNullable(logged.get(new EntryName(block.token(), "", block.viewPath())))
@@ -40,7 +43,10 @@ public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, S
         }
     }
 
-    /** Names a log entry by its hash. An entry of gathered inserts has none, and is named by its view path. */
+    /**
+     * The key that matches a block hash to the log entry of its insert: the commit's token and the path of the hash. An entry that several
+     * gathered inserts share carries no hash, so its view path takes the place of the hash.
+     */
     private record EntryName(String token, String hashPath, String viewPath) {
         static EntryName of(TablePath table, LogEntry.PartsAdded entry) {
             return entry.blockHash()
@@ -50,15 +56,15 @@ public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, S
     }
 
     /**
-     * After a drop of a table partition, or of all.
+     * Updates the deduplication window after one table partition, or the whole table, was dropped.
      *
-     * @param partition empty for all
-     * @param upToIndex what was inserted up to this log index is gone
-     * @param dropped   the dropped parts; they may hold later inserts too
-     * @throws RetriableException not done, or only in part
+     * @param partition the dropped table partition; empty if all were dropped
+     * @param upToIndex the log index up to which all inserts into the partition were dropped
+     * @param dropped the dropped parts, which may also hold inserts above {@code upToIndex}
+     * @throws RetriableException if the window was not updated, or only in part
      */
     public void forgetPartition(Optional<String> partition, long upToIndex, List<PartFact> dropped) {
-        // The window first: then the log has the entry of every hash that was read.
+        // Read the window before the log, so that no hash is newer than the log entries that are read.
         List<Hash> hashes = window();
         Map<EntryName, List<String>> later = droppedOfLogged(upToIndex, dropped);
         List<ZnodeOp> ops = new ArrayList<>();
@@ -76,12 +82,18 @@ public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, S
         write(ops);
     }
 
-    /** After a drop of one part. Only the log tells which blocks it had, so hashes that are older than the log stay. */
+    /**
+     * Updates the deduplication window after one part was dropped. Only the log tells which blocks the part held, so a hash stays if its
+     * log entry has been truncated.
+     */
     public void forgetPart(PartFact part) {
         forgetPart(part, List.of(part));
     }
 
-    /** The same for the parts that it was merged from. Inserts between these, whose parts were dropped earlier, keep their hashes. */
+    /**
+     * Updates the deduplication window after a merged part was dropped, forgetting only the blocks of {@code origins}, the parts that it
+     * was merged from. An insert that lies between the origins, and whose part was dropped earlier, keeps its hash.
+     */
     public void forgetPart(PartFact part, List<PartFact> origins) {
         List<Hash> hashes = window();
         Map<EntryName, List<String>> logged;
@@ -102,7 +114,7 @@ public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, S
         if (block.dropped().containsAll(gone)) {
             return;
         }
-        // A hash that was marked before stays: some of its rows may have been inserted again.
+        // A hash that already lists dropped partitions is never deleted here: the rows of those partitions may have been inserted again.
         if (block.dropped().isEmpty() && !block.partitions().isEmpty() && gone.containsAll(block.partitions())) {
             ops.add(new ZnodeOp.Delete(hash.path(), hash.version()));
         } else {
@@ -126,7 +138,9 @@ public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, S
         return hashes;
     }
 
-    /** For each later insert: the table partitions where the dropped parts had its rows. */
+    /**
+     * Returns, for each insert in the log above the given index, the table partitions in which the dropped parts held rows of that insert.
+     */
     private Map<EntryName, List<String>> droppedOfLogged(long fromIndexExclusive, List<PartFact> dropped) {
         List<PartFact> recent = dropped.stream().filter(part -> part.maxBlock() > fromIndexExclusive).toList();
         Map<EntryName, List<String>> found = new HashMap<>();
@@ -151,7 +165,10 @@ public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, S
         return found;
     }
 
-    /** The first of several results has the blocks of all earlier inserts, but only some of their rows. */
+    /**
+     * Returns whether rows of earlier inserts may survive the drop, because an overwrite wrote several parts and the last of them is not
+     * dropped. The first result of an overwrite covers the block numbers of all earlier inserts, but holds only some of the rows.
+     */
     private static boolean keepsSome(LogEntry.PartsReplaced overwrite, List<PartFact> dropped) {
         PartFact last = overwrite.results().getLast();
         return overwrite.results().size() > 1 && dropped.stream()

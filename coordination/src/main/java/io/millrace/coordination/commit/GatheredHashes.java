@@ -15,8 +15,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The block hashes of several inserts that share their parts. They go into {@link BlockCommit#others} of a commit whose log entries have
- * no hash. Owned by the committing thread.
+ * The block hashes of several small inserts that are committed together in shared parts. A log entry has room for one hash only, so the
+ * entries of such a commit carry none, and the hashes are created through {@link BlockCommit#others}. Not thread-safe; owned by the
+ * committing thread.
  */
 public final class GatheredHashes {
     private final Znodes znodes;
@@ -27,33 +28,37 @@ public final class GatheredHashes {
 
     private record Hash(int insert, BlockHash hash, String path, BlockRecord block) {}
 
-    /** @param token of the commit */
+    /** Starts an empty set of hashes for the commit that has this token. */
     public GatheredHashes(Znodes znodes, String token) {
         this.znodes = znodes;
         this.token = token;
     }
 
     /**
-     * Adds a hash that no other insert of the commit has in this table.
+     * Adds the block hash of one insert for one table. No other insert of the commit may have the same hash in that table.
      *
-     * @param insert a number for the insert
-     * @param viewPath of the log entry that has its rows
-     * @param partitions the table partitions that have its rows
+     * @param insert the caller's number for the insert, by which {@link HashTakenException} reports a duplicate
+     * @param viewPath the view path of the log entry that has the insert's rows
+     * @param partitions the table partitions that get the insert's rows
      */
     public void add(int insert, TablePath table, String viewPath, BlockHash hash, List<String> partitions) {
         hashes.add(new Hash(insert, hash, BlockRecord.path(table, hash),
                 new BlockRecord(token, partitions, List.of(), 0, viewPath)));
     }
 
-    /** Makes an added hash count in all of these logs; see {@link BlockCommit#spread}. */
+    /**
+     * Makes a hash that was added deduplicate across shards. {@code logs} has its table's path in each shard; see
+     * {@link BlockCommit#spread}.
+     */
     public void spread(BlockHash hash, List<TablePath> logs) {
         spread.put(hash, logs);
     }
 
     /**
-     * The operations for the next try. The first try expects no duplicate, and reads only the hashes that are spread.
+     * Returns the operations that create the hashes in the next attempt of the commit. The first attempt assumes that no insert is a
+     * duplicate, and reads only the hashes that deduplicate across shards. Later attempts read all hashes first.
      *
-     * @throws HashTakenException if the try would fail
+     * @throws HashTakenException if a hash exists already, so that the attempt would fail
      */
     public List<ZnodeOp> nextTry() {
         SpreadHashes elsewhere = SpreadHashes.read(znodes, spread, token);

@@ -3,7 +3,10 @@ package io.millrace.coordination.commit;
 import io.millrace.coordination.failure.RetriableException;
 import java.util.BitSet;
 
-/** A commit with {@link GatheredHashes} was not applied, because tables have some of its inserts already. Try again without those. */
+/**
+ * A commit of several gathered inserts was not applied, because some of the inserts are duplicates: their {@link GatheredHashes} exist
+ * already. The caller writes new parts without the duplicates and commits again.
+ */
 public final class HashTakenException extends RetriableException {
     private static final long serialVersionUID = 1L;
 
@@ -14,7 +17,7 @@ public final class HashTakenException extends RetriableException {
         this.inserts = inserts;
     }
 
-    /** @param insert as in {@link GatheredHashes#add} */
+    /** Returns whether the insert with this number, as passed to {@link GatheredHashes#add}, is one of the duplicates. */
     public boolean isAbout(int insert) {
         return inserts.get(insert);
     }

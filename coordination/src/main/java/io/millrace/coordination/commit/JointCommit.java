@@ -29,16 +29,21 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Appends entries to the logs of several tables in one transaction. It also writes its token to a <i>receipt</i>, which tells the
- * outcome after a lost reply or a restart, even if the logs were truncated. A node has one receipt in each table, so the caller runs
- * one commit at a time there.
+ * Appends entries to the logs of several tables in one ZooKeeper transaction. The transaction also writes its token to a znode called the
+ * <i>receipt</i>, which shows the outcome after a lost reply or a restart, even if the logs were truncated. A node has only one receipt in
+ * each table, so the caller must run one commit at a time for each home table.
  *
- * @param home the table that has the receipt; it must be one of those that change
+ * @param home the table that holds the receipt; it must be one of the tables that change
  */
 public record JointCommit(Znodes znodes, WriterFence fence, TablePath home, String token) {
     private static final ValueFormat RECEIPT = new ValueFormat("receipt", 1);
 
-    /** @param structureVersions by table partition; each is checked and raised */
+    /**
+     * The log entries that a joint commit appends to one table.
+     *
+     * @param structureVersions the expected version of each affected table partition's structure znode. The commit checks and increments
+     *     each
+     */
     public record Entries(TablePath table, UUID tableId, Map<String, Integer> structureVersions,
             List<LogEntry> entries) {
         public Entries {
@@ -47,21 +52,26 @@ public record JointCommit(Znodes znodes, WriterFence fence, TablePath home, Stri
         }
 
         /**
-         * The operations that append the entries.
+         * Returns the ZooKeeper operations that append the entries, for a change that does not pass rows through the table's views.
          *
-         * @throws TableGoneException the table was dropped
-         * @throws RetriableException a job is in the way
+         * @throws TableGoneException if the table was dropped
+         * @throws RetriableException if a running job forbids the change
          */
         public List<ZnodeOp> plan(Znodes znodes) {
             return plan(znodes, false);
         }
 
-        /** @param isInsert added rows have gone through the views of the table */
+        /**
+         * Returns the ZooKeeper operations that append the entries, or throws if a running job forbids the change.
+         *
+         * @param isInsert whether the added rows have gone through the views of the table
+         */
         public List<ZnodeOp> plan(Znodes znodes, boolean isInsert) {
             Versioned<LogHead> head = new Tables(znodes).head(table, tableId.toString())
                     .orElseThrow(() -> new TableGoneException(table));
             JobMarks jobs = head.value().jobs();
-            // Rows that leave could come back, here or in another shard, and be read a second time.
+            // While a job reads the table, parts may only be added. Removed rows could come back, here or in another shard, and the job
+            // would read them a second time.
             boolean onlyAdds = entries.stream().allMatch(LogEntry.PartsAdded.class::isInstance);
             if (jobs.isFrozen()
                     || jobs.cursors().stream().anyMatch(cursor -> !onlyAdds || (cursor.isMirroring() && !isInsert))) {
@@ -70,7 +80,10 @@ public record JointCommit(Znodes znodes, WriterFence fence, TablePath home, Stri
             return plan(head, jobs.withOnlyWriter(""));
         }
 
-        /** For a job, whatever marks the head has. It gets these marks in the same transaction. */
+        /**
+         * Returns the operations that append the entries on behalf of a job. The job marks that the log head has now forbid nothing here,
+         * and the same transaction replaces them with {@code marks}.
+         */
         public List<ZnodeOp> plan(Versioned<LogHead> head, JobMarks marks) {
             List<ZnodeOp> ops = new ArrayList<>();
             ops.addAll(marks.equals(head.value().jobs()) ? List.of(new ZnodeOp.Check(table.log(), head.version()))
@@ -86,16 +99,21 @@ public record JointCommit(Znodes znodes, WriterFence fence, TablePath home, Stri
     }
 
     /**
-     * @return false if a version has changed; nothing was written then
-     * @throws TableGoneException      nothing was written
-     * @throws RetriableException      nothing was written
-     * @throws UnknownOutcomeException ask {@link #settle} later
+     * Appends the entries to all of their tables' logs, atomically.
+     *
+     * @return false if a version has changed since it was read, in which case nothing was written
+     * @throws TableGoneException if a table was dropped; nothing was written
+     * @throws RetriableException if nothing was written, and the commit may be tried again
+     * @throws UnknownOutcomeException if the entries may have been written; call {@link #settle} later to find out
      */
     public boolean commit(List<Entries> changes, Deadline deadline) {
         return commit(changes, List.of(), deadline);
     }
 
-    /** The same, with more operations in the transaction. */
+    /**
+     * Appends the entries and applies the operations {@code alongside} in one transaction. Returns false, with nothing written, on a
+     * conflict.
+     */
     public boolean commit(List<Entries> changes, List<ZnodeOp> alongside, Deadline deadline) {
         List<ZnodeOp> ops = new ArrayList<>(alongside);
         changes.forEach(change -> ops.addAll(change.plan(znodes)));
@@ -122,7 +140,7 @@ public record JointCommit(Znodes znodes, WriterFence fence, TablePath home, Stri
         }
     }
 
-    /** Returns whether the commit was applied. If not, it never will be. */
+    /** Resolves an unknown outcome: returns whether the commit was applied. After a result of false, no attempt in flight can apply it. */
     public boolean settle(Deadline deadline) {
         return fence.settle(this::findReceipt, deadline).isPresent();
     }

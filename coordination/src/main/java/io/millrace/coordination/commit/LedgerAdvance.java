@@ -9,14 +9,14 @@ import io.millrace.coordination.znode.Znodes;
 import java.util.Objects;
 
 /**
- * What a block does to a ledger.
+ * The update that a block's commit makes to one ledger, the znode that records how far a topic partition has been consumed.
  *
- * @param expectedVersion the ledger's version after the caller's last write to it
- * @param next            the state to write; its token must be the commit's
- * @param consumedBefore  the counter {@code consumed} at that version
+ * @param expectedVersion the ledger's version after the caller's last write. The commit fails if anybody else has written since
+ * @param next the state to write; its token must be the commit's
+ * @param consumedBefore the ledger's counter {@code consumed} at the expected version
  */
 public record LedgerAdvance(LedgerKey key, int expectedVersion, LedgerState next, long consumedBefore) {
-    /** @param held the ledger after the caller's last write to it */
+    /** Creates an update from {@code held}, the ledger's state and version after the caller's last write, to {@code next}. */
     public LedgerAdvance(LedgerKey key, Versioned<LedgerState> held, LedgerState next) {
         this(key, held.version(), next, held.value().counters().consumed());
     }
@@ -30,7 +30,7 @@ public record LedgerAdvance(LedgerKey key, int expectedVersion, LedgerState next
         }
     }
 
-    /** The same advance, to another state. */
+    /** Returns a copy of this update that writes {@code other} as the ledger's next state. */
     public LedgerAdvance to(LedgerState other) {
         return new LedgerAdvance(key, expectedVersion, other, consumedBefore);
     }
@@ -40,7 +40,7 @@ public record LedgerAdvance(LedgerKey key, int expectedVersion, LedgerState next
         return Znode.versionAfter(expectedVersion);
     }
 
-    /** Where the commit leaves the ledger. */
+    /** Returns the position that the ledger has after the commit, in the form that log entries record. */
     public LedgerPosition position() {
         return LedgerPosition.of(key, nextVersion(), next, consumedBefore);
     }

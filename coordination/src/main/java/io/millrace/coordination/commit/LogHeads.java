@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Log heads as last read. A stale one is harmless: the commit's check of its version fails. For any thread. */
+/**
+ * Caches the log head of each table, to save a ZooKeeper read for each commit. A stale head is harmless, because the commit checks the
+ * head's version and reads the head again if the check fails. Thread-safe.
+ */
 final class LogHeads {
     private final Tables tables;
     private final Map<TablePath, Versioned<LogHead>> known = new ConcurrentHashMap<>();
@@ -18,7 +21,10 @@ final class LogHeads {
         this.tables = new Tables(znodes);
     }
 
-    /** The head at the path; empty when no table is there. That of another table than the wanted one has just been read. */
+    /**
+     * Returns the head of the log at the wanted path, or empty if no table is there. The cache is used only if it has the wanted
+     * incarnation of the table, so a head of any other incarnation comes fresh from ZooKeeper.
+     */
     Optional<Versioned<LogHead>> head(LogPosition wanted) {
         TablePath table = wanted.table();
         Versioned<LogHead> cached = known.get(table);

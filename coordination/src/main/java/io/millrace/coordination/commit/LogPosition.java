@@ -5,10 +5,12 @@ import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.Versioned;
 
 /**
- * The log that a writer means, and how far it knows it. The path alone does not name a log, because a later table may have the same one.
+ * Identifies the log of a table, and an index that the writer knows the log to have reached. The path alone does not identify a log,
+ * because a table that is created later may get the same path.
  *
- * @param incarnation that the table was created with
- * @param index       the log has reached it, so a new entry will be above it. {@code TableLog.START} makes the committer ask ZooKeeper
+ * @param incarnation the identifier that the table was created with
+ * @param index an index that the log has reached, so that a new entry will be above it. With {@code TableLog.START}, the committer reads
+ *     the last index from ZooKeeper
  */
 public record LogPosition(TablePath table, String incarnation, long index) {
     boolean isIn(Versioned<LogHead> log) {

@@ -12,7 +12,9 @@ import io.millrace.coordination.znode.Znodes;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds entries by token. Stateless; for any thread. */
+/**
+ * Searches a table's log for the entries that carry a commit's token, to learn the outcome after a lost reply. Stateless and thread-safe.
+ */
 final class LogSearch {
     private static final int BATCH = 256;
 
@@ -22,17 +24,18 @@ final class LogSearch {
         this.znodes = znodes;
     }
 
-    /** An index that any entry written from now on is above. */
+    /** Returns a log index that is lower than that of any entry written from now on. A later search can start there. */
     long lowerBound(LogPosition known) {
         return known.index() != TableLog.START ? known.index()
                 : new TableLog(znodes, known.table(), known.incarnation()).lastIndex().orElse(TableLog.START);
     }
 
     /**
-     * What a search found.
+     * The result of searching a log for a token.
      *
-     * @param isWhole   false if some of the searched range had been truncated
-     * @param decidedBy no entry with the token is above this index, and never will be if its writer is fenced
+     * @param logIndexes the indexes of the entries that carry the token, in order
+     * @param isWhole false if a part of the searched range had been truncated, so that entries may have been missed
+     * @param decidedBy an index above which no entry carries the token. If the writer is fenced, no such entry can appear later either
      */
     record Found(List<Long> logIndexes, boolean isWhole, long decidedBy) {
         Found {
@@ -41,9 +44,9 @@ final class LogSearch {
     }
 
     /**
-     * The log indexes above {@code fromIndexExclusive} of the entries with the token, in order.
+     * Searches the log above {@code fromIndexExclusive} for the entries that carry the token.
      *
-     * @throws TableGoneException also if another table has the path now
+     * @throws TableGoneException if the table was dropped, even if another table has its path now
      */
     Found find(LogPosition known, long fromIndexExclusive, String token) {
         Found found = read(known.table(), fromIndexExclusive, token);

@@ -22,9 +22,11 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /**
- * Keeps a commit from using a placement that is older than ZooKeeper's. It checks the placement's version; that there is none is checked
- * by the log's head, which the making of one raises. Rows that are not in their place end the enforcement, in the same commit. Owned by
- * the committing thread.
+ * Keeps a block from being committed if its rows were routed to shards by an outdated placement, which is a table's map of slots to shards.
+ *
+ * <p>The guard adds a check of each placement's version to the commit. If a table has no placement, the commit's check of the log head is
+ * enough, because creating a placement changes the head's version. If the block may have rows outside the shard of their slot, the same
+ * commit marks the placement as no longer enforced. Not thread-safe; owned by the committing thread.
  */
 public final class PlacementGuard implements CommitGuard {
     private static final Duration THAW_TIMEOUT = Placements.LONGEST_FREEZE.plusSeconds(5);
@@ -45,10 +47,10 @@ public final class PlacementGuard implements CommitGuard {
     }
 
     /**
-     * Names a table that gets rows, or whose placement has routed them.
+     * Registers a table that gets rows of the block, or whose placement was used to route them.
      *
-     * @param assumed   what the rows were routed by, or compared with
-     * @param hasStrays some may be outside the shard of their slot
+     * @param assumed the placement that the rows were routed by or checked against; empty if the table had none
+     * @param hasStrays whether some rows may be outside the shard that owns their slot
      */
     public void add(UUID table, Optional<Placement> assumed, boolean hasStrays) {
         Use use = uses.computeIfAbsent(table, _ -> new Use());
@@ -58,7 +60,11 @@ public final class PlacementGuard implements CommitGuard {
         use.hasStrays |= hasStrays;
     }
 
-    /** @throws StaleBlockException a slot is not where it was assumed to be */
+    /**
+     * Returns an operation for each registered table that has a placement, which fails the commit if the placement changes meanwhile.
+     *
+     * @throws StaleBlockException if a placement is no longer the one that the rows were routed by
+     */
     @Override
     public List<ZnodeOp> ops(Map<TablePath, Versioned<LogHead>> heads) {
         Map<String, Map<TablePath, Integer>> headsByTable = new HashMap<>();
@@ -68,7 +74,10 @@ public final class PlacementGuard implements CommitGuard {
                 : placements.knownAt(table, headsByTable.getOrDefault(table.toString(), Map.of())));
     }
 
-    /** The same for a transaction whose heads have just been read. It reads each placement. */
+    /**
+     * Returns the checks of the placements like {@link #ops}, but reads each placement from ZooKeeper instead of using a cached one. It
+     * serves a transaction that has just read its log heads.
+     */
     public List<ZnodeOp> freshOps() {
         return opsBy(placements::read);
     }
@@ -90,7 +99,8 @@ public final class PlacementGuard implements CommitGuard {
                         && then.get().slots().equals(now.slots()))) {
             throw new StaleBlockException("the placement of table " + table + " has changed");
         }
-        // Writers check the slots of rows only for a guarded placement, so this block was not checked.
+        // The placement became guarded after the block was routed. Writers check the slots of rows only for a guarded placement, so this
+        // block was not checked, and must be routed again.
         if (use.hasStrays && now.isGuarded()
                 && use.assumed.stream().flatMap(Optional::stream).noneMatch(Placement::isGuarded)) {
             throw new StaleBlockException("the placement of table " + table + " is enforced again");

@@ -9,18 +9,28 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** How much the log entries of a block record about their transaction. A commit that is too large falls back in this order. */
+/**
+ * How much a block's log entries record about their transaction: the number of logs that it wrote, and the new positions of its ledgers. If
+ * a commit is too large for ZooKeeper, it is retried with the next constant, which records less.
+ */
 enum ScopeDetail {
-    /** Every entry carries the positions, or as many as fit the budget. */
+    /** Every log entry carries the ledger positions. If that would exceed the byte budget, only as many entries as fit carry them. */
     FULL,
-    /** One entry carries the positions, and the others name its log. */
+    /** Only one log entry carries the ledger positions, and the other entries name the log that has that entry. */
     LEAST,
     NONE;
 
-    /** For the positions of one transaction. A request to ZooKeeper usually has up to 1 MiB. */
+    /**
+     * The most bytes that the copies of the ledger positions should take in one transaction. ZooKeeper's usual limit for a request is 1
+     * MiB.
+     */
     private static final int BUDGET_BYTES = 64 << 10;
 
-    /** @param targets those that get an entry, in order */
+    /**
+     * Returns what each target's log entry records about the transaction, at this level of detail.
+     *
+     * @param targets the targets that get a log entry, in order
+     */
     List<CommitScope> scopes(List<LedgerAdvance> ledgers, List<TargetCommit> targets) {
         int logCount = (int) targets.stream().map(TargetCommit::table).distinct().count();
         if (this == NONE || targets.isEmpty() || (ledgers.isEmpty() && logCount == 1)) {
@@ -31,7 +41,7 @@ enum ScopeDetail {
         if (positions.isEmpty() || targets.size() == 1) {
             return Collections.nCopies(targets.size(), carrier);
         }
-        // The targets of a shard follow each other, so even steps reach as many shards as they can.
+        // The targets of a shard are adjacent in the list, so evenly spaced copies of the positions reach as many shards as possible.
         int step = Math.ceilDiv(targets.size(), this == LEAST ? 1 : Math.max(1, BUDGET_BYTES / sizeBytes(positions)));
         return IntStream.range(0, targets.size())
                 .mapToObj(i -> i % step == 0 ? carrier
@@ -43,7 +53,10 @@ enum ScopeDetail {
         return new Fields().withObjects("positions", PositionCodec.encode(positions)).toJson().length();
     }
 
-    /** The next lower level of detail; empty if none is allowed, since a backup's cut must see that rows came from Kafka. */
+    /**
+     * Returns the next lower level of detail, or empty if there is none. The ledger positions may be dropped only if the parts record their
+     * Kafka offsets themselves, because the cut of a backup must see that rows came from Kafka.
+     */
     Optional<ScopeDetail> less(BlockCommit commit) {
         return switch (this) {
             case FULL -> Optional.of(LEAST);

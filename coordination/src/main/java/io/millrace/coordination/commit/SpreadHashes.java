@@ -16,12 +16,15 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * One read of the hashes of a block that is spread over shards. A repeat may be routed in another way, so a hash in any shard makes it a
- * duplicate in all. Two repeats that go to different shards at the same time still conflict: each raises the <i>stripe</i> of its hash,
- * {@code /cluster/inserts/<n>}, at the version that it read before the hashes.
+ * The result of looking up, in all shards, the hashes of a block whose rows are spread over shards. A repeated insert may be routed
+ * differently, so a hash that is found in any shard makes the block a duplicate in all shards.
  *
- * @param found the hashes that a shard has
- * @param ops   raise the stripes of the others
+ * <p>Two inserts of the same block that go to different shards at the same time must conflict too. So each hash maps to one of a fixed
+ * number of znodes, its <i>stripe</i> {@code /cluster/inserts/<n>}. The stripe's version is read before the hashes, and the commit checks
+ * and increments that version.
+ *
+ * @param found the hashes that some shard has already
+ * @param ops the operations that increment the stripes of the hashes that were not found
  */
 record SpreadHashes(Map<BlockHash, Witness> found, List<ZnodeOp> ops) {
     static final SpreadHashes NONE = new SpreadHashes(Map.of(), List.of());
@@ -29,9 +32,16 @@ record SpreadHashes(Map<BlockHash, Witness> found, List<ZnodeOp> ops) {
     private static final String ROOT = "/cluster/inserts";
     private static final int STRIPES = 1024;
 
-    /** @param path of a znode that shows the duplicate */
+    /**
+     * Evidence that a shard has the block already.
+     *
+     * @param path the znode of the block's hash in that shard
+     */
     record Witness(String path, TargetResult.AlreadyThere result) {
-        /** A table partition takes the rows again only if all shards have dropped it. */
+        /**
+         * Combines the evidence of two shards. A table partition counts as dropped, and takes the rows again, only if both shards dropped
+         * it.
+         */
         Witness and(Witness other) {
             return new Witness(path, new TargetResult.AlreadyThere(result.existingToken(),
                     result.droppedPartitions().stream().filter(other.result.droppedPartitions()::contains).toList()));
@@ -39,8 +49,10 @@ record SpreadHashes(Map<BlockHash, Witness> found, List<ZnodeOp> ops) {
     }
 
     /**
-     * @param logs  for each hash the logs of its table in all shards
-     * @param token of the commit; what that has written itself is no duplicate
+     * Reads the stripes, and then looks up each hash in every shard.
+     *
+     * @param logs for each hash, the paths of its table in all shards
+     * @param token the commit's token. A hash that the commit has written itself does not count as a duplicate
      */
     static SpreadHashes read(Znodes znodes, Map<BlockHash, List<TablePath>> logs, String token) {
         if (logs.isEmpty()) {
@@ -58,7 +70,8 @@ record SpreadHashes(Map<BlockHash, Witness> found, List<ZnodeOp> ops) {
         }
         long session = znodes.sessionId();
         List<Optional<Znode>> read = znodes.readAll(paths);
-        if (znodes.sessionId() != session) { // the hashes may be older than the stripes
+        if (znodes.sessionId() != session) {
+            // The new session may use a server that lags, so the hashes that were read may be older than the stripes.
             throw new RetriableException("the ZooKeeper session changed while reading: before=" + session);
         }
         Map<BlockHash, Witness> found = new HashMap<>();

@@ -10,15 +10,16 @@ import java.util.Objects;
 import java.util.OptionalInt;
 
 /**
- * A fact that is not an insert.
+ * The request to append an entry other than an insert, such as a merge, a drop or a schema change, to a table's log.
  *
- * @param entry                 the fact; never parts-added
- * @param structureVersions     for each table partition that the fact rests on: the version read before deciding. Each
- *                              is bumped
- * @param expectedSchemaVersion for a schema-changed: the version of the schema's znode that was read; it is then
- *                              written in the same multi. Empty otherwise
- * @param forgottenHashes       block hashes whose rows go with this fact, so that they can be inserted again
- * @param alongside             more operations of the multi. A conflict in one counts as a structure that has moved
+ * @param entry the entry to append; never {@code PartsAdded}
+ * @param structureVersions for each table partition that the change depends on, the version of its structure znode that was read before the
+ *     change was decided. The multi checks and increments each
+ * @param expectedSchemaVersion for a schema change, the version of the schema's znode that was read; the multi writes the new schema too.
+ *     Empty for other entries
+ * @param forgottenHashes the hashes of blocks whose rows this change removes. The multi deletes them, so that the rows can be inserted
+ *     again
+ * @param alongside more operations for the multi. A conflict in one of them is reported as {@link ChangeOutcome.StructureMoved}
  */
 public record TableChange(LogPosition after, LogEntry entry, Map<String, Integer> structureVersions,
         OptionalInt expectedSchemaVersion, List<BlockHash> forgottenHashes, List<ZnodeOp> alongside) {

@@ -7,7 +7,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What a block does to one table. The entry's token must be the commit's; its block hash, if any, is what deduplicates.
+ * The share of a block commit that goes to one table: the log entry that adds the parts. The entry must carry the commit's token. If the
+ * entry has a block hash, the table skips the block when it has that hash already.
  */
 public record TargetCommit(LogPosition after, LogEntry.PartsAdded entry) {
     public TargetCommit {

@@ -2,12 +2,13 @@ package io.millrace.coordination.commit;
 
 import java.util.List;
 
-/** What became of one target of a commit. */
+/** The result of a block commit for one target table: the table either got a log entry, or had the block already. */
 public sealed interface TargetResult {
     /**
-     * The entry was written.
+     * The target's log entry was written.
      *
-     * @param isExact false if the log was truncated before that was known. The entry is at this index or below then
+     * @param isExact false if the entry was truncated from the log before its index was learned. {@code logIndex} is an upper bound in that
+     *     case
      */
     record Logged(long logIndex, boolean isExact) implements TargetResult {
         public Logged(long logIndex) {
@@ -16,17 +17,17 @@ public sealed interface TargetResult {
     }
 
     /**
-     * The target had the block before, so nothing was written to it; the prepared parts can be dropped.
+     * The target table had the block already, so nothing was written to it, and the prepared parts can be deleted.
      *
-     * @param existingToken the token of the commit that brought it
-     * @param droppedPartitions the table partitions where the block's rows were dropped since
+     * @param existingToken the token of the earlier commit that inserted the block
+     * @param droppedPartitions the table partitions from which the block's rows have been dropped since
      */
     record AlreadyThere(String existingToken, List<String> droppedPartitions) implements TargetResult {
         public AlreadyThere {
             droppedPartitions = List.copyOf(droppedPartitions);
         }
 
-        /** With all of its rows. */
+        /** Creates the result for a table that still has all rows of the block. */
         public AlreadyThere(String existingToken) {
             this(existingToken, List.of());
         }

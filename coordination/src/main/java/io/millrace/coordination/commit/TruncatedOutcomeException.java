@@ -5,8 +5,9 @@ import io.millrace.coordination.table.TablePath;
 import java.util.Map;
 
 /**
- * The logs were truncated past where a commit's entries would be, and nothing else tells whether it was applied. It will not be
- * applied any more; the state of each table at its index or above names the parts, or nothing ever will.
+ * The outcome of a commit cannot be read from ZooKeeper: the logs were truncated past the place where its entries would be, and no ledger
+ * or block hash gives the answer. No attempt can still be applied. Once a table's state has reached the index in {@link #decidedBy()}, that
+ * state lists the commit's parts if the commit was applied.
  */
 public final class TruncatedOutcomeException extends UnknownOutcomeException {
     private static final long serialVersionUID = 1L;

@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * What a table's settings say about its deduplication window.
+ * The limits that a table's settings put on its deduplication window, the set of recent block hashes.
  *
- * @param maxHashes empty for the node's default
- * @param maxAge    empty for no limit
+ * @param maxHashes how many hashes are kept; empty for the node's default
+ * @param maxAge how long a hash is kept; empty for no limit
  */
 public record WindowLimits(OptionalInt maxHashes, Optional<Duration> maxAge) {
     public static final WindowLimits DEFAULT = new WindowLimits(OptionalInt.empty(), Optional.empty());
