@@ -14,36 +14,49 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Starts inserts of a node: step 1 of the commit here, 3 and 4 in {@link PreparedParts}. For any thread; each call blocks its own. */
+/**
+ * Starts the inserts of a node by writing their parts to disk, which is step 1 of the commit. The {@link PreparedParts} that it returns do
+ * steps 3 and 4. Thread-safe; each call blocks its thread.
+ */
 public final class BlockInserter {
-    /** Smaller parts are better off sharing one sync. */
+    /**
+     * The least size of rows that are written on a second thread, in parallel with an insert's other parts. Smaller parts are faster if
+     * they share one sync of the disk with the others.
+     */
     private static final long LEAST_BYTES_BESIDE = 2 << 20;
 
     private final ReplicaContext context;
     private final Duration visibleTimeout;
 
-    /** @param visibleTimeout how long an insert that is committed waits to be visible here before it is acknowledged anyway */
+    /**
+     * Creates the inserter of a node.
+     *
+     * @param visibleTimeout how long a committed insert waits to become visible on this node before it is acknowledged anyway
+     */
     public BlockInserter(ReplicaContext context, Duration visibleTimeout) {
         this.context = context;
         this.visibleTimeout = visibleTimeout;
     }
 
-    /** For targets that commit something other than parts. */
+    /** Returns the node's services for replicas, for callers that commit something other than parts. */
     public ReplicaContext context() {
         return context;
     }
 
     /**
-     * Writes the parts of all targets, visible to nobody. // step 1
+     * Writes the parts of all targets to disk, where no query sees them until they are committed (step 1).
      *
-     * @param token random and new for each block
-     * @throws io.millrace.coordination.failure.RetriableException the disk is full or fails; nothing is left
+     * @param token a random identifier of the commit that is new for each block
+     * @throws io.millrace.coordination.failure.RetriableException if the disk is full or fails; the parts written so far are discarded
      */
     public PreparedParts prepare(String token, List<InsertTarget> targets) {
         return prepare(token, targets, Set.of());
     }
 
-    /** The same. If these tables get many rows, they are written and synced at the same time as the others. */
+    /**
+     * Writes the parts of all targets to disk, still uncommitted. If the tables in {@code beside} get many rows, their parts are written
+     * and synced in parallel with those of the other tables.
+     */
     public PreparedParts prepare(String token, List<InsertTarget> targets, Set<TableReplica> beside) {
         Failpoints failpoints = context.failpoints();
         failpoints.reach(ReplicaFailpoints.BEFORE_PREPARE);
@@ -77,7 +90,10 @@ public final class BlockInserter {
         }
     }
 
-    /** All targets but the second and further ones of a table, which are left for the next round. */
+    /**
+     * Writes the parts of the first target of each table, and returns the remaining targets for the next round. One round can hold only one
+     * target for each table.
+     */
     private List<InsertTarget> prepareDistinctTables(String token, List<InsertTarget> targets,
             List<PreparedParts.OfTarget> prepared) {
         List<InsertTarget> now = new ArrayList<>();

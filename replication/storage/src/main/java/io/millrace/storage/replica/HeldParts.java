@@ -10,7 +10,10 @@ import io.millrace.coordination.znode.ZnodeOp;
 import java.util.List;
 import java.util.Map;
 
-/** The parts of an insert that other shards have prepared. As a guard it checks their fence tokens. Owned by the inserting thread. */
+/**
+ * The parts of an insert that nodes of other shards, the participants, have prepared and hold until the commit. As a guard of the commit,
+ * it adds a check of each participant's fence token. Not thread-safe; owned by the inserting thread.
+ */
 public interface HeldParts extends CommitGuard {
     HeldParts NONE = new HeldParts() {
         @Override
@@ -35,12 +38,20 @@ public interface HeldParts extends CommitGuard {
 
     List<TargetCommit> targets();
 
-    /** Notifies the participants, and does not wait. The results are in the order of {@link #targets}. */
+    /** Tells the participants that the commit was applied, without waiting for them. The results are in the order of {@link #targets}. */
     void committed(List<? extends TargetResult> results);
 
-    /** @throws UnknownOutcomeException a participant doubts that ZooKeeper has kept the commit; may be called again */
+    /**
+     * Waits until the participants have applied the commit, so that their shards show the rows.
+     *
+     * @throws UnknownOutcomeException if a participant doubts that ZooKeeper has kept the commit; the method may be called again
+     */
     void awaitApplied();
 
-    /** @param isAbsent no log names the parts, and none ever will */
+    /**
+     * Ends the calls to the participants.
+     *
+     * @param isAbsent true if the parts are certainly not committed and never will be, so that the participants may delete them at once
+     */
     void release(boolean isAbsent);
 }

@@ -10,23 +10,35 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The log entries that this node has written to one table, on their way from the inserting threads to the replica's owner. An entry that is
- * the next one is applied without reading the log, so a block needs one round trip to ZooKeeper.
+ * Passes the log entries that this node has committed to one table from the inserting threads to the thread that owns the replica. If such
+ * an entry is the next one in the log, the replica applies it without reading the log, so a block needs only one round trip to ZooKeeper.
  */
 final class OwnEntries {
-    /** ZooKeeper notifies the watch just before it answers the writer. For so long the owner waits for that answer instead of reading. */
+    /**
+     * How long the replica's thread puts off reading the log while a commit of this node is in flight. ZooKeeper triggers the log's watch
+     * just before it answers the writer, and that answer makes the read unnecessary.
+     */
     static final Duration REPLY_WAIT = Duration.ofMillis(10);
 
-    /** @param batch makes the entry durable together with those of the commit's other tables */
+    /**
+     * A committed log entry that an inserting thread hands to the replica.
+     *
+     * @param batch makes the applied entry durable in one write with the entries of the commit's other tables
+     */
     record Offer(long logIndex, LogEntry entry, SharedBatch batch) {}
 
     private final AtomicInteger commitCount = new AtomicInteger();
-    /** No more than there are inserting threads, since each waits until its entry is applied or for a timeout. */
+    /**
+     * The entries that the replica has not taken yet, by log index. The map stays small, because each inserting thread waits until its
+     * entry is applied, or for a timeout.
+     */
     private final NavigableMap<Long, Offer> offers = new ConcurrentSkipListMap<>();
-    /** Owner thread only. */
+    /** When the replica began to put off a read of the log; empty if it is not waiting. Used only by the replica's thread. */
     private OptionalLong waitingSinceNs = OptionalLong.empty();
 
-    /** Pair it with {@link #commitEnded}, which comes after the offers of that commit. */
+    /**
+     * Notes that a commit to this table is in flight. The caller must call {@link #commitEnded} after it has offered the commit's entries.
+     */
     void commitBegins() {
         commitCount.incrementAndGet();
     }
@@ -39,7 +51,10 @@ final class OwnEntries {
         offers.put(offer.logIndex(), offer);
     }
 
-    /** The offers that follow the applied index without a gap. All others are dropped: their entries are read from the log. */
+    /**
+     * Removes all offered entries, and returns those that follow the applied index without a gap. The replica reads the others from the
+     * log.
+     */
     List<Offer> take(long appliedIndex) {
         List<Offer> next = new ArrayList<>();
         for (var first = offers.pollFirstEntry(); first != null; first = offers.pollFirstEntry()) {
@@ -52,7 +67,10 @@ final class OwnEntries {
         return next;
     }
 
-    /** Whether the owner should put off a read of the log that is due. */
+    /**
+     * Returns whether the replica should put off reading the log for a moment, because a commit of this node may be about to offer its
+     * entry.
+     */
     boolean isReplyAwaited(long nowNs) {
         if (commitCount.get() > 0 || !offers.isEmpty()) {
             long sinceNs = waitingSinceNs.orElse(nowNs);

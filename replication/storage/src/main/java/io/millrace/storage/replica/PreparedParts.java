@@ -37,23 +37,29 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The parts of one insert: written, but not committed yet. Owned by the inserting thread. */
+/**
+ * The parts of one insert, written to disk but not committed yet. The caller commits them, which makes them visible, and must always close
+ * this object, which deletes parts that are certainly not committed. Not thread-safe; owned by the inserting thread.
+ */
 public final class PreparedParts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PreparedParts.class);
 
     private enum Fate {
-        /** Certainly not in the log. */
+        /** The parts are certainly not in the log, so closing deletes them. */
         ABSENT,
-        /** In the log; or the table's state at a known index decides. */
+        /**
+         * The parts are in the log, or the table's state at a known log index will show whether they were. Closing leaves them to the
+         * replica.
+         */
         LEFT_TO_STATE,
-        /** Perhaps in the log. */
+        /** The parts may be in the log, or their commit may still arrive. After closing, the replica finds out which. */
         UNKNOWN
     }
 
     /**
-     * The parts of one target.
+     * The parts that were written for one target table.
      *
-     * @param appliedBefore the table's applied index before any commit of them
+     * @param appliedBefore the log index that the replica had applied before any attempt to commit these parts
      */
     record OfTarget(InsertTarget target, List<PartFact> parts, long appliedBefore) {
         OfTarget {
@@ -64,25 +70,32 @@ public final class PreparedParts implements AutoCloseable {
             this(target, parts, target.table().view().appliedIndex());
         }
 
-        /** Removes the parts, now or later; only when the log certainly does not name them. */
+        /** Deletes the parts, now or later. Call this method only if they are certainly not in the log. */
         void discard() {
             target.table().discard(ids());
         }
 
         void loggedAt(long logIndex, boolean isExact) {
-            if (isExact) { // an upper bound must not become a block number
+            if (isExact) {
+                // Only an exact index is recorded, because it becomes the parts' block number. An upper bound would give them a wrong one.
                 ids().forEach(part -> target.table().storage().loggedAt(part, logIndex));
             }
             target.table().comparison().committed(logIndex);
             judgeAt(logIndex);
         }
 
-        /** The log names them at this index or below, or never will. */
+        /**
+         * Lets the replica decide about the parts once it has applied this log index, and delete them unless the log named them. The caller
+         * knows that no later entry can name the parts.
+         */
         void judgeAt(long logIndex) {
             target.table().judgeAt(logIndex, ids());
         }
 
-        /** The commit may be in the log or still arrive, and is not retried. */
+        /**
+         * Lets the replica find out whether the parts were committed. Their commit may be in the log or still in flight, and is not
+         * retried.
+         */
         void settleLater() {
             target.table().settleLater(ids());
         }
@@ -101,10 +114,13 @@ public final class PreparedParts implements AutoCloseable {
     private HeldParts held = HeldParts.NONE;
     private CommitGuard guard = CommitGuard.NONE;
     private Map<BlockHash, List<TablePath>> spread = Map.of();
-    /** A drop deletes the log that would have shown the outcome after a lost reply. */
+    /**
+     * Whether the commit ended because a table was dropped. The drop deleted the log that would have shown the outcome after a lost reply,
+     * so other shards are not told that their parts are certainly uncommitted.
+     */
     private boolean isTableGone;
     private boolean isVisible;
-    /** Once step 3 of the commit is done. */
+    /** The outcome, once step 3 is known to have applied the commit; null before that. */
     private CommitOutcome.@Nullable Committed committed;
 
     PreparedParts(ReplicaContext context, Duration visibleTimeout, String token, List<OfTarget> targets) {
@@ -114,12 +130,18 @@ public final class PreparedParts implements AutoCloseable {
         this.targets = List.copyOf(targets);
     }
 
-    /** See {@link BlockCommit#others}. They are not applied if there are no ledgers and no new parts. */
+    /**
+     * Adds operations to the commit's ZooKeeper multi; see {@link BlockCommit#others}. If there are no ledgers and no new parts, no multi
+     * is applied, and so neither are these operations.
+     */
     public void alsoCommit(Supplier<List<ZnodeOp>> ops) {
         others = ops;
     }
 
-    /** They have this insert's token. Their results follow those of the own targets, and {@link #close} releases them. */
+    /**
+     * Adds the parts that other shards have prepared under this insert's token. Their results follow those of the local targets in the
+     * outcome, and {@link #close} releases them.
+     */
     public void alsoCommit(HeldParts parts) {
         held = parts;
     }
@@ -128,7 +150,9 @@ public final class PreparedParts implements AutoCloseable {
         guard = conditions;
     }
 
-    /** See {@link BlockCommit#spread}. {@link #droppedDuplicates} leaves these out. */
+    /**
+     * Makes these block hashes deduplicate across shards; see {@link BlockCommit#spread}. {@link #droppedDuplicates} ignores their targets.
+     */
     public void spread(Map<BlockHash, List<TablePath>> logsByHash) {
         spread = Map.copyOf(logsByHash);
     }
@@ -137,13 +161,19 @@ public final class PreparedParts implements AutoCloseable {
         return targets.stream().filter(t -> !t.parts().isEmpty()).toList();
     }
 
-    /** Names the log entries for another node to commit. From now on only that node's answer, or a raised fence, removes the parts. */
+    /**
+     * Returns the log entries of the parts, for another node to commit. From now on, the parts are deleted only if that node reports that
+     * the commit failed, or after this node has raised its fence and found that the log lacks them.
+     */
     public List<TargetCommit> handOver() {
         fate = Fate.UNKNOWN;
         return wanted().stream().map(this::targetCommit).toList();
     }
 
-    /** Step 4 after {@link #handOver}. Throws as {@link #commit}, and may be called again. */
+    /**
+     * Makes the parts visible (step 4) after another node has committed the entries of {@link #handOver}. It throws as {@link #commit}
+     * does, and may be called again.
+     */
     public void committedElsewhere(CommitOutcome.Committed outcome) {
         if (committed != null) {
             awaitVisible(wanted(), committed.targets());
@@ -152,31 +182,38 @@ public final class PreparedParts implements AutoCloseable {
         }
     }
 
-    /** After {@link #handOver}: the commit is not applied, and never will be. */
+    /** Records that the node that got the entries of {@link #handOver} did not commit them and never will, so closing deletes the parts. */
     public void notCommitted() {
         if (fate == Fate.UNKNOWN) {
             fate = Fate.ABSENT;
         }
     }
 
-    /** @throws RetriableException a table cannot take rows now */
+    /**
+     * Checks that the replica of every target table is open and registered, so that its parts may be committed.
+     *
+     * @throws RetriableException if a table cannot take rows now
+     */
     public void requireRegistered() {
         requireRegistered(wanted());
     }
 
-    /** Frees the rows; the commit needs only the parts. {@link #rowCount} and {@link #droppedDuplicates} find none from now on. */
+    /**
+     * Frees the rows in memory, since the commit needs only the parts on disk. Afterwards {@link #rowCount} and {@link #droppedDuplicates}
+     * find no rows.
+     */
     public void forgetRows() {
         targets = targets.stream()
                 .map(each -> new OfTarget(each.target().withoutRows(), each.parts(), each.appliedBefore()))
                 .toList();
     }
 
-    /** Whether step 3 is done, although {@link #commit} may have thrown after it. */
+    /** Returns whether ZooKeeper has applied the commit (step 3). That can be true even though {@link #commit} threw at a later step. */
     public boolean isCommitted() {
         return committed != null;
     }
 
-    /** Whether step 4 is done too. {@link #commit} does not wait for that for ever. */
+    /** Returns whether queries on this node see the committed parts (step 4). {@link #commit} waits only a limited time for that. */
     public boolean isVisible() {
         return isVisible;
     }
@@ -186,12 +223,12 @@ public final class PreparedParts implements AutoCloseable {
     }
 
     /**
-     * Steps 3 and 4. When it is known to be applied, the parts are visible on this node before this returns, unless the replica
-     * lags; then they become visible as soon as it has caught up.
+     * Commits the parts and the ledgers in one ZooKeeper transaction (step 3), and waits until the parts are visible on this node (step 4).
+     * If the replica lags, the method returns after a timeout, and the parts become visible when the replica has caught up.
      *
-     * @param ledgers advances that carry this insert's token; may be empty
-     * @throws RetriableException certainly not applied; may be called again with the same advances
-     * @throws UnknownOutcomeException perhaps applied; call again with the same advances, or close it
+     * @param ledgers the ledger updates, which carry this insert's token; may be empty
+     * @throws RetriableException if the commit was certainly not applied; it may be called again with the same updates
+     * @throws UnknownOutcomeException if the commit may have been applied; call it again with the same updates, or close this object
      */
     public CommitOutcome commit(List<LedgerAdvance> ledgers) {
         List<OfTarget> wanted = wanted();
@@ -207,7 +244,8 @@ public final class PreparedParts implements AutoCloseable {
             context.fence().rescue().requireOff();
         }
         String notRegistered = whyNotRegistered(wanted);
-        // A closed replica never opens again. Should an earlier attempt be applied, the ledgers' versions keep the next block out.
+        // A closed replica never opens again, so a retry is useless. If an earlier attempt was applied after all, the ledgers' versions
+        // keep the same messages from being committed twice.
         if (!ledgers.isEmpty()
                 && wanted.stream().anyMatch(each -> each.target().table().view().phase() == ReplicaPhase.CLOSED)) {
             throw new StaleBlockException(notRegistered);
@@ -220,7 +258,8 @@ public final class PreparedParts implements AutoCloseable {
         BlockCommit commit = new BlockCommit(token, ledgers, allTargets(), others, guard.and(held), spread);
         CommitOutcome outcome;
         long startNs = context.ticker().nanoTime();
-        fate = Fate.UNKNOWN; // also if an error or an unforeseen failure interrupts the commit
+        // Set before sending, so that the parts are kept even if an Error or an unforeseen failure interrupts the commit.
+        fate = Fate.UNKNOWN;
         try {
             outcome = send(commit, wanted); // step 3
         } catch (TruncatedOutcomeException e) {
@@ -242,7 +281,8 @@ public final class PreparedParts implements AutoCloseable {
             }
             case CommitOutcome.Duplicate d -> {
                 fate = Fate.ABSENT;
-                held.committed(d.targets().subList(wanted.size(), d.targets().size())); // they may wait for a quorum
+                // The other shards are told even of a duplicate, because they may have to wait for a quorum.
+                held.committed(d.targets().subList(wanted.size(), d.targets().size()));
                 held.awaitApplied();
                 yield d;
             }
@@ -263,7 +303,7 @@ public final class PreparedParts implements AutoCloseable {
         };
     }
 
-    /** Commits, and offers the entries to the replicas here. */
+    /** Sends the commit to ZooKeeper, and hands the written log entries to this node's replicas, so that these need not read them back. */
     private CommitOutcome send(BlockCommit commit, List<OfTarget> wanted) {
         Map<TablePath, TableReplica> tables = new LinkedHashMap<>();
         wanted.forEach(each -> tables.put(each.target().table().path(), each.target().table()));
@@ -271,7 +311,7 @@ public final class PreparedParts implements AutoCloseable {
         try {
             List<WrittenEntry> written = new ArrayList<>();
             CommitOutcome outcome = context.committer().commit(commit, () -> requireRegistered(wanted), written::add);
-            // Another node holds the parts of the other entries.
+            // Keep only the entries of this node's tables. The participants in other shards apply the others.
             written.removeIf(each -> !tables.containsKey(each.table()));
             SharedBatch batch = new SharedBatch(context.store(), context.ticker(), context.threads().newSignal(),
                     written.size());
@@ -287,7 +327,11 @@ public final class PreparedParts implements AutoCloseable {
         }
     }
 
-    /** @param commitStartNs empty if another node has committed */
+    /**
+     * Handles a commit that was applied: discards the parts of duplicates, and waits until the other parts are visible (step 4).
+     *
+     * @param commitStartNs when this node began the commit, for a metric; empty if another node has committed
+     */
     private void apply(List<OfTarget> wanted, CommitOutcome.Committed outcome, OptionalLong commitStartNs) {
         List<TargetResult> results = outcome.targets();
         fate = Fate.LEFT_TO_STATE;
@@ -316,7 +360,10 @@ public final class PreparedParts implements AutoCloseable {
         return Stream.concat(wanted().stream().map(this::targetCommit), held.targets().stream()).toList();
     }
 
-    /** The results of all targets, also remote ones; empty unless the rows are known to be stored. All shards agree on a duplicate. */
+    /**
+     * Returns the result of each target, local or in another shard, by its view path. The map is empty unless the rows are known to be
+     * stored. One result for each path is enough, because all shards agree on whether a block is a duplicate.
+     */
     public Map<String, TargetResult> resultsByViewPath(CommitOutcome outcome) {
         List<? extends TargetResult> results = outcome.targets();
         List<TargetCommit> all = allTargets();
@@ -327,7 +374,10 @@ public final class PreparedParts implements AutoCloseable {
         return byViewPath;
     }
 
-    /** The rows that a commit left out as duplicates although they were dropped since. They need an insert of their own. */
+    /**
+     * Returns the rows that the commit skipped as duplicates, but whose table partitions have been dropped since the original insert. The
+     * caller must insert these rows separately.
+     */
     public List<InsertTarget> droppedDuplicates(CommitOutcome outcome) {
         List<? extends TargetResult> results = outcome.targets();
         List<OfTarget> wanted = wanted();
@@ -342,10 +392,10 @@ public final class PreparedParts implements AutoCloseable {
         return missing;
     }
 
-    /** What a commit did with the parts of one target. */
+    /** The parts that were written for one target, and whether the commit added them to the table or found them to be a duplicate. */
     public record Placed(TableReplica table, String viewPath, List<PartId> parts, TargetResult result) {}
 
-    /** Empty unless the rows are known to be in their tables. */
+    /** Returns the parts and the result of each local target. The list is empty unless the outcome says that the rows are stored. */
     public List<Placed> placed(CommitOutcome outcome) {
         List<? extends TargetResult> results = outcome.targets();
         List<OfTarget> wanted = wanted();
@@ -359,7 +409,10 @@ public final class PreparedParts implements AutoCloseable {
         return token;
     }
 
-    /** An entry at an index that was applied before would never be applied, so its insert must not be acknowledged. */
+    /**
+     * Puts the node into rescue mode and throws if ZooKeeper gave a new entry an index that the replica had already applied. The replica
+     * would never apply such an entry, so the insert must not be acknowledged.
+     */
     private void requireNewIndexes(List<OfTarget> wanted, List<TargetResult> results) {
         for (int i = 0; i < wanted.size(); i++) {
             OfTarget target = wanted.get(i);
@@ -391,14 +444,15 @@ public final class PreparedParts implements AutoCloseable {
             if (logIndex != null) {
                 target.judgeAt(logIndex);
             } else {
-                target.settleLater(); // it had the block before, and was left out
+                target.settleLater(); // this target had the block already, and was left out of the commit
             }
         }
     }
 
     /**
-     * A table that is not registered under its path yet, or no longer, must not write to whatever log is there; and when it is attached
-     * again, what was prepared before is judged by what the log has then. One that is stranded would never show the rows.
+     * Throws a RetriableException unless the replica of every target can take rows. A replica that is not registered under its path yet, or
+     * no longer, must not write to whatever log is at that path. Also, when a table is attached again, its prepared parts are judged by the
+     * log of that moment, so no commit may follow. A stranded replica, which may never reach the end of its log, might never show the rows.
      */
     private static void requireRegistered(List<OfTarget> wanted) {
         String why = whyNotRegistered(wanted);
@@ -407,7 +461,7 @@ public final class PreparedParts implements AutoCloseable {
         }
     }
 
-    /** Empty if all are registered. */
+    /** Returns why a target's replica cannot take rows, or an empty string if all of them can. */
     private static String whyNotRegistered(List<OfTarget> wanted) {
         for (OfTarget t : wanted) {
             ReplicaSummary view = t.target().table().view();
@@ -449,14 +503,17 @@ public final class PreparedParts implements AutoCloseable {
         isVisible = late.isEmpty();
         if (!isVisible) {
             requireStillLogged(wanted);
-            if (deadline.isPassed()) { // else a table was closed
+            if (deadline.isPassed()) { // otherwise the wait ended because a table was closed
                 LOG.warn("Insert {} is committed, but not yet visible here after {} ms: {}", token,
                         visibleTimeout.toMillis(), late);
             }
         }
     }
 
-    /** Only ZooKeeper knows of a commit that is not applied here. If ZooKeeper comes back without it, the rows will never show. */
+    /**
+     * Checks that ZooKeeper still has a commit that this node has not applied yet, and enters rescue mode if not. Only ZooKeeper knows of
+     * such a commit, so the rows would never appear if ZooKeeper were restored without it.
+     */
     private void requireStillLogged(List<OfTarget> wanted) {
         try {
             context.fence()
@@ -471,7 +528,10 @@ public final class PreparedParts implements AutoCloseable {
         }
     }
 
-    /** Removes what was written when the log certainly does not name it; when that is not known, leaves it to the replicas. */
+    /**
+     * Deletes the parts if they are certainly not committed. If the outcome is unknown, the replicas keep the parts until their logs
+     * decide.
+     */
     @Override
     public void close() {
         held.release(fate == Fate.ABSENT && !isTableGone);

@@ -9,14 +9,15 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins the batches with which the tables of one commit apply their entries, so that they share one sync. The last table to arrive writes
- * them. A table that is late does not hold the others up for long, and writes alone. For the owner threads of those replicas.
+ * Joins the store writes with which the tables of one commit apply their log entries, so that they share one sync of the disk. The last
+ * table to arrive writes for all. The others wait only briefly for a late table, which then writes alone. Thread-safe; called by the
+ * threads that own the replicas.
  */
 final class SharedBatch {
     private static final Duration LONGEST_WAIT = Duration.ofMillis(10);
     private static final Duration WRITE_POLL = Duration.ofSeconds(1);
 
-    /** The batches that one thread writes. */
+    /** The batches of several tables that one thread writes together, and the result of that write. */
     private static final class Group {
         private final StoreBatch batch = new StoreBatch();
         private volatile @Nullable RuntimeException failure;
@@ -26,11 +27,15 @@ final class SharedBatch {
     private final PartStore store;
     private final Ticker ticker;
     private final Signal changed;
-    // Guarded by this.
+    // How many entries have not arrived yet, and the group that they will join. Both fields are guarded by this object's monitor.
     private int awaitedCount;
     private Group open = new Group();
 
-    /** @param entryCount how many calls of {@link #write} and {@link #leave} are expected */
+    /**
+     * Creates the shared batch of one commit.
+     *
+     * @param entryCount the number of the commit's log entries; a call of {@link #write} or {@link #leave} is expected for each
+     */
     SharedBatch(PartStore store, Ticker ticker, Signal changed, int entryCount) {
         this.store = store;
         this.ticker = ticker;
@@ -38,7 +43,7 @@ final class SharedBatch {
         this.awaitedCount = entryCount;
     }
 
-    /** An entry is applied in another way. */
+    /** Reports that one of the expected entries will not be written through this batch, so that the other tables do not wait for it. */
     void leave() {
         synchronized (this) {
             awaitedCount--;
@@ -46,7 +51,7 @@ final class SharedBatch {
         changed.raise();
     }
 
-    /** As {@link PartStore#commit}. */
+    /** Writes the batch together with those of the other tables, and returns when it is durable, as {@link PartStore#commit} does. */
     void write(StoreBatch batch) {
         Group group;
         synchronized (this) {
@@ -62,7 +67,8 @@ final class SharedBatch {
                 commit(group);
                 break;
             }
-            try { // it must not leave early: another thread may be writing its batch
+            try {
+                // Keep waiting even after the deadline or an interrupt, because another thread may be writing this thread's batch.
                 var _ = changed.awaitBeyond(seen, isOver ? WRITE_POLL : Duration.ofNanos(deadline.remainingNs()));
             } catch (InterruptedException e) {
                 isInterrupted = true;

@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepared parts of one table whose outcome is open. They are deleted once the replica has applied the deciding log index and its part set
- * does not name them. Any thread adds; the replica's owner thread decides.
+ * Tracks the prepared parts of one table for which it is not yet known whether they stay. Such a part is deleted once the replica has
+ * applied the log up to the index that decides, if the table's set of parts does not include it. Any thread may add parts, and the
+ * replica's thread decides about them.
  */
 final class UndecidedParts {
     private static final Logger LOG = LoggerFactory.getLogger(UndecidedParts.class);
@@ -32,10 +33,13 @@ final class UndecidedParts {
     private final TableLog log;
     private final Queue<Decided> decided = new ConcurrentLinkedQueue<>();
     private final Queue<List<PartId>> unknown = new ConcurrentLinkedQueue<>();
-    /** Prepared by an earlier run, the log not yet read to its end; null once it was. Owner thread only. */
+    /**
+     * The parts that were already prepared when the replica was opened; null once the log has been read to its end. Used only by the
+     * replica's thread.
+     */
     private @Nullable Set<PartId> leftovers;
 
-    /** The log names the parts at an index or below, or never will. */
+    /** Prepared parts with the log index that decides about them: if no entry up to that index names them, no entry ever will. */
     private record Decided(long logIndex, List<PartId> parts) {}
 
     UndecidedParts(TablePath path, TableStorage storage, WriterFence fence, TableLog log) {
@@ -50,14 +54,14 @@ final class UndecidedParts {
         return new HashSet<>(parts.stream().map(PartRecord::partId).toList());
     }
 
-    /** Whether the log must be read to its end by a fenced reader for {@link #judgeLeftovers}. */
+    /** Returns whether {@link #judgeLeftovers} is still to be called. Before that call, a fenced reader must read the log to its end. */
     boolean hasLeftovers() {
         return leftovers != null;
     }
 
     /**
-     * Judges what an earlier run, or this one before the table was detached, has prepared and the log does not name so far. On the owner's
-     * thread, at the log's end.
+     * Handles the parts that were prepared before a restart or a detach. Those that the log does not name so far are treated as having an
+     * unknown outcome. Call this method on the replica's thread, when the log is applied to its end.
      */
     void judgeLeftovers() {
         Set<PartId> judged = leftovers;
@@ -76,7 +80,7 @@ final class UndecidedParts {
         }
     }
 
-    /** Removes prepared parts that the log certainly does not name. What cannot be removed now, as on a full disk, goes later. */
+    /** Deletes prepared parts that are certainly not in the log. If that fails now, as it can on a full disk, it is tried again later. */
     void discard(List<PartId> parts) {
         try {
             storage.discard(parts);
@@ -87,21 +91,23 @@ final class UndecidedParts {
         }
     }
 
-    /** The log names them at this index or below, or never will. */
+    /** Registers prepared parts to be judged once this log index is applied. The caller knows that no later entry can name them. */
     void decidedAt(long logIndex, List<PartId> parts) {
         decided.add(new Decided(logIndex, List.copyOf(parts)));
     }
 
-    /** Their commit may be in the log, or on its way there; nobody will try it again. */
+    /**
+     * Registers prepared parts whose commit has an unknown outcome. The commit may be in the log or still in flight, and is not retried.
+     */
     void unknown(List<PartId> parts) {
         unknown.add(List.copyOf(parts));
     }
 
     /**
-     * Removes a part that is still prepared although the applied index is past its deciding index: it was not committed, or was dropped
-     * before it was ever applied here, so neither a clone's state nor a later entry names it. On the owner's thread.
+     * Deletes each part that is still only prepared although the replica has applied its deciding log index. Such a part was not committed,
+     * or was dropped before this replica applied it, so neither a cloned state nor a later entry can name it. Runs on the replica's thread.
      *
-     * @param deadline asked for only when ZooKeeper has to be read
+     * @param deadline called only if ZooKeeper has to be read
      */
     void judge(long appliedIndex, Supplier<Deadline> deadline) {
         settle(deadline);
@@ -113,7 +119,10 @@ final class UndecidedParts {
         }
     }
 
-    /** Raising the fence stops commits in flight; then the log up to its present end decides. */
+    /**
+     * Finds a deciding log index for the parts with an unknown outcome. Raising the fence stops any commit that is still in flight, so the
+     * log up to its end at that moment decides.
+     */
     private void settle(Supplier<Deadline> deadline) {
         if (unknown.isEmpty()) {
             return;
@@ -128,7 +137,7 @@ final class UndecidedParts {
         }
     }
 
-    /** An index that every entry so far is at or below, be it there or truncated. */
+    /** Returns an index that is at least as high as that of every entry written so far, including truncated entries. */
     long endOfLog() {
         return log.end();
     }

@@ -27,12 +27,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The writer's side of the call to one shard. Owned by the inserting thread. */
+/**
+ * The writer's handle on the participant of one other shard: the replica that prepares that shard's parts for a commit across shards. If
+ * the replica fails before it has prepared parts, the next replica is tried. Not thread-safe; owned by the inserting thread.
+ */
 final class Participant {
     private static final Logger LOG = LoggerFactory.getLogger(Participant.class);
-    /** For connecting, and for the participant to catch up with the DDL log. */
+    /** How long opening a call may take. The time covers connecting, and the participant's catching up with the DDL log. */
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(5);
-    /** For a participant that lives, but whose disk or ZooKeeper does not answer. */
+    /** How long the writer waits for an answer. The limit matters for a participant that is alive, but whose disk or ZooKeeper hangs. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration CANCEL_CHECK = Duration.ofMillis(200);
 
@@ -44,15 +47,15 @@ final class Participant {
     private final List<String> refusals = new ArrayList<>();
     private final List<TargetCommit> held = new ArrayList<>();
     private @Nullable PeerCall call;
-    /** Whether the present call is broken; set by a network thread. */
+    /** Whether the current call has broken. A network thread sets the flag, and each call has a flag of its own. */
     private AtomicBoolean isBroken = new AtomicBoolean();
-    /** Sent, and not prepared yet. */
+    /** The rows that were sent and are not confirmed as prepared yet. They are kept so that they can be sent to another replica. */
     private @Nullable ShardRows pending;
     private @Nullable FenceToken fenceToken;
     private boolean isFenceTokenStale;
-    /** The outcome, until the participant has applied it. */
+    /** The message with the commit's results, kept until the participant confirms that it has applied them or is given up. */
     private ShardCommitMessage.@Nullable Apply unapplied;
-    /** Whether an answer is still to come. */
+    /** Whether a request has been sent to the participant whose answer has not been read yet. */
     private boolean isAsked;
     private boolean isCommitted;
     private boolean isSending;
@@ -63,7 +66,8 @@ final class Participant {
         this.token = token;
         this.shard = rows.shard();
         List<NodeInfo> replicas = new ArrayList<>(rows.replicas());
-        Collections.rotate(replicas, token.hashCode()); // tokens are random, so the replicas share the work
+        // Start at a replica that the random token picks, so that the replicas share the work.
+        Collections.rotate(replicas, token.hashCode());
         this.untried = new ArrayDeque<>(replicas);
     }
 
@@ -75,7 +79,7 @@ final class Participant {
         return held;
     }
 
-    // step 1
+    // Step 1: sends the rows to the shard, and tries its replicas in turn until one takes them.
     void send(ShardRows rows) {
         pending = rows;
         while (true) {
@@ -114,11 +118,12 @@ final class Participant {
         refusals.add(String.valueOf(why.getMessage()));
         release(true);
         if (fenceToken != null) {
-            untried.clear(); // the rows that were sent earlier are no longer in memory
+            // The lost replica had prepared earlier rows. These are no longer in memory, so no other replica can take over.
+            untried.clear();
         }
     }
 
-    /** The answer to step 2. */
+    /** Waits until the participant has prepared the rows that were sent (step 2). If the replica is lost, the rows go to the next one. */
     void awaitPrepared() {
         while (pending != null) {
             try {
@@ -140,9 +145,10 @@ final class Participant {
     }
 
     /**
-     * For the next try of the commit. The fence token of a participant that has died stays valid, but nobody could read its rows.
+     * Returns the operation that checks the participant's fence token in the next attempt of the commit, and renews a stale token first. A
+     * broken call ends the commit: the token of a dead participant would still be valid, but nobody could read its rows.
      *
-     * @throws StaleBlockException the participant is lost, or cannot answer for its parts any more
+     * @throws StaleBlockException if the participant is lost, or no longer vouches for its parts
      */
     ZnodeOp check() {
         if (isBroken.get()) {
@@ -159,12 +165,14 @@ final class Participant {
         return Objects.requireNonNull(fenceToken).check();
     }
 
-    /** If the failed znode is that of its fence token, the next try gets a new token. */
+    /**
+     * Notes that a commit conflicted on this znode. If the znode is the participant's fence, the next attempt asks for a new fence token.
+     */
     void failed(String path) {
         isFenceTokenStale |= Objects.requireNonNull(fenceToken).check().path().equals(path);
     }
 
-    /** The next try asks whether the fence token is still valid. */
+    /** Makes the next attempt of the commit ask the participant for a new fence token, which also confirms that it still has the parts. */
     void doubt() {
         isFenceTokenStale = true;
     }
@@ -173,11 +181,12 @@ final class Participant {
         return new StaleBlockException("the node that had the rows for shard " + shard + " gave them up: " + why);
     }
 
-    // before step 4
+    // Sends the commit's results to the participant, so that it applies them (step 4), and does not wait for the answer.
     void committed(List<TargetResult> results) {
         isCommitted = true;
         if (results.stream().anyMatch(result -> result instanceof TargetResult.Logged logged && !logged.isExact())) {
-            // It would take the index for a block number. Without the call, it learns the outcome from its table.
+            // An index is only an upper bound, but the participant would use it as a block number. Close the call instead, so that the
+            // participant learns the outcome from its table's state.
             Objects.requireNonNull(call).close();
             noteUnapplied(new RetriableException("its log was truncated before the outcome was known"));
             return;
@@ -190,7 +199,7 @@ final class Participant {
         }
     }
 
-    // step 5
+    // Step 5: waits until the participant has applied the commit. A lost participant is only logged, since the rows are committed.
     void awaitApplied() {
         if (unapplied != null) {
             try {
@@ -211,7 +220,10 @@ final class Participant {
                 why.getMessage());
     }
 
-    /** Throws the participant's failure, or a {@link PeerLostException}. */
+    /**
+     * Sends a request and returns the participant's answer. Throws the failure that the participant reports, or a
+     * {@link PeerLostException}.
+     */
     ShardCommitMessage ask(ShardCommitMessage question) {
         tell(question);
         return answer();
@@ -241,12 +253,17 @@ final class Participant {
             }
             meanwhile.run();
         }
-        from.close(); // a late answer must not be taken for the answer to the next request
+        // Close the call, so that a late answer cannot be taken for the answer to the next request.
+        from.close();
         throw new PeerLostException(
                 "node " + from.peer() + " has not answered within " + ANSWER_TIMEOUT.toSeconds() + " s");
     }
 
-    /** See {@link HeldParts#release}. A participant that is not notified raises its fence, which is safe but delays other commits. */
+    /**
+     * Ends the call, and tells the participant to delete its parts if {@code isAbsent} says that they were not committed; see
+     * {@link HeldParts#release}. A participant that is told nothing raises its fence to find out, which is safe but delays its other
+     * commits.
+     */
     void release(boolean isAbsent) {
         PeerCall ended = call;
         call = null;
@@ -254,7 +271,7 @@ final class Participant {
             return;
         }
         try (ended) {
-            // While rows are being sent, the participant would take this message for rows.
+            // Send no Discard in the middle of sending rows, because the participant would take that message for rows.
             if (isAbsent && !isCommitted && !isSending) {
                 ended.send(ShardCommitMessage.CODEC.encode(new ShardCommitMessage.Discard()));
             }

@@ -23,13 +23,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The participant's side of one call: steps 2, 4 and 6. Owned by the call's thread. */
+/**
+ * Serves one call from a writer on another shard: prepares this shard's parts (step 2), and applies the writer's commit (step 4) or finds
+ * out its outcome if the call breaks (step 6). Not thread-safe; owned by the call's thread.
+ */
 public final class ParticipantCall {
     public static final String SERVICE = "hold";
 
-    /** A writer that is gone is detected by the call itself. A live one may wait for ZooKeeper, or be a long refresh. */
+    /**
+     * How long the participant waits for the writer's next message. It is very long, because the call itself detects a writer that is gone,
+     * and a live writer may be waiting for ZooKeeper or running a long refresh of a view.
+     */
     private static final Duration SILENCE = Duration.ofDays(1);
-    /** A table that was just created is not registered at once. */
+    /** How long to wait for a target's replica to be registered, which takes a moment after the table was created. */
     private static final Duration REGISTRATION = Duration.ofSeconds(3);
     private static final Duration PAUSE = Duration.ofMillis(10);
 
@@ -50,7 +56,7 @@ public final class ParticipantCall {
         this.intake = intake;
     }
 
-    /** Makes this node prepare parts for the writers of other shards. */
+    /** Registers the service by which writers on other shards have this node prepare parts. */
     public static void serve(PeerCalls calls, BlockInserter inserter, Intake intake) {
         calls.serve(SERVICE, call -> new ParticipantCall(call, inserter, intake).run());
     }
@@ -70,7 +76,7 @@ public final class ParticipantCall {
                     context.failpoints().reach(ShardCommitFailpoints.BEFORE_SETTLE);
                 }
             } finally {
-                batches.forEach(batch -> batch.parts().close()); // step 6, if nothing was decided
+                batches.forEach(batch -> batch.parts().close()); // step 6, if the writer has sent no outcome
             }
         }
     }
@@ -79,7 +85,10 @@ public final class ParticipantCall {
         return call.receive(Deadline.after(context.ticker(), SILENCE));
     }
 
-    /** A failure to prepare ends the call, because rows may be unread. */
+    /**
+     * Executes a request and returns the answer, which may report a failure. Only a failure to prepare is thrown and so ends the call,
+     * because some of the rows that the writer sent may still be unread.
+     */
     private ShardCommitMessage answer(ShardCommitMessage asked) {
         if (asked instanceof ShardCommitMessage.Prepare(String token)) {
             return prepare(token);
@@ -102,7 +111,8 @@ public final class ParticipantCall {
     private ShardCommitMessage act(ShardCommitMessage asked) {
         switch (asked) {
             case ShardCommitMessage.Renew() -> {
-                // In this order: if a table closes later, the fence is raised above this token before its parts are judged.
+                // Read the fence token before checking the tables. If a table closes after the check, the fence is then raised above this
+                // token before the table's parts are judged, so the writer can no longer commit them.
                 FenceToken fenceToken = context.fence().renewedFenceToken();
                 batches.forEach(batch -> batch.parts().requireRegistered());
                 batches.forEach(batch -> batch.check().run());
@@ -123,9 +133,10 @@ public final class ParticipantCall {
         return new ShardCommitMessage.Done();
     }
 
-    // step 2
+    // Step 2: receives the rows, writes them as parts, and answers with their log entries and this node's fence token.
     private ShardCommitMessage prepare(String token) {
-        FenceToken fenceToken = context.fence().fenceToken(); // before the tables are checked, as for a renewed token
+        // Read the fence token before checking the tables, so that a table that closes after the check invalidates the token.
+        FenceToken fenceToken = context.fence().fenceToken();
         Intake.Taken taken = intake.take(this::receive);
         taken.check().run();
         context.failpoints().reach(ShardCommitFailpoints.BEFORE_PREPARE);
@@ -148,7 +159,7 @@ public final class ParticipantCall {
         return new ShardCommitMessage.Prepared(fenceToken, held);
     }
 
-    // step 4
+    // Step 4: makes the prepared parts visible, now that the writer has committed them.
     private void apply(List<TargetResult> results) {
         context.failpoints().reach(ShardCommitFailpoints.BEFORE_APPLY);
         int from = 0;

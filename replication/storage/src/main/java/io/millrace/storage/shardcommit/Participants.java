@@ -31,19 +31,21 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writer's side of one commit: its calls to all participants. {@link #send} each shard's rows, prepare the local ones,
- * {@link #awaitPrepared}, and give it to {@link PreparedParts#alsoCommit(HeldParts)}, which does the rest. Until then, end it with
- * {@link #release}. Owned by the inserting thread.
+ * The writer's side of one commit across shards: its calls to the participants, which prepare the parts of the other shards.
+ *
+ * <p>The writer calls {@link #send} for each shard, prepares its own parts, calls {@link #awaitPrepared}, and passes this object to
+ * {@link PreparedParts#alsoCommit(HeldParts)}, which does the rest. A writer that gives up before that must call {@link #release}. Not
+ * thread-safe; owned by the inserting thread.
  */
 public final class Participants implements HeldParts {
     private final ReplicaContext context;
     private final PeerCalls calls;
     private final String token;
     private final SortedMap<String, Participant> holders = new TreeMap<>();
-    /** Null until the quorum is begun, and then the participants that have not confirmed it. */
+    /** The participants that have not yet confirmed that a quorum of replicas has their parts; null until {@code beginQuorum} has run. */
     private @Nullable Deque<Participant> withoutCopies;
 
-    /** @param token of the commit */
+    /** Starts without participants, for the commit that has this token. */
     public Participants(ReplicaContext context, PeerCalls calls, String token) {
         this.context = context;
         this.calls = calls;
@@ -51,10 +53,11 @@ public final class Participants implements HeldParts {
     }
 
     /**
-     * Step 1. More rows for the same shard may follow after {@link #awaitPrepared}.
+     * Sends the rows of one shard to a replica of that shard (step 1). More rows for the same shard may follow after
+     * {@link #awaitPrepared}.
      *
-     * @throws ShardAwayException no replica takes them
-     * @throws UserException      the participant refuses them, as it would refuse an insert of its own
+     * @throws ShardAwayException if no replica takes the rows
+     * @throws UserException if the participant refuses the rows, as it would refuse an insert of its own
      */
     public void send(ShardRows rows) {
         context.failpoints().reach(ShardCommitFailpoints.BEFORE_SEND);
@@ -62,7 +65,10 @@ public final class Participants implements HeldParts {
         context.failpoints().reach(ShardCommitFailpoints.AFTER_SEND);
     }
 
-    /** Waits for step 2 of all participants. Throws as {@link #send}. Afterwards no row is kept here. */
+    /**
+     * Waits until all participants have written their parts (step 2), and throws as {@link #send} does. Afterwards this object holds no
+     * rows.
+     */
     public void awaitPrepared() {
         holders.values().forEach(Participant::awaitPrepared);
         reach(ShardCommitFailpoints.BEFORE_COMMIT);
@@ -93,8 +99,9 @@ public final class Participants implements HeldParts {
     }
 
     /**
-     * Step 3 for a transaction that the caller sends: the entries and new fence tokens. Ask before each try. The participants are not sent
-     * the outcome, and end with step 6.
+     * Returns the operations that commit the participants' parts (step 3), for a transaction that the caller sends itself: the log entries,
+     * and checks of renewed fence tokens. Call it before each attempt. The participants are not told the outcome, and find it out
+     * themselves (step 6).
      */
     public List<ZnodeOp> plan() {
         List<ZnodeOp> ops = new ArrayList<>();
@@ -112,7 +119,10 @@ public final class Participants implements HeldParts {
         return ops;
     }
 
-    /** Does {@link QuorumInsert#begin} on all participants, unless that is done already. Throws as that does. */
+    /**
+     * Has every participant run {@link QuorumInsert#begin}, the quorum's check before the commit, and throws what that method throws. Once
+     * a call has succeeded, further calls do nothing.
+     */
     public void beginQuorum(Supplier<Quorum> setting, List<LedgerAdvance> ledgers) {
         if (withoutCopies != null || holders.isEmpty()) {
             return;
@@ -147,7 +157,10 @@ public final class Participants implements HeldParts {
         reach(ShardCommitFailpoints.AFTER_ANSWERS);
     }
 
-    /** Does {@link QuorumInsert#awaitCopies} on all participants. Throws as that does. */
+    /**
+     * Waits until each participant confirms that a quorum of its shard's replicas has the parts. Throws as {@link QuorumInsert#awaitCopies}
+     * does.
+     */
     public void awaitCopies(Supplier<Quorum> setting, Duration maxWait) {
         while (withoutCopies != null && !withoutCopies.isEmpty()) {
             Participant holder = withoutCopies.getFirst();

@@ -2,7 +2,7 @@ package io.millrace.storage.shardcommit;
 
 import io.millrace.coordination.failure.RetriableException;
 
-/** No replica of a shard takes rows now. Nothing is committed. */
+/** An insert was not committed in any shard, because no replica of one shard can take its rows now. */
 public final class ShardAwayException extends RetriableException {
     private static final long serialVersionUID = 1L;
 

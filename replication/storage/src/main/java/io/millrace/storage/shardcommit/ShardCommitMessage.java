@@ -21,17 +21,23 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.UUID;
 
-/** The messages of writer and participant. The participant answers each message of the writer with one, except {@link Discard}. */
+/**
+ * The messages between the writer of a commit across shards and a participant. The participant sends one answer to each message of the
+ * writer, except to {@link Discard}.
+ */
 sealed interface ShardCommitMessage {
     BinaryCodec<ShardCommitMessage> CODEC = BinaryCodec.of(ShardCommitMessage.class,
             new StoredAs<>(TargetCommit.class, SentTarget.class, SentTarget::of, SentTarget::target),
             new StoredAs<>(TargetResult.class, SentResult.class, SentResult::of, SentResult::result)).withVersion(1);
 
-    /** Step 1. The rows follow. It may come again with more rows for the same commit. */
+    /**
+     * Asks the participant to write the rows that follow as parts (step 1). The writer may send it again with more rows for the same
+     * commit.
+     */
     @Stored(tag = 'P')
     record Prepare(String token) implements ShardCommitMessage {}
 
-    /** Step 2. */
+    /** The participant's answer once its parts are written (step 2): their log entries, and the fence token that the commit must check. */
     @Stored(tag = 'p')
     record Prepared(FenceToken fenceToken, List<TargetCommit> targets) implements ShardCommitMessage {}
 
@@ -39,25 +45,32 @@ sealed interface ShardCommitMessage {
     @Stored(tag = 'R')
     record Renew() implements ShardCommitMessage {}
 
-    /** @param epochs of the commit's ledgers, by path */
+    /**
+     * Asks the participant to make the quorum's checks that come before the commit.
+     *
+     * @param epochs the epoch of each of the commit's ledgers, by the ledger's path
+     */
     @Stored(tag = 'Q')
     record BeginQuorum(Quorum quorum, SortedMap<String, Long> epochs) implements ShardCommitMessage {}
 
-    /** Step 4, for all targets that the participant has named, in that order. */
+    /**
+     * Tells the participant that the commit was applied (step 4), with a result for each target that the participant has named, in that
+     * order.
+     */
     @Stored(tag = 'A')
     record Apply(List<TargetResult> results) implements ShardCommitMessage {}
 
     @Stored(tag = 'C')
     record AwaitCopies(Quorum quorum, Duration maxWait) implements ShardCommitMessage {}
 
-    /** The commit is not applied, and never will be. */
+    /** Tells the participant that the commit was not applied and never will be, so that it deletes its parts. */
     @Stored(tag = 'X')
     record Discard() implements ShardCommitMessage {}
 
     @Stored(tag = 'd')
     record Done() implements ShardCommitMessage {}
 
-    /** The call goes on after it. */
+    /** The participant's answer to a request that failed. The call stays open, and the writer rethrows the failure. */
     @Stored(tag = 'f')
     record Failed(Kind kind, ErrorCode code, String text) implements ShardCommitMessage {
         enum Kind {
@@ -87,7 +100,10 @@ sealed interface ShardCommitMessage {
         }
     }
 
-    /** The participant has no use for the table partitions that were dropped. It gets only exact log indexes. */
+    /**
+     * The form in which a target's result is sent to a participant. It omits the dropped table partitions, which the participant does not
+     * need, and the flag for an inexact log index, because only exact indexes are sent.
+     */
     sealed interface SentResult {
         record Logged(long logIndex) implements SentResult {}
 

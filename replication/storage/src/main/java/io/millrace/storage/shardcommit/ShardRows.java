@@ -8,7 +8,8 @@ import java.util.function.Consumer;
  * The rows of one block for all tables of one other shard.
  *
  * @param replicas the shard's live nodes
- * @param messages gives the rows to its argument, for an {@link Intake}; called again for each replica that is tried
+ * @param messages encodes the rows as messages for an {@link Intake}, and passes each message to the given consumer. It is called again for
+ *     each replica that is tried
  */
 public record ShardRows(String shard, List<NodeInfo> replicas, Consumer<Consumer<byte[]>> messages) {
     public ShardRows {
