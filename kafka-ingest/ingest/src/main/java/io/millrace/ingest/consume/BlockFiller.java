@@ -28,12 +28,21 @@ import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Moves polled records into the open block until it is full (consume.3 and consume.4). Owned by the consumer's thread. */
+/**
+ * Decodes polled records into the open block until the block is full, and closes it (consume.3 and consume.4). Not thread-safe; owned by
+ * the consumer's thread.
+ */
 final class BlockFiller {
     private static final int LEAST_EXPECTED_ROWS = 256;
-    /** Each unknown schema id costs requests. After this long with them, filling yields to the consumer's other work. */
+    /**
+     * Each message with an unknown schema id costs requests to the registry. If a call of {@code fill} has run for this long when it meets
+     * such a message, it ends early, so that the consumer can do its other work.
+     */
     private static final long ASKING_NS = 250_000_000;
-    /** After this many blocks within the usual limits, a larger one is tried again. */
+    /**
+     * After a large block has touched too many table partitions, this many blocks keep to the smaller limits before a large one is tried
+     * again.
+     */
     private static final int USUAL_BLOCKS = 100;
 
     private final BlockRules blocks;
@@ -52,21 +61,23 @@ final class BlockFiller {
     private BlockBuilder rows;
     private VirtualColumns virtualColumns;
     private SpareArrays spare = new SpareArrays();
-    /** Spent on decoding into the open block. */
+    /** The time that was spent on decoding messages into the open block. */
     private long decodeNs;
     /** Whether the builders may have grown since the last {@link #idle}. */
     private boolean isUsed;
-    /** When the present {@link #fill} began, and whether it is to end early. */
+    /** When the current call of {@link #fill()} began. {@code isOverdue} is set when that call has taken too long and must end early. */
     private long fillStartNs;
     private boolean isOverdue;
     private boolean hasDecoded;
-    /** Cleared for the rest of a block when a slice was decoded in vain. */
+    /**
+     * Whether messages may be decoded ahead on the pool. It is turned off for the rest of a block once a slice was decoded there in vain.
+     */
     private boolean decodesAhead;
-    /** How many more blocks keep to the usual limits. */
+    /** How many more blocks must keep to the smaller limits; 0 while large blocks are allowed. */
     private int usualBlocksLeft;
-    /** The most that the builders have held. */
+    /** The most bytes that the current column builders have held, as an estimate of the memory that they keep. */
     private long builderBytes;
-    /** The next message is expected to be like the last. */
+    /** The size of the last message, which serves as the estimate for the next one when checking that the block has room. */
     private int lastMessageBytes;
 
     BlockFiller(BlockRules blocks, Subscription subscription, Timing timing, Assignment assignment, ConsumerLog log,
@@ -97,7 +108,11 @@ final class BlockFiller {
         return polled;
     }
 
-    /** Ends the open block and begins the next. {@code isEarly}: only because of an {@link EarlyFlush}. */
+    /**
+     * Closes the open block, returns it, and opens the next one.
+     *
+     * @param isEarly whether the block is closed only because of an {@link EarlyFlush}
+     */
     ClosedBlock cut(boolean isEarly) {
         skips.cut(open, isEarly, timing.nowNs());
         log.filled(open.ageNs(timing.nowNs()), decodeNs);
@@ -114,7 +129,10 @@ final class BlockFiller {
         return closed;
     }
 
-    /** Makes the next blocks keep to the usual limits. False if this one did. */
+    /**
+     * Makes the next blocks keep to the smaller limits, after a block has failed for making too many parts. Returns false if that cannot
+     * help, for example because the failed block already kept to those limits.
+     */
     boolean fallBack(ClosedBlock failed) {
         boolean wasLarge = usualBlocksLeft == 0 && !blocks.largeLimits().equals(blocks.limits())
                 && failed.counts().messages() > 1;
@@ -122,12 +140,12 @@ final class BlockFiller {
         return wasLarge;
     }
 
-    /** A block that was cut and is settled; its rows are not read any more. */
+    /** Takes back the arrays of a finished block, to reuse them for the next one. Nobody may read that block's rows any more. */
     void takeBack(ClosedBlock settled) {
         spare = settled.memory();
     }
 
-    /** Forgets the open block and what was polled; the caller seeks. */
+    /** Discards the open block and the polled records. The caller must seek back, so that their messages are read again. */
     void drop() {
         builderBytes = builderBytes();
         log.rejected(open.rowCount());
@@ -135,7 +153,7 @@ final class BlockFiller {
         open = newBlock();
     }
 
-    /** What was polled and not decoded is fetched again. */
+    /** Discards the records that were polled but not decoded, and seeks back so that they are fetched again. */
     void forgetPolled() {
         for (TopicPartition unread : polled.topicPartitions()) {
             OwnedPartition partition = assignment.get(unread);
@@ -146,7 +164,7 @@ final class BlockFiller {
         polled.clear();
     }
 
-    /** Lets go of all memory. The open block is empty. */
+    /** Frees the spare arrays, and also the column builders if the consumer holds a reservation of memory. The open block must be empty. */
     void release() {
         spare = new SpareArrays();
         if (memory.hasRooms()) {
@@ -158,13 +176,13 @@ final class BlockFiller {
         return Math.max(builderBytes, open.sizeBytes());
     }
 
-    /** Begins an empty block anew: its age, and the columns it is asked for. */
+    /** Replaces the empty open block with a new one, which restarts its age and gives it the virtual columns that the views need now. */
     void renewEmpty() {
         renewBuilders(); // no messages arrive: free the builders
         open = newBlock();
     }
 
-    /** A whole flush interval has passed without a message. */
+    /** Restarts the empty open block and frees unused memory. Called when a whole flush interval has passed without a message. */
     void idle() {
         if (isUsed) {
             isUsed = false;
@@ -175,7 +193,9 @@ final class BlockFiller {
         }
     }
 
-    /** A decoder refers to the builders and to the whole answer that its last message came in. */
+    /**
+     * Replaces the decoder to free memory: a decoder keeps references to the builders, and to the whole fetch response of its last message.
+     */
     private void renewDecoder() {
         try {
             decoder = blocks.decoders().get();
@@ -196,7 +216,7 @@ final class BlockFiller {
         virtualColumns = new VirtualColumns(virtuals, blocks.table(), LEAST_EXPECTED_ROWS);
     }
 
-    /** The block before gave out copies, so its builders serve again. */
+    /** Opens a new block. The column builders are cleared and reused, which is safe because a closed block has copies of its rows. */
     private OpenBlock newBlock() {
         rows.clear();
         decoder.unknownFields().clear();
@@ -218,7 +238,7 @@ final class BlockFiller {
                 limits.withAgeOfAtLeast(blocks.sink().leastBlockAge()), timing.nowNs());
     }
 
-    /** The virtual columns that the views want now. */
+    /** Returns the virtual columns that the table's views need now. */
     private Set<VirtualColumn> askedFor() {
         try {
             return VirtualColumn.among(
@@ -230,7 +250,7 @@ final class BlockFiller {
         }
     }
 
-    /** Takes polled records until there are none or the open block is full. */
+    /** Decodes polled records into the open block until none are left, the block is full, or memory is short. */
     void fill() {
         if (!polled.isEmpty() && !open.hasProgress() && !askedFor().equals(virtuals)) {
             renewEmpty(); // a view was added while no message arrived
@@ -283,7 +303,7 @@ final class BlockFiller {
         DecodedSlice slice = polled.takeDecoded(run);
         if (slice != null && isUsable(slice, partition)) {
             if (!hasRoom(slice.rows().sizeBytes())) {
-                polled.decoded(run, slice); // for the next block
+                polled.decoded(run, slice); // keep the decoded slice for the next block
                 return;
             }
             open.add(slice);
@@ -302,7 +322,7 @@ final class BlockFiller {
                 passToEndOf(run);
                 polled.removeFirst();
             }
-            case GOES_ON -> {} // in the next block, or on the pool
+            case GOES_ON -> {} // the run continues in the next block, or on the pool
         }
     }
 
@@ -316,7 +336,10 @@ final class BlockFiller {
                 && partition.suspectOffset() < partition.readOffset();
     }
 
-    /** The type of a new column has to fit all values of the block, so one decoder must see them. */
+    /**
+     * Returns whether a slice that was decoded ahead can be added to the open block. A slice that proposes a type for a new column cannot:
+     * the type has to fit all values of the block, so one decoder must see them all.
+     */
     private boolean isUsable(DecodedSlice slice, OwnedPartition partition) {
         return slice.virtuals().equals(virtuals) && partition.suspectOffset() < slice.first().offset()
                 && open.takes(slice)
@@ -324,19 +347,19 @@ final class BlockFiller {
                         && slice.unknownFields().stream().anyMatch(field -> !field.type().isEmpty()));
     }
 
-    /** Why decoding a run has stopped. */
+    /** Why the decoding of a run of messages has stopped: the run has ended, goes on later, or its topic partition has to wait. */
     private enum Stop {
         ENDED, GOES_ON,
-        /** Its topic partition does, and the rest of its records is of no use. */
+        /** The run's topic partition has to wait at a message, so the rest of its polled records are discarded. */
         STANDS_STILL
     }
 
-    /** Decodes on this thread. */
+    /** Decodes the messages of a run into the open block on the consumer's own thread, and returns why the decoding stopped. */
     private Stop fill(MessageRun run, OwnedPartition partition) {
         while (run.hasNext() && !open.isFull() && !isOverdue && hasRoom(lastMessageBytes)) {
             Message message = run.next();
             if (message.offset() < partition.readOffset()) {
-                continue; // delivered twice, or decoded ahead
+                continue; // the message was delivered twice, or was already decoded ahead
             }
             lastMessageBytes = message.valueLength();
             if (lastMessageBytes >= memory.blockRoomBytes() && !memory.admitsMessage(lastMessageBytes + 1L)) {
@@ -377,7 +400,7 @@ final class BlockFiller {
         }
     }
 
-    /** Whether so much more fits into the open block. If not, the block is full. */
+    /** Returns whether the open block has memory for this many more bytes. If not, the block is marked as full. */
     private boolean hasRoom(long moreBytes) {
         long sizeBytes = open.sizeBytes() + moreBytes;
         if (sizeBytes <= memory.blockRoomBytes() || open.messageCount() == 0 || memory.admitsBlock(sizeBytes)) {
@@ -387,13 +410,17 @@ final class BlockFiller {
         return false;
     }
 
-    /** Tries a message alone, so that it cannot fail a block again. If it fails, its topic partition waits at it. */
+    /**
+     * Runs the views on a suspect message alone, so that the message cannot fail a whole block again. Returns false if a view fails, and
+     * the topic partition then waits at the message.
+     */
     private boolean passesViews(Message message, OwnedPartition partition) {
         MessageRows alone = new MessageRows(decoder, blocks.schema(), askedFor(), blocks.table(),
                 blocks.errorMode() == ErrorMode.STREAM);
         KeptMessage kept = alone.add(KeptMessage.copyOf(partition.topicPartition().topic(),
                 partition.topicPartition().partition(), message, 0));
-        decoder.unknownFields().forgetMessage(); // it counts when it enters the block
+        // The message's unknown fields are counted when it enters the block, so this trial must not count them too.
+        decoder.unknownFields().forgetMessage();
         try {
             blocks.sink().check(kept, alone.build());
             return true;
@@ -407,7 +434,10 @@ final class BlockFiller {
         }
     }
 
-    /** Whether the message is not broken yet, because its schema may be too new for the registry. */
+    /**
+     * Returns whether the topic partition waits at a message whose schema the registry does not know. The schema may only be too new for
+     * the registry, so the message does not count as broken at once.
+     */
     private boolean waitsForRegistry(Message message, OwnedPartition partition, UserException e) {
         UnknownSchemaException unknown = UnknownSchemaException.behind(e);
         if (unknown == null) {
@@ -429,7 +459,10 @@ final class BlockFiller {
         return true;
     }
 
-    /** A message that cannot be parsed; the open block is as before it. False if its topic partition waits at it. */
+    /**
+     * Handles a message that cannot be parsed as the error mode says: adds it as an error row, makes it a dead letter, skips it, or stops
+     * at it. Returns false if the topic partition has to wait at the message.
+     */
     private boolean broken(Message message, OwnedPartition partition, UserException e) {
         log.broken();
         if (blocks.errorMode() == ErrorMode.STREAM) {
@@ -456,7 +489,7 @@ final class BlockFiller {
         partition.sleepUntil(timing.inNs(partition.backoff().nextPause()));
     }
 
-    /** As ClickHouse names the message that broke its parser. */
+    /** Returns the parse error extended by the message's topic, partition and offset, in the words that ClickHouse uses. */
     static UserException named(TopicPartition partition, Message message, UserException e) {
         return e.withDetail(": while parsing " + place(partition, message));
     }

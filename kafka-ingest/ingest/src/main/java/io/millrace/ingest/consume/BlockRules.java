@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * How the messages of a table become blocks, and who takes these.
+ * The settings by which a consumer turns the messages of a Kafka table into blocks, and the sink that takes the blocks.
  *
- * @param decoders   makes the decoder of one consumer
- * @param skipBroken broken messages passed over per block
- * @param limits     those that a block keeps to after a larger one has touched too many table partitions
- * @param largeLimits those of all other blocks
- * @param pool       where large runs are decoded
- * @param commits    for early flushes; empty if the table has a flush interval
+ * @param decoders creates the decoder of one consumer
+ * @param skipBroken how many broken messages may be skipped in one block
+ * @param limits the smaller block limits, which apply for a while after a large block has touched too many table partitions
+ * @param largeLimits the limits of all other blocks
+ * @param pool the threads that decode long runs of messages
+ * @param commits the node's budget of commits for early flushes; empty if the table has a flush interval, and so does not flush early
  */
 record BlockRules(String table, Schema schema, Supplier<RecordDecoder> decoders, ErrorMode errorMode, long skipBroken,
         BlockLimits limits, BlockLimits largeLimits, ThreadPool pool, BlockSink sink, Optional<CommitBudget> commits) {}

@@ -23,33 +23,39 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A block ready to hand over to the commit thread, which reads all but {@code partitions}; those are only compared by the
- * consumer's thread when the result is back.
+ * A block that takes no more messages and is ready to be handed to the commit thread. The commit thread does not use {@code partitions};
+ * the consumer's thread compares them with its assignment when the result is back.
  *
- * @param block    in canonical order; shares nothing with the open block it was
- * @param memory   what the block's rows stand in
- * @param ranges   in canonical order, as {@code partitions}, {@code advances} and {@code firstMessagesMs}
- * @param firstMessagesMs Unix time of the first message of each topic partition; negative if it has none
+ * @param block the rows, sorted by topic, topic partition and offset. They share no memory with the builders of the open block
+ * @param memory the arrays that hold the rows, which a later block may reuse
+ * @param ranges the offsets taken from each topic partition, sorted by topic and partition. {@code partitions}, {@code advances} and
+ *     {@code firstMessagesMs} have the same order
+ * @param firstMessagesMs the Unix time of each topic partition's first message; negative if there is none
  */
 record ClosedBlock(Block block, SpareArrays memory, List<OwnedPartition> partitions, List<SourceRange> ranges,
         List<LedgerAdvance> advances, List<Long> firstMessagesMs, String token, String group, Counts counts,
         BlockTrace trace, List<UnknownField> unknownFields) {
 
-    /** Messages of the block. {@code rejected}: those that a view skipped. */
+    /** Counts of the block's messages, by what became of them. {@code rejected} counts the messages that a view failed on and skipped. */
     record Counts(long messages, long payloadBytes, long skipped, long filtered, long errorRows, long rejected) {}
 
     SourceBlock toSource(LongConsumer made) {
         return new SourceBlock(block, ranges, advances, token, group, counts.messages(), trace, made, unknownFields);
     }
 
-    /** All that is needed after the parts are written. */
+    /**
+     * Returns a copy without the rows, so that their memory can be freed. It keeps all that the commit needs once the parts are written.
+     */
     ClosedBlock withoutRows() {
         return new ClosedBlock(block.gather(new int[0], 0), new SpareArrays(), partitions, ranges, advances,
                 firstMessagesMs,
                 token, group, counts, new BlockTrace(0), List.of());
     }
 
-    /** With the ledger states that the shard rule requires after this block. */
+    /**
+     * Returns the block with the ledger states that the shard rule requires: for a pinned table, they record the shard that stores the
+     * rows.
+     */
     ClosedBlock under(ShardRule rule) {
         return !rule.isPinned() ? this
                 : new ClosedBlock(block, memory, partitions, ranges, advances.stream()
@@ -61,7 +67,10 @@ record ClosedBlock(Block block, SpareArrays memory, List<OwnedPartition> partiti
         return partitions.stream().anyMatch(p -> p.topicPartition().equals(partition));
     }
 
-    /** Counts these messages not as inserted, but as dead-lettered if they have a letter, and else as skipped. */
+    /**
+     * Returns the block with corrected ledger counters for messages that a view rejected. Such a message no longer counts as inserted, but
+     * as dead-lettered if it has a dead letter, and otherwise as skipped.
+     */
     ClosedBlock withRejections(List<Rejection> rejections) {
         Map<KeptMessage, Boolean> hasLetter = new TreeMap<>(KeptMessage.ORDER);
         rejections.forEach(
@@ -84,7 +93,9 @@ record ClosedBlock(Block block, SpareArrays memory, List<OwnedPartition> partiti
                 trace, unknownFields);
     }
 
-    /** Counts so many messages of each range not as inserted, but as repeated. */
+    /**
+     * Returns the block with corrected ledger counters: the given number of messages of each range counts as repeated instead of inserted.
+     */
     ClosedBlock withRepeats(Map<SourceRange, Long> repeats) {
         List<LedgerAdvance> recounted = IntStream.range(0, ranges.size())
                 .mapToObj(i -> recounted(advances.get(i), 0, 0, repeats.getOrDefault(ranges.get(i), 0L)))

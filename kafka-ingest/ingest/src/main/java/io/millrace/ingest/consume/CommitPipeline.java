@@ -27,45 +27,53 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one block at a time through the sink on the executor's thread (steps 1 to 4 of the commit). The consumer's thread submits, asks
- * and takes the result; the block in flight is all that the two threads share. What failed for a while is tried again for as long
- * as the pipeline is open; the block stays in memory unless the memory is needed elsewhere.
+ * Writes and commits a consumer's blocks on the executor's thread, one at a time (steps 1 to 4 of the commit), so that the consumer can
+ * fill the next block meanwhile.
+ *
+ * <p>The consumer's thread submits a block, polls its state and takes its result. The block in flight is all that the two threads share. A
+ * transient failure is retried for as long as the pipeline is open, and the block stays in memory unless that memory is needed elsewhere.
  */
 final class CommitPipeline {
-    /** How a block ended. */
+    /** The result of writing and committing one block. */
     sealed interface Result {
-        /** Known: committed, fenced, or its tables are gone. */
+        /** The commit has a known outcome, for example that the block was committed, that a ledger was fenced, or that a table is gone. */
         record Decided(CommitOutcome outcome, int rowCount) implements Result {}
 
-        /** A view's error, or a target refused it. If only its copies failed it is committed, and the next commit is fenced. */
+        /**
+         * The block failed, for example because a view threw or a target table refused the rows. If only the wait for the quorum's copies
+         * failed, the block is committed after all, and the ledger's version fences the consumer's next commit.
+         */
         record Failed(Throwable cause) implements Result {}
 
-        /** Certainly not committed: the topic is not the one that the ledger counts for. */
+        /** The block was not committed, because the topic was deleted and created again: its id differs from the one in the ledger. */
         record TopicRecreated(String topic) implements Result {}
 
-        /** Certainly not committed: there is no such topic, so nobody can say of which topic the messages were. */
+        /** The block was not committed, because the topic no longer exists, so its id cannot be checked against the ledger. */
         record TopicGone(String topic) implements Result {}
 
-        /** Certainly not committed: this shard may not have its rows. */
+        /** The block was not committed, because the shard rule does not allow this node's shard to store its rows. */
         record Misplaced() implements Result {}
 
-        /** The pipeline was closed first; it may or may not be committed. */
+        /** The pipeline was closed before the block had a result. The block may or may not be committed. */
         record Abandoned() implements Result {}
     }
 
     /**
-     * A finished block.
+     * A block together with its result, as the consumer takes it back.
      *
-     * @param keepsRows the block's rows may still be read
-     * @param write     how long its views and parts took
-     * @param commit    how long it took from then on
+     * @param keepsRows whether the sink may still read the block's rows, in which case their memory must not be reused
+     * @param write how long it took to run the views and write the parts
+     * @param commit how long it took from the written parts to the result
      */
     record Finished(ClosedBlock block, Result result, boolean keepsRows, Duration write, Duration commit) {}
 
     private static final class InFlight {
-        /** Replaced when views reject messages. */
+        /** The block being committed. The commit thread replaces it with a copy when it corrects the ledger states or frees the rows. */
         private volatile ClosedBlock block;
-        /** Written before the result, read after it. */
+        /**
+         * Whether the sink may still read the rows. The commit thread writes this field and the two timings before the volatile
+         * {@code result}, and the consumer's thread reads them only after {@code result}, so they need no lock.
+         */
         private boolean keepsRows = true;
         private long writeNs;
         private long totalNs;
@@ -83,24 +91,24 @@ final class CommitPipeline {
         }
     }
 
-    /** A topic that is missing for so long is taken to be deleted. */
+    /** A topic that the brokers report as missing for this long is taken to be deleted. */
     static final Duration TOPIC_GONE = Duration.ofSeconds(5);
 
-    /** A block that takes so long is taken to be held up, even if nothing has failed. */
+    /** A block that is in flight for longer than this is reported as stuck, even if nothing has failed. */
     private static final Duration STUCK = Duration.ofSeconds(10);
 
     private final BlockSink sink;
     private final TopicIds topicIds;
     private final ShardRules rules;
     private final Executor executor;
-    /** Asks the brokers while the block is written. */
+    /** Runs the request for the topics' ids, so that the brokers are asked while the block's parts are being written. */
     private final Executor questions;
-    /** Raised when the block in flight has its result, and when the brokers have answered. */
+    /** Raised when the block in flight gets its result, and when the brokers have answered the request for the topics' ids. */
     private final Signal done;
     private final Ticker ticker;
     private final Retry backoff;
     private final ConsumerLog log;
-    /** Written by the consumer's thread only. */
+    /** The submitted block whose result has not been taken yet, or null. Only the consumer's thread writes this field. */
     private volatile @Nullable InFlight inFlight;
     private volatile boolean closed;
     private volatile String obstacle = "";
@@ -119,13 +127,13 @@ final class CommitPipeline {
         this.log = log;
     }
 
-    /** Whether a block is being worked on. */
+    /** Returns whether a submitted block has no result yet. */
     boolean isBusy() {
         InFlight current = inFlight;
         return current != null && current.result == null;
     }
 
-    /** Why the last try of the block in flight failed; empty if none did. */
+    /** Returns why the last attempt on the block in flight failed, or an empty string if no attempt has failed. */
     String obstacle() {
         return obstacle;
     }
@@ -136,13 +144,16 @@ final class CommitPipeline {
                 && (!obstacle.isEmpty() || nowNs - current.submittedNs > STUCK.toNanos());
     }
 
-    /** Whether the rows of a block are in memory here. */
+    /** Returns whether the pipeline has a block whose rows are still in memory. */
     boolean holdsRows() {
         InFlight current = inFlight;
         return current != null && current.holdsRows;
     }
 
-    /** Frees the rows of a delayed block, as others need the memory. The commit goes on if it can, else fails unless it may be applied. */
+    /**
+     * Asks the commit thread to free the rows of a delayed block, because others need the memory. The commit continues if it can do without
+     * the rows. Otherwise the block fails, unless an earlier attempt may have been applied, in which case the commit must continue.
+     */
     void letGoOfRows() {
         InFlight current = inFlight;
         if (current != null) {
@@ -150,13 +161,13 @@ final class CommitPipeline {
         }
     }
 
-    /** The block handed over last, until its result was taken. */
+    /** Returns the block that was submitted last, or empty if its result has already been taken. */
     Optional<ClosedBlock> unsettled() {
         InFlight current = inFlight;
         return current == null ? Optional.empty() : Optional.of(current.block);
     }
 
-    /** Hands a block over. The one before must be settled. */
+    /** Starts to write and commit a block on the executor. The result of the previous block must have been taken. */
     void submit(ClosedBlock block, ViewRoom views) {
         if (inFlight != null) {
             throw new IllegalStateException("a block is in flight");
@@ -166,7 +177,7 @@ final class CommitPipeline {
         executor.execute(() -> run(next));
     }
 
-    /** The result of the block in flight, once; empty while it is worked on or when there is none. */
+    /** Removes and returns the block in flight with its result. Empty if there is no such block, or it has no result yet. */
     Optional<Finished> take() {
         InFlight current = inFlight;
         if (current == null || current.result == null) {
@@ -177,7 +188,10 @@ final class CommitPipeline {
                 Duration.ofNanos(current.writeNs), Duration.ofNanos(current.totalNs - current.writeNs)));
     }
 
-    /** Waits until the block that is being worked on now, if any, has its result. Any thread. */
+    /**
+     * Waits until the block that is now in flight, if any, has its result. Returns false on a timeout or an interrupt. Any thread may call
+     * it.
+     */
     boolean await(Duration timeout) {
         InFlight awaited = inFlight;
         long endNs = ticker.nanoTime() + timeout.toNanos();
@@ -199,7 +213,10 @@ final class CommitPipeline {
         }
     }
 
-    /** Nothing is tried again after this; a block in flight ends as it stands. Any thread. */
+    /**
+     * Stops all retries. An attempt that is running may finish, but a block that needs another attempt is abandoned. Any thread may call
+     * it.
+     */
     void close() {
         closed = true;
     }
@@ -251,7 +268,10 @@ final class CommitPipeline {
         return commit(flight, prepared, question);
     }
 
-    /** Asked before and after the views, since they may be of the catalog of either moment. */
+    /**
+     * Returns whether the current shard rule lets this node commit the block, and if so stamps the block's ledger states by that rule. The
+     * check runs both before and after the views, because the views may come from the catalog of either moment.
+     */
     private boolean obeysRule(InFlight flight) {
         ShardRule rule = rules.current();
         if (!flight.block.advances().stream().allMatch(advance -> rule.allowsCommit(advance.next()))) {
@@ -261,7 +281,10 @@ final class CommitPipeline {
         return true;
     }
 
-    /** Keeps no reference of its own to the block, whose rows may be let go of meanwhile. */
+    /**
+     * Checks the topics' ids, commits the prepared block and waits for its copies, retrying transient failures. The method keeps no local
+     * reference to the block, so that the rows can be freed while it waits.
+     */
     private Result commit(InFlight flight, PreparedInsert prepared, TopicIdQuestion question) {
         int rowCount = flight.block.block().rowCount();
         BooleanSupplier meanwhile = () -> {
@@ -302,7 +325,8 @@ final class CommitPipeline {
                 } catch (StaleBlockException e) {
                     return new Result.Failed(e);
                 } catch (RequestTooLargeException e) {
-                    flight.views.refused(); // fewer messages make fewer parts
+                    // Make the next blocks smaller: fewer messages give fewer parts, and so a smaller request.
+                    flight.views.refused();
                     throw e;
                 } catch (RetriableException | UnknownOutcomeException e) {
                     isInDoubt |= e instanceof UnknownOutcomeException;
@@ -323,14 +347,15 @@ final class CommitPipeline {
         }
     }
 
-    /** False if the pipeline was closed first. */
+    /** Waits until enough replicas have the committed block. Returns false if the pipeline was closed first. */
     private boolean awaitCopies(PreparedInsert prepared, BooleanSupplier meanwhile) {
         while (true) {
             try {
                 prepared.awaitCopies();
                 return true;
             } catch (RetriableException e) {
-                backoff.reset(); // the call itself waits
+                // Keep the pauses short, because each call of awaitCopies already waits.
+                backoff.reset();
                 if (!pause("the wait for the copies of a block", e, meanwhile)) {
                     return false;
                 }
@@ -342,16 +367,18 @@ final class CommitPipeline {
         try {
             prepared.close();
         } catch (RuntimeException e) {
-            // The outcome stands; what is left behind is removed at the next start.
+            // The commit's outcome is not affected. Files that are left behind are removed at the next start.
             log.failed("a block's files could not be released", e);
         }
     }
 
     /**
-     * Null if all messages are of the topics that their ledgers count for. Ids of topics never come again: one that is asked for
-     * after the messages were fetched, and is the ledger's, has been the topic's all the time. Without an answer nothing can be
-     * committed, or messages of a topic that was created again would be counted for the one before; so it is asked again until
-     * there is one. Only a topic that does not exist for a while is given up, since the block holds up the other topics.
+     * Checks that no topic of the block was deleted or created again. Returns null if the block may be committed, and otherwise its result.
+     *
+     * <p>Kafka never reuses a topic id. So if the id that is read after the messages were fetched equals the ledger's, the messages are
+     * from the ledger's topic. Without an answer nothing may be committed, or the messages of a recreated topic could be counted for the
+     * old one; the brokers are therefore asked until they answer. The wait ends only for a topic that is missing for some time, because the
+     * block holds up the other topics.
      */
     private @Nullable Result refusedTopic(List<SourceRange> ranges, TopicIdQuestion question,
             BooleanSupplier meanwhile) {
@@ -363,7 +390,8 @@ final class CommitPipeline {
                 String missing = null;
                 Map<String, Optional<String>> now = question.answer();
                 for (SourceRange range : ranges) {
-                    // Each range: a topic's ledgers may be of different ids, where only some of them have moved on.
+                    // Check every range, not every topic: the ledgers of one topic can have different ids if only some have moved on to a
+                    // recreated topic.
                     Optional<String> id = now.getOrDefault(range.topic(), Optional.empty());
                     if (id.isEmpty()) {
                         missing = range.topic();
@@ -389,7 +417,10 @@ final class CommitPipeline {
         }
     }
 
-    /** False if there is no use in trying again. {@code meanwhile} is called every few moments, and ends the pause if it is true. */
+    /**
+     * Logs a failure and sleeps before the next attempt. Returns false if there must be no further attempt, because the pipeline is closed
+     * or the thread was interrupted. {@code meanwhile} is called repeatedly during the sleep, and ends it early by returning true.
+     */
     private boolean pause(String what, RuntimeException e, BooleanSupplier meanwhile) {
         if (closed) {
             return false;

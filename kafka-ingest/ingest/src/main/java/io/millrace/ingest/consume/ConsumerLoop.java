@@ -30,13 +30,17 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One consumer with one Kafka client, as a step to be called again and again by its thread, {@code kafka-<db>.<table>-<i>}.
- * Nothing here is durable; a loop that dies is replaced by a new one with a new client.
+ * The main loop of one consumer with one Kafka client: it polls, fills blocks, hands them to the commit thread and handles their results.
+ * Its thread, {@code kafka-<db>.<table>-<i>}, calls {@link #step} again and again. Nothing here is durable; a loop that dies is replaced by
+ * a new one with a new client.
  */
 final class ConsumerLoop implements ConsumerRebalanceListener {
-    /** While the older block is awaited polls only keep the membership alive. */
+    /**
+     * How long the loop waits for the block in flight when the next block is already full or due. The wait is short, because the consumer
+     * must keep polling to stay in its group.
+     */
     private static final Duration COMMIT_WAIT = Duration.ofMillis(50);
-    /** The same when the next block is to be flushed early. */
+    /** The longest poll while the open block should be flushed early, but still has to wait for the block in flight. */
     private static final Duration EARLY_WAIT = Duration.ofMillis(10);
 
     private final ConsumerSetup setup;
@@ -93,9 +97,10 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
     }
 
     /**
-     * One round. Waits at most for one poll, besides answers of broker and ledger, each within its timeout.
+     * Runs one round of the loop. It blocks for one poll and a short wait for the block in flight, apart from requests to the brokers and
+     * the ledgers, which have timeouts of their own.
      *
-     * @throws RuntimeException of Kafka's: the client is to be replaced unless the failure is transient
+     * @throws RuntimeException from the Kafka client; the caller must replace the client unless the failure is transient
      */
     void step() {
         settle();
@@ -124,7 +129,10 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         }
     }
 
-    /** Whether the next round will only wait. */
+    /**
+     * Returns whether the consumer is idle, so that the next round will only wait: the source is resting, and no block is open or in
+     * flight.
+     */
     boolean isResting() {
         return source.isResting() && pipeline.unsettled().isEmpty() && !filler.open().hasProgress();
     }
@@ -146,11 +154,14 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         } else if (wantsEarlyFlush(nowNs)) {
             ns = Math.min(ns, EARLY_WAIT.toNanos());
         }
-        // Not zero: an idle loop must not spin.
+        // Wait for at least a millisecond, so that an idle loop does not spin.
         return Duration.ofNanos(Math.max(1_000_000, ns));
     }
 
-    /** Ends waits that are over. */
+    /**
+     * Handles what has become due between polls: resumes the topic partitions whose pause has ended, takes the ledgers that are waiting to
+     * be taken, and follows changes of topics and commands.
+     */
     private void wakeUp(long nowNs) {
         if (pipeline.unsettled().isEmpty()) {
             topicWatch.takeRecreated(assignment, identity).forEach(this::recreated);
@@ -182,7 +193,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         steering.follow(pipeline.unsettled().isPresent());
     }
 
-    /** As if they were lost and assigned again. */
+    /** Resets these topic partitions as if the group had taken them away and assigned them again, so that their ledgers are taken anew. */
     private void reassign(List<TopicPartition> partitions) {
         if (!partitions.isEmpty()) {
             forget(partitions);
@@ -190,7 +201,10 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         }
     }
 
-    /** Hands the open block over if it is to be cut. True if something was handed over. */
+    /**
+     * Closes the open block and hands it to the commit thread, if it is full, due, or wanted early. Returns whether a block was handed
+     * over.
+     */
     private boolean handOver(long nowNs) {
         OpenBlock open = filler.open();
         boolean isCut = open.isFull() || open.isDue(nowNs) || steering.wantsFlush() || hasGap() || turns.isYielding();
@@ -230,7 +244,10 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         return true;
     }
 
-    /** Takes note of how the block in flight ended. */
+    /**
+     * Handles the result of the block in flight, if there is one: notes a commit, or drops the uncommitted messages so that they are read
+     * again.
+     */
     private void settle() {
         Optional<Finished> finished = pipeline.take();
         if (finished.isEmpty()) {
@@ -361,7 +378,10 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         }
     }
 
-    /** The block in flight was not committed, so what follows it cannot be either. */
+    /**
+     * Drops the open block and seeks back to the ledgers, after the block in flight was not committed. The open block continues at the
+     * offsets where that block ended, so it cannot be committed either.
+     */
     private void dropBoth() {
         log.dropped();
         filler.drop();
@@ -383,7 +403,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         });
     }
 
-    /** Commits everything read, within the deadline. False if something is still open or on its way. */
+    /** Commits all messages that were decoded, within the deadline. Returns false if a block is still open or in flight afterwards. */
     private boolean flush(long deadlineNs) {
         if (!await(deadlineNs)) {
             return false;
@@ -441,14 +461,15 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         seeks.forget(partitions);
         filler.polled().drop(partitions);
         if (filler.open().holdsAny(partitions)) {
-            // Rows cannot be taken out again; those of the others are read once more.
+            // Rows cannot be removed from a block. So the whole open block is dropped, and the messages of the other topic partitions are
+            // read again.
             log.dropped();
             filler.drop();
             assignment.rewind(false);
         }
     }
 
-    /** The brokers refused authentication or authorization. */
+    /** Shows in the consumer's state that the brokers refused its authentication or authorization. */
     void refused(RuntimeException e) {
         display.refused(e);
     }

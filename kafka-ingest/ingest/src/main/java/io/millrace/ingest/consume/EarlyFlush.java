@@ -12,17 +12,21 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a block is cut before it is full or due: when a query waits for it, and in a table without a flush interval when the consumer
- * has caught up. Owned by the consumer's thread.
+ * Decides when a consumer closes a block before the block is full or has reached its maximum age. That happens when a query waits for the
+ * block's messages, and, in a table without a flush interval, when the consumer has caught up. Not thread-safe; owned by the consumer's
+ * thread.
  */
 final class EarlyFlush {
     private static final FlushDelay SHORTEST = new FlushDelay(Duration.ofMillis(200), "");
-    /** A longer period is shown in the consumer's state. */
+    /** If early flushes are further apart than this, the consumer's state shows the period and the reason. */
     private static final Duration NOTICEABLE = Duration.ofSeconds(1);
-    /** The period is at least so many times what views and writing take, and what ZooKeeper and a quorum take. */
+    /**
+     * The period between early flushes is at least this many times the time for running the views and writing the parts.
+     * {@code COMMIT_FACTOR} is the same kind of factor for the time that ZooKeeper and the quorum take.
+     */
     private static final int WRITE_FACTOR = 2;
     private static final int COMMIT_FACTOR = 5;
-    /** Only if this many blocks in a row were slow. */
+    /** Slow writes or commits lengthen the period between early flushes only if this many blocks in a row were slow. */
     private static final int SLOW_BLOCKS = 3;
 
     private final BlockRules blocks;
@@ -32,7 +36,7 @@ final class EarlyFlush {
     private FlushDelay delay = FlushDelay.NONE;
     private long closedNs;
     private long restEndNs;
-    /** The topic partitions that have not been at their end since the flush became due; null before. */
+    /** The topic partitions that have not been read to their end since the early flush became due; null until the flush is due. */
     private @Nullable List<OwnedPartition> behind;
 
     EarlyFlush(BlockRules blocks, Assignment assignment, AwaitedOffsets awaited, long nowNs) {
@@ -43,7 +47,10 @@ final class EarlyFlush {
         this.restEndNs = nowNs;
     }
 
-    /** Whether a query waits for the open block. Call it and {@link #isDue} when that has messages, and all that was polled is decoded. */
+    /**
+     * Returns whether a query waits for messages in the open block. Call this method and {@link #isDue} only when the open block has
+     * messages and all polled messages are decoded.
+     */
     boolean isAwaited(long nowNs) {
         return awaited.areInOpenBlock(assignment, nowNs);
     }
@@ -52,7 +59,10 @@ final class EarlyFlush {
         return dueInNs(nowNs) <= 0 && hasCaughtUp();
     }
 
-    /** Under a steady flow the topic partitions are never all at their ends at once, so each has to be there only once. */
+    /**
+     * Returns whether each topic partition has been read to its end at least once since the flush became due. Under a steady flow of
+     * messages, the topic partitions would never all be at their ends at the same moment.
+     */
     private boolean hasCaughtUp() {
         if (behind == null) {
             behind = new ArrayList<>(assignment.all());
@@ -61,12 +71,12 @@ final class EarlyFlush {
         return behind.isEmpty();
     }
 
-    /** Until a consumer that has caught up may flush. */
+    /** Returns the time until a consumer that has caught up may flush, or {@code Long.MAX_VALUE} if the table does not flush early. */
     long dueInNs(long nowNs) {
         return blocks.commits().isEmpty() ? Long.MAX_VALUE : delay.period().toNanos() - (nowNs - closedNs);
     }
 
-    /** A block was cut, for whatever reason. */
+    /** Records that a block was closed, for whatever reason, and starts the period until the next early flush. */
     void cut(long nowNs) {
         closedNs = nowNs;
         behind = null;
@@ -77,7 +87,9 @@ final class EarlyFlush {
                 "the node's pipelines share kafka_commits_per_second"));
     }
 
-    /** The block that was cut last is through the sink. */
+    /**
+     * Records how long the last block took to be written and committed, and lengthens the period between early flushes if the sink is slow.
+     */
     void finished(Duration write, Duration commit) {
         slowness.removeFirst();
         slowness.add(new FlushDelay(write.multipliedBy(WRITE_FACTOR), "its views or the disk are slow")
@@ -86,7 +98,10 @@ final class EarlyFlush {
                 .or(blocks.sink().flushDelay());
     }
 
-    /** For the consumer's state; empty unless it has flushed lately, and is held back. */
+    /**
+     * Returns a text for the consumer's state that says by how much early flushes are held back, and why. The text is empty unless the
+     * consumer has flushed lately and the delay is noticeable.
+     */
     String describe(long nowNs) {
         long periodMs = Math.min(delay.period().toMillis(), blocks.limits().maxAge().toMillis());
         boolean isHeldBack = blocks.commits().isPresent() && periodMs > NOTICEABLE.toMillis()

@@ -31,19 +31,22 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The block being filled: rows, virtual columns, and what it takes of each topic partition. Messages of a topic partition are
- * added in order between {@link #enter} and the next one. Owned by the consumer's thread; spent after {@link #close}.
+ * The block that a consumer is filling: its rows, their virtual columns, and the offsets that it takes from each topic partition. The
+ * caller selects a topic partition with {@link #enter}, and then adds that partition's messages in order. Not thread-safe; owned by the
+ * consumer's thread, and not used again after {@link #close}.
  */
 final class OpenBlock {
     private static final Comparator<PartitionTally> CANONICAL = Comparator
             .comparing((PartitionTally t) -> t.partition().topicPartition().topic())
             .thenComparingInt(t -> t.partition().topicPartition().partition());
     /**
-     * Each has its ledger written in the block's one multi, a few hundred bytes; ZooKeeper closes the connection on a request of
-     * more than {@code jute.maxbuffer}, 1 MiB by default.
+     * The most topic partitions in one block. Each adds a ledger of a few hundred bytes to the block's ZooKeeper multi, and ZooKeeper
+     * closes the connection on a request of more than {@code jute.maxbuffer}, 1 MiB by default.
      */
     static final int MAX_TOPIC_PARTITIONS = 500;
-    /** Column sizes are added up again after so many bytes of payload. */
+    /**
+     * The sizes of the columns are measured again after this many bytes of messages. In between, the messages' sizes serve as an estimate.
+     */
     private static final long MEASURE_EVERY_BYTES = 1 << 20;
 
     private final BlockBuilder rows;
@@ -52,10 +55,13 @@ final class OpenBlock {
     private final BlockLimits limits;
     private final long openedNs;
     private final Map<TopicPartition, PartitionTally> tallies = new LinkedHashMap<>();
-    /** Runs of rows of one topic partition, three ints each: index of the tally, first row, end row. */
+    /**
+     * The runs of adjacent rows from one topic partition. Each run takes three ints: the index of the topic partition's tally, the first
+     * row, and the end row (exclusive).
+     */
     private int[] runs = new int[48];
     private int runCount;
-    /** By the number of their run, which has no rows in the builders. */
+    /** The rows that were decoded ahead on other threads, by the number of their run. Such a run has no rows in this block's builders. */
     private final Map<Integer, Block> decodedRuns = new HashMap<>();
     private final Map<String, UnknownField> decodedFields = new LinkedHashMap<>();
     private int decodedRows;
@@ -69,7 +75,7 @@ final class OpenBlock {
     private int errorRows;
     private boolean isCrowded;
 
-    /** Both builders are empty, and in use until {@link #close}. */
+    /** Opens an empty block. The builders {@code rows} and {@code virtuals} must be empty, and the block uses them until {@link #close}. */
     OpenBlock(BlockBuilder rows, VirtualColumns virtuals, BlockTrace trace, BlockLimits limits, long nowNs) {
         this.trace = trace;
         this.rows = rows;
@@ -78,13 +84,15 @@ final class OpenBlock {
         this.openedNs = nowNs;
     }
 
-    /** Whether messages of this topic partition may be added; if not, the block is full. */
+    /**
+     * Returns whether messages of this topic partition may be added. If the block has too many topic partitions for that, it becomes full.
+     */
     boolean admits(OwnedPartition partition) {
         isCrowded |= tallies.size() >= MAX_TOPIC_PARTITIONS && !tallies.containsKey(partition.topicPartition());
         return !isCrowded;
     }
 
-    /** The following messages are of this topic partition, beginning at its read offset. */
+    /** Selects the topic partition of the messages that are added next. They begin at the partition's read offset. */
     void enter(OwnedPartition partition) {
         if (current != null && current.isContinuedBy(partition)) {
             return;
@@ -134,10 +142,10 @@ final class OpenBlock {
     }
 
     /**
-     * Adds a message.
+     * Decodes a message of the selected topic partition, and adds its rows.
      *
-     * @throws UserException it is broken; the block is as before
-     * @throws DecoderUnavailableException it cannot be decoded now; the block is as before
+     * @throws UserException if the message is broken; the block is unchanged
+     * @throws DecoderUnavailableException if the message cannot be decoded now; the block is unchanged
      */
     void add(Message message, RecordDecoder decoder) {
         PartitionTally tally = entered();
@@ -155,13 +163,16 @@ final class OpenBlock {
         passed(tally, message);
     }
 
-    /** Whether these messages of the entered topic partition can be added as they are. */
+    /**
+     * Returns whether messages that were decoded ahead can be added whole: the block has not passed their offsets, has room for their rows,
+     * and does not trace single messages.
+     */
     boolean takes(DecodedSlice slice) {
         return slice.first().offset() >= entered().endOffsetExclusive() && slice.rows().rowCount() <= rowsLeft()
                 && !isTraced();
     }
 
-    /** Adds messages that it {@link #takes}. */
+    /** Adds messages of the selected topic partition that were decoded ahead. The caller has checked {@link #takes}. */
     void add(DecodedSlice slice) {
         PartitionTally tally = entered();
         if (slice.rows().rowCount() > 0) {
@@ -185,7 +196,9 @@ final class OpenBlock {
                 UnknownField::plus);
     }
 
-    /** Adds a broken message as one row of defaults with its text: stream mode. */
+    /**
+     * Adds a broken message as one row of defaults, with its text and the error in virtual columns, as the error mode {@code stream} asks.
+     */
     void addBroken(Message message, String why) {
         PartitionTally tally = entered();
         virtuals.appendBroken(message, why, rows);
@@ -203,7 +216,7 @@ final class OpenBlock {
         return letter;
     }
 
-    /** Passes over a broken message. */
+    /** Skips a broken message: the block takes its offset and counts it, but gets no row. */
     void skipBroken(Message message) {
         PartitionTally tally = entered();
         tally.skipped();
@@ -224,7 +237,10 @@ final class OpenBlock {
         }
     }
 
-    /** Offsets of the entered topic partition up to here hold no further message: compacted, aborted, control records. */
+    /**
+     * Advances the selected topic partition to {@code nextOffset} over offsets that have no message to read, such as compacted messages,
+     * aborted transactions and control records.
+     */
     void passTo(long nextOffset, int leaderEpoch) {
         PartitionTally tally = entered();
         if (nextOffset > tally.endOffsetExclusive()) {
@@ -232,7 +248,7 @@ final class OpenBlock {
         }
     }
 
-    /** Cut by rows, bytes or topic partitions: no further message may be added. */
+    /** Returns whether the block has reached a limit, such as of rows, bytes or topic partitions, so that no message may be added. */
     boolean isFull() {
         return isCrowded || rowsLeft() <= 0 || trace.isFull() || bytesLeft() <= 0;
     }
@@ -249,22 +265,24 @@ final class OpenBlock {
         return trace.isOn();
     }
 
-    /** Roughly: the last messages count with their payload. */
+    /**
+     * Returns an estimate of the block's memory. Messages that were added since the columns were last measured count with their own size.
+     */
     long sizeBytes() {
         return measuredBytes + unmeasuredBytes + decodedBytes + trace.sizeBytes();
     }
 
-    /** There is no memory for more: it is full as it is. */
+    /** Marks the block as full although it has reached no limit, because there is no memory for more messages. */
     void fillUp() {
         isCrowded = true;
     }
 
-    /** Cut by age. */
+    /** Returns whether the block has reached its maximum age, and must be closed even if it is not full. */
     boolean isDue(long nowNs) {
         return dueInNs(nowNs) <= 0;
     }
 
-    /** Since it was opened. */
+    /** Returns the time since the block was opened. */
     long ageNs(long nowNs) {
         return nowNs - openedNs;
     }
@@ -304,15 +322,16 @@ final class OpenBlock {
         return payloadBytes;
     }
 
-    /** Broken messages passed over in this block. */
+    /** Returns how many broken messages this block has skipped. */
     int brokenCount() {
         return brokenCount;
     }
 
     /**
-     * Ends the block, copying it out of the builders; every ledger it advances must be held and stand where the block begins.
+     * Ends the block and copies its rows out of the builders. The consumer must own every ledger that the block advances, and each ledger
+     * must stand at the offset where the block begins.
      *
-     * @param memory becomes the closed block's
+     * @param memory spare arrays to copy the rows into; the closed block takes ownership of them
      */
     ClosedBlock close(String token, String group, SpareArrays memory, List<UnknownField> unknownFields,
             ThreadPool pool) {
@@ -332,7 +351,10 @@ final class OpenBlock {
                 withDecoded(unknownFields));
     }
 
-    /** Those of the builders come first: only they can have the types of new columns. */
+    /**
+     * Combines the unknown fields that the consumer's own decoder has found with those of the messages that were decoded ahead. The former
+     * come first, because only they can carry the types of new columns.
+     */
     private List<UnknownField> withDecoded(List<UnknownField> ofBuilders) {
         Map<String, UnknownField> all = new LinkedHashMap<>();
         for (UnknownField field : ofBuilders) {
@@ -344,7 +366,10 @@ final class OpenBlock {
         return List.copyOf(all.values());
     }
 
-    /** Shares nothing with the builders, since some piece is not theirs. */
+    /**
+     * Concatenates the wanted runs from the builders and from the rows that were decoded ahead. The result shares no memory with the
+     * builders: several pieces are copied, and a single piece can only be one that was decoded ahead.
+     */
     private Block joined(Block built, List<Integer> wanted, ThreadPool pool) {
         List<Block> pieces = wanted.stream()
                 .map(run -> Objects.requireNonNullElseGet(decodedRuns.get(run),
@@ -362,7 +387,7 @@ final class OpenBlock {
                 inOrder.stream().mapToLong(PartitionTally::filteredCount).sum(), errorRows, 0);
     }
 
-    /** The numbers of their runs that have rows. */
+    /** Returns the numbers of the runs that have rows, grouped by topic partition in the order of the given tallies. */
     private List<Integer> runsOf(List<PartitionTally> inOrder) {
         List<PartitionTally> byIndex = new ArrayList<>(tallies.values());
         List<List<Integer>> runsOf = new ArrayList<>();

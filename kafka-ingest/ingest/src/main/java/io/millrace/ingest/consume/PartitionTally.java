@@ -7,7 +7,10 @@ import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.ingest.block.DecodedSlice;
 
-/** What one block has of one topic partition. Owned by the consumer's thread. */
+/**
+ * Counts what the open block has taken from one topic partition: the range of offsets, and the messages by what became of them. Not
+ * thread-safe; owned by the consumer's thread.
+ */
 final class PartitionTally {
     private final OwnedPartition partition;
     private final long firstOffset;
@@ -30,7 +33,10 @@ final class PartitionTally {
         return partition;
     }
 
-    /** Whether this is the topic partition, of the same assignment, and it is still read where the block ends. */
+    /**
+     * Returns whether the next messages of {@code other} continue this tally: it is the same assignment of the topic partition, and its
+     * read offset is where the tally ends.
+     */
     boolean isContinuedBy(OwnedPartition other) {
         return partition == other && endOffsetExclusive == other.readOffset();
     }
@@ -76,7 +82,7 @@ final class PartitionTally {
         return endOffsetExclusive;
     }
 
-    /** The offsets before {@code nextOffset} are in the block, those without a message included. */
+    /** Records that the block covers all offsets before {@code nextOffset}, including offsets that have no message. */
     void readTo(long nextOffset, int epoch) {
         endOffsetExclusive = nextOffset;
         if (epoch >= 0) {
@@ -85,7 +91,7 @@ final class PartitionTally {
         partition.read(nextOffset, epoch);
     }
 
-    /** A message of this Unix time follows; negative if it has none. */
+    /** Records the Unix timestamp of a message that the block has taken. It is negative for a message without a timestamp. */
     void took(long timestampMs) {
         if (firstMessageMs < 0) {
             firstMessageMs = timestampMs;
@@ -107,7 +113,7 @@ final class PartitionTally {
                 partition.topicPartition().partition(), firstOffset, endOffsetExclusive);
     }
 
-    /** What the block's commit does to the ledger. */
+    /** Returns the update that the block's commit makes to the topic partition's ledger: the new offset and the increased counters. */
     LedgerAdvance advance(String token) {
         Versioned<LedgerState> held = partition.heldLedger();
         if (held.value().nextOffset() != firstOffset) {

@@ -12,7 +12,10 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.InterruptException;
 
-/** Asks for the ids of a block's topics: first on another thread while the block is written, later on the commit thread, which owns it. */
+/**
+ * Asks the brokers for the ids of a block's topics, so that a recreated topic is noticed before the commit. The first request runs on
+ * another thread while the block is being written. Later requests run on the commit thread, which owns this object.
+ */
 final class TopicIdQuestion {
     private static final Duration POLL = Duration.ofSeconds(1);
 
@@ -28,7 +31,7 @@ final class TopicIdQuestion {
         this.answered = answered;
     }
 
-    /** Once, on any thread. */
+    /** Sends the first request for the topics' ids, and keeps the result for {@link #answer}. Call it once, on any thread. */
     void askAhead() {
         ahead.run();
         answered.raise();
@@ -38,7 +41,10 @@ final class TopicIdQuestion {
         return topics.stream().collect(Collectors.toMap(topic -> topic, topicIds::lookup));
     }
 
-    /** By topic; see {@link TopicIds#lookup}. The first call waits for {@link #askAhead}, and later ones ask again. */
+    /**
+     * Returns the id of each topic, by name; see {@link TopicIds#lookup}. The first call waits for the result of {@link #askAhead}, and
+     * later calls ask the brokers again.
+     */
     Map<String, Optional<String>> answer() {
         if (!isFirst) {
             return ask();
@@ -50,7 +56,7 @@ final class TopicIdQuestion {
             }
             return ahead.get();
         } catch (InterruptedException e) {
-            throw new InterruptException(e); // sets the flag again
+            throw new InterruptException(e); // its constructor sets the thread's interrupt flag again
         } catch (ExecutionException e) {
             if (e.getCause() instanceof Error error) {
                 throw error;
