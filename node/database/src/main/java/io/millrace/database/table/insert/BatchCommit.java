@@ -24,23 +24,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Commits small inserts together: steps 3 to 5 of the package {@code table.asyncinsert}. Only new inserts share parts. Whatever is special,
- * such as a duplicate, takes the path of a normal INSERT. Used once, by one thread.
+ * Commits a batch of small asynchronous inserts together, in shared parts: steps 3 to 5 of the package {@code table.asyncinsert}. An insert
+ * that needs special handling, such as a duplicate, is committed alone like a normal INSERT. An instance is used once, by one thread.
  */
 public final class BatchCommit {
     private static final Logger LOG = LoggerFactory.getLogger(BatchCommit.class);
 
     private final Map<SmallInsert, RuntimeException> failures = new HashMap<>();
-    /** Of the inserts that have succeeded. A batch can be larger than a table's window, so the table may have forgotten them. */
+    /**
+     * The block hashes of this batch's inserts that have succeeded. They are kept here because a batch can be larger than a table's
+     * deduplication window, so the table may already have forgotten them.
+     */
     private final Set<BlockHash> stored = new HashSet<>();
-    /** Set when a commit has given up on ZooKeeper, so that the next ones do not each wait as long. */
+    /**
+     * The error of a commit that gave up on ZooKeeper. The batch's remaining inserts fail with it at once, instead of each waiting as long.
+     */
     private @Nullable UserException outage;
 
     private BatchCommit() {}
 
     /**
-     * @param inserts of one table, with the same catalog and the same options except the token
-     * @return why inserts failed; the others are stored
+     * Commits a batch of inserts, together where possible.
+     *
+     * @param inserts inserts into one table, planned with the same catalog and the same options, except for the deduplication token
+     * @return the error of each insert that failed; all other inserts are stored
      */
     public static Map<SmallInsert, RuntimeException> run(List<SmallInsert> inserts) {
         BatchCommit batch = new BatchCommit();
@@ -52,7 +59,8 @@ public final class BatchCommit {
             seen.addAll(insert.hashes());
         }
         batch.commit(firsts);
-        repeats.forEach(insert -> batch.commit(List.of(insert))); // step 5
+        // Step 5: an insert that repeats an earlier one of the batch is committed afterwards, alone.
+        repeats.forEach(insert -> batch.commit(List.of(insert)));
         return batch.failures;
     }
 
@@ -72,11 +80,12 @@ public final class BatchCommit {
             }
             inserts.forEach(insert -> stored.addAll(insert.hashes()));
         } catch (HashTakenException e) {
-            // These first: the hashes of the others could push theirs out of the window.
+            // Commit the duplicates first, because the hashes of the new inserts could push their hashes out of the deduplication window.
             IntStream.range(0, inserts.size()).filter(e::isAbout).forEach(i -> commit(List.of(inserts.get(i))));
             commit(IntStream.range(0, inserts.size()).filter(i -> !e.isAbout(i)).mapToObj(inserts::get).toList());
         } catch (StaleBlockException e) {
-            inserts.forEach(insert -> commit(List.of(insert))); // each is routed again
+            // Commit the inserts one by one, which routes the rows of each again.
+            inserts.forEach(insert -> commit(List.of(insert)));
         } catch (ShardAwayException e) {
             inserts.stream()
                     .filter(insert -> insert.needs(e.shard()))
@@ -92,7 +101,11 @@ public final class BatchCommit {
         }
     }
 
-    /** @return false if nothing was written, and fewer inserts may work */
+    /**
+     * Writes the rows of several inserts into shared parts, and commits them in one transaction.
+     *
+     * @return false if the batch was refused and nothing was committed; a smaller batch may succeed
+     */
     private static boolean commitTogether(List<SmallInsert> inserts) {
         TableWriter writer = inserts.getFirst().writer();
         String token = UUID.randomUUID().toString();
@@ -123,7 +136,10 @@ public final class BatchCommit {
         }
     }
 
-    /** Each shard's record of a hash names the table partitions of all. */
+    /**
+     * Registers the block hashes of one insert for the shared commit. If the rows of a hash go to several shards, the record of the hash in
+     * each shard lists the table partitions of all of them.
+     */
     private static void addHashes(int number, SmallInsert insert, GatheredHashes hashes) {
         Map<BlockHash, List<SmallInsert.Piece>> byHash = new LinkedHashMap<>();
         insert.pieces()

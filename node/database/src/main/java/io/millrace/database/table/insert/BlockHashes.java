@@ -5,11 +5,15 @@ import io.millrace.values.hash.Hashing;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** What makes two blocks the same for one table. Pure. */
+/** Computes the block hashes by which a table recognises a repeated insert. Stateless and thread-safe. */
 final class BlockHashes {
     private BlockHashes() {}
 
-    /** Of INSERT: the given name, or the content of the rows as they came in. */
+    /**
+     * Returns the hash of one block of an INSERT, for the table that the block reaches through {@code viewPath}.
+     *
+     * @param source identifies the data: the user's deduplication token, or else the content of the rows as they came in
+     */
     static BlockHash ofInsert(String source, long blockNumber, String viewPath) {
         return of("insert:" + source + ":" + blockNumber + ":" + viewPath);
     }

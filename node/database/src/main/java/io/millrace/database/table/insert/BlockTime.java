@@ -4,7 +4,10 @@ import io.millrace.sql.table.QueryContext;
 import java.time.Instant;
 import java.util.function.Supplier;
 
-/** One {@code now()} for all views and pieces of a Kafka block, however long they take. A rebuild can find only one value. */
+/**
+ * Fixes the value of {@code now()} for all views and all pieces of one Kafka block, however long they run. The repair of a lost part
+ * replays the block and has to guess that value, which works only if there was a single one.
+ */
 final class BlockTime {
     private static final ScopedValue<Instant> NOW = ScopedValue.newInstance();
 

@@ -19,11 +19,12 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * The tables as a view finds them while a block goes down a chain of views. Those that the block has passed on its way to this view
- * show its rows too, as in ClickHouse, where they are stored by then. Tables on other branches do not. Used by the thread that runs the view.
+ * Resolves the tables that a materialized view reads while a block goes down a chain of views. A table that the block has passed on its way
+ * to this view shows the block's rows too, although they are not committed yet. That matches ClickHouse, where the rows are stored by then.
+ * Tables on other branches do not show them. Used by the thread that runs the view.
  *
- * @param passed the rows that the block gives to each table on the way, in pieces by shard
- * @param route  of the piece that the view is given
+ * @param passed the rows that the block gives to each table on the way, in one piece for each shard
+ * @param route the route to a shard of the piece that the view is processing
  */
 record ChainTables(TableResolver tables, List<List<InsertPlan.Routed>> passed, Route route, OwnRows ownRows)
         implements
@@ -45,7 +46,10 @@ record ChainTables(TableResolver tables, List<List<InsertPlan.Routed>> passed, R
         return new Shards(this, tables.cluster(function));
     }
 
-    /** Rows that have passed no Distributed table belong to the writer's shard, whose tables the view reads. */
+    /**
+     * Returns whether a piece of rows goes to the same shard as the piece that the view is processing. Rows that have passed no Distributed
+     * table always count, because they belong to the writer's shard, whose tables the view reads.
+     */
     private boolean isOfSameShard(InsertPlan.Routed piece) {
         return piece.route() instanceof Route.Direct || piece.route().shardOr("").equals(route.shardOr(""));
     }
@@ -64,7 +68,11 @@ record ChainTables(TableResolver tables, List<List<InsertPlan.Routed>> passed, R
                         Columns.concat(seen.pending().stream().map(InsertPlan.Routed::block).toList()));
     }
 
-    /** @throws UserException for a table that keeps its rows in a way that pending rows cannot be added to */
+    /**
+     * Returns whether the table stores inserted rows, so that a view that reads it must see the block's uncommitted rows too.
+     *
+     * @throws UserException if the table stores rows in a form to which uncommitted rows cannot be added for a read
+     */
     private static boolean keepsRows(TableEntry table) {
         return switch (table.kind()) {
             case MERGE_TREE, MEMORY, FILE, LOG -> true;
@@ -76,7 +84,10 @@ record ChainTables(TableResolver tables, List<List<InsertPlan.Routed>> passed, R
         };
     }
 
-    /** The same for {@code cluster(…)}, which reads a table in all shards as a Distributed table does. */
+    /**
+     * Adds the block's uncommitted rows to a table that a view reads through {@code cluster(…)}, which covers all shards like a Distributed
+     * table.
+     */
     private record Shards(ChainTables chain, ClusterTables shards) implements ClusterTables {
         @Override
         public boolean isLocal(ClusterCall call) {

@@ -11,9 +11,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The settings of an INSERT that hold in its materialized views too: those that say what a query means. Limits, filters and settings that
- * allow a partial answer stay with the statement, because a view must see all rows. So does the time zone, or else two clients would
- * count the same moment for different days.
+ * Selects the settings of an INSERT that also apply in its materialized views: the settings that change the meaning of a query. Limits,
+ * filters and settings that allow a partial answer are not inherited, because a view must see all rows. Neither is the time zone, or else
+ * two clients would count the same moment for different days.
  */
 public final class InheritedSettings {
     private static final Set<String> OF_QUERIES = Stream
@@ -28,7 +28,10 @@ public final class InheritedSettings {
 
     private InheritedSettings() {}
 
-    /** Only those that differ from the node's own, so that most statements share one plan. */
+    /**
+     * Returns the statement's settings that its views inherit. Values that equal the node's own are left out, so that most statements can
+     * share one plan.
+     */
     public static SettingValues of(SettingValues statement, SettingValues node) {
         return statement.without(name -> {
             if (!OF_QUERIES.contains(name) && !ValueSettings.has(name)) {

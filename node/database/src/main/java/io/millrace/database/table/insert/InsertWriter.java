@@ -5,14 +5,16 @@ import io.millrace.sql.table.TableDefinition;
 import io.millrace.values.type.Block;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the blocks of one INSERT. Owned by the inserting thread. */
+/** Receives the blocks of one INSERT statement and writes them to its table. Not thread-safe; owned by the inserting thread. */
 public interface InsertWriter {
-    /** The table as it was when the INSERT began. */
+    /** Returns the table's definition as it was when the INSERT began. */
     TableDefinition definition();
 
     /**
-     * @param block some of the table's columns
-     * @param omitted cells that want their DEFAULT, or null
+     * Writes one block of the INSERT.
+     *
+     * @param block rows with some or all of the table's columns
+     * @param omitted marks the cells that the input left out, which get their column's DEFAULT; null if there are none
      */
     void write(Block block, @Nullable OmittedMask omitted);
 

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** The rows of one block for all KeeperMap tables of a plan. Owned by the inserting thread. */
+/**
+ * Collects the rows that one block writes to KeeperMap tables, so that they join the block's ZooKeeper transaction. Not thread-safe; owned
+ * by the inserting thread.
+ */
 final class KeeperWrites {
     private final Map<UUID, KeeperPut> puts = new LinkedHashMap<>();
     private boolean isStrict;
@@ -22,7 +25,7 @@ final class KeeperWrites {
         puts.merge(put.mapId(), put, KeeperPut::followedBy);
     }
 
-    /** {@code keeper_map_strict_mode}. */
+    /** Sets {@code keeper_map_strict_mode}, in which writing a key that exists is an error instead of an overwrite. */
     void setStrict(boolean strict) {
         isStrict = strict;
     }
@@ -31,7 +34,7 @@ final class KeeperWrites {
         return puts.values().stream().flatMap(put -> put.plan(isStrict).stream()).toList();
     }
 
-    /** Commits the parts, the ledgers and these rows in one transaction. Throws as {@link PreparedParts#commit} does. */
+    /** Commits the parts, the ledgers and the KeeperMap rows in one transaction. Throws as {@link PreparedParts#commit} does. */
     CommitOutcome commitWith(PreparedParts parts, List<LedgerAdvance> ledgers) {
         if (puts.isEmpty()) {
             return parts.commit(ledgers);
@@ -48,7 +51,8 @@ final class KeeperWrites {
         }
         boolean hasNoParts = outcome instanceof CommitOutcome.Duplicate
                 || (outcome instanceof CommitOutcome.Committed committed && committed.targets().isEmpty());
-        if (ledgers.isEmpty() && hasNoParts) { // there was no transaction
+        if (ledgers.isEmpty() && hasNoParts) {
+            // Without ledgers and new parts no transaction was applied, so the KeeperMap rows are written by themselves.
             puts.values().forEach(put -> put.write(isStrict));
         }
         return outcome;

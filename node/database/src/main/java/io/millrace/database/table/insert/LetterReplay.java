@@ -63,15 +63,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * SYSTEM REPLAY DEAD LETTERS for one Kafka table and this shard. Used once, by the statement's thread.
+ * Runs SYSTEM REPLAY DEAD LETTERS for one Kafka table and this shard: passes the stored messages that failed through the views again. An
+ * instance is used once, by the statement's thread.
  *
- * <p>It takes ownership of a ledger that belongs to no topic, so that no earlier replay can commit after this. It waits for all parts of
- * both system tables, and selects the letters that are not listed as replayed. Each batch of them is committed like a consumer's block,
- * with the same steps and failpoints: its rows, the ids of its letters and the ledger are one transaction. A crash leaves whole batches,
- * so the statement can always be sent again.
+ * <p>The replay takes ownership of a ledger that belongs to no topic, so that no earlier replay can commit any more. It waits until this
+ * node has all parts of the system tables of dead letters and of replayed letters, and selects the letters that are not listed as replayed.
+ * Each batch of letters is committed like a consumer's block, with the same steps and failpoints: its rows, the ids of its letters and the
+ * ledger are one transaction. A crash leaves only whole batches, so the statement can always be sent again.
  */
 public final class LetterReplay {
-    /** Of the ledgers that replays take. */
+    /** The consumer group name in the keys of the ledgers that replays use to fence each other. These ledgers belong to no Kafka topic. */
     public static final String GROUP = ".dead-letters";
 
     private static final int BATCH_LETTERS = PoisonSearch.MAX_REJECTIONS;
@@ -79,7 +80,11 @@ public final class LetterReplay {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(200);
 
-    /** @param remaining letters that still fail */
+    /**
+     * The result of a replay of dead letters.
+     *
+     * @param remaining how many letters still fail, and so stay dead letters
+     */
     public record Report(long replayed, long remaining, String firstError) {}
 
     private final TableServices services;
@@ -92,7 +97,10 @@ public final class LetterReplay {
     private final LedgerKey key;
     private final NewFields newFields;
     private final Optional<LastVersions> lastVersions;
-    /** Of the first batch that needs new columns. Nothing is replayed from there on. */
+    /**
+     * The unknown fields of the first batch that needs new columns in the Kafka table. Once the list is not empty, no more letters are
+     * replayed.
+     */
     private List<UnknownField> awaited = List.of();
     private @Nullable Versioned<LedgerState> ledger;
     private long replayed;
@@ -110,7 +118,8 @@ public final class LetterReplay {
         this.plan = plans.apply(kafka.entry().name());
         this.tables = tables;
         this.services = services;
-        // The views run as for a consumer, and no setting of the session can cut the list of replayed letters short.
+        // Use the node's settings, not the session's. The views then run as they do for a consumer, and no limit of the session can
+        // truncate the list of replayed letters.
         this.context = services.contexts().get().forTask(kafka.entry().database(), allowance);
         this.key = new LedgerKey(GROUP, services.storage().macros().shard() + "." + kafka.entry().name(), 0);
     }
@@ -134,7 +143,10 @@ public final class LetterReplay {
         return new Report(replayed, remaining, firstError);
     }
 
-    /** Whether it has stopped at letters with new fields. Another replay goes on from there, with the table as it is now. */
+    /**
+     * Returns whether the replay stopped at letters whose fields needed new columns. The caller should start another replay, which
+     * continues with the table's new definition.
+     */
     public boolean hasAwaitedColumns() {
         return !awaited.isEmpty();
     }
@@ -214,18 +226,24 @@ public final class LetterReplay {
         }
         if (!ids.isEmpty()) {
             List<InsertPlan.Routed> routed = new ArrayList<>(trial.rows());
-            routed.removeIf(each -> each.viewCount() < viewPath.size()); // the tables before the failed view have the rows
+            // The tables before the failed view got their rows when the original block was committed.
+            routed.removeIf(each -> each.viewCount() < viewPath.size());
             shards.route(plans.apply(DeadLetterTables.REPLAYS), ShardChoice.BY_KEY_OR_OWN)
                     .insert(idRows(ids.values()), null, routed::add);
             commit(routed, rules.optimize());
             replayed += ids.size();
-            if (viewPath.isEmpty()) { // the others were counted when their block was committed
+            if (viewPath.isEmpty()) {
+                // Count unknown fields only for letters that had failed to parse. Those of other letters were counted with their original
+                // block.
                 newFields.count(kafka.entry(), unknown);
             }
         }
     }
 
-    /** These views and all that follow the last; none if one of them is missing. */
+    /**
+     * Returns the plan reduced to the given path of views, and to all views that follow the last of them. The result has no views if a view
+     * of the path no longer exists.
+     */
     private static InsertPlan along(InsertPlan from, List<String> path) {
         return path.isEmpty() ? from
                 : from.withViews(from.views()
@@ -263,9 +281,10 @@ public final class LetterReplay {
                 + " letters. It is safe to send it again. Cause: " + cause.getMessage(), cause);
     }
 
-    /** Steps 1 to 4. */
+    /** Writes the rows of a batch of letters, and commits them together with the replay's ledger (steps 1 to 4 of the commit). */
     private void commit(List<InsertPlan.Routed> routed, boolean optimize) {
-        if (context.allowance().isTimeUp()) { // timeout_overflow_mode = 'break' cuts scans short
+        if (context.allowance().isTimeUp()) {
+            // With timeout_overflow_mode = 'break', scans end early without an error, so the rows may be incomplete.
             throw new RetriableException("max_execution_time has passed");
         }
         Versioned<LedgerState> held = Objects.requireNonNull(ledger);

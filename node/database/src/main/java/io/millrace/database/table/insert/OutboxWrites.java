@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * The outboxes of one block. Messages follow the nearest table with parts that their rows came through, their <i>source</i>: if it drops
- * a repeated block, so does the outbox. Owned by the inserting thread.
+ * The writes of one block to outboxes, the tables that hold messages until they are delivered outside the cluster. The <i>source</i> of
+ * such a write is the nearest table with parts that its rows came through. If the source skips a block as a duplicate, so does the outbox.
+ * Not thread-safe; owned by the inserting thread.
  */
 final class OutboxWrites {
     private record Write(Outbox outbox, InsertTarget target, Optional<String> sourcePath) {}
@@ -23,8 +24,10 @@ final class OutboxWrites {
     private final List<Write> writes = new ArrayList<>();
 
     /**
-     * @param earlier the view paths of the tables with parts so far, each with whether its rows have a hash
-     * @param hashes  by view path, and whether the table deduplicates
+     * Adds messages for one outbox, and returns them as a target of the commit. They are deduplicated like the rows of their source table.
+     *
+     * @param earlier the view paths of the tables with parts that were added so far, each with whether its rows have a block hash
+     * @param hashes computes the block hash from a view path and from whether the table deduplicates
      */
     InsertTarget add(Outbox outbox, Outbox.Admitted messages, InsertPlan.Routed routed, Map<String, Boolean> earlier,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
@@ -39,7 +42,10 @@ final class OutboxWrites {
         return target;
     }
 
-    /** The messages that were left out as duplicates although their source takes the rows again, as after a TRUNCATE. */
+    /**
+     * Returns the messages that an outbox skipped as duplicates although their source table took the rows again, as it does after a
+     * TRUNCATE. The returned writes have no block hash, so that a second commit stores them.
+     */
     OutboxWrites missed(Map<String, TargetResult> results) {
         OutboxWrites missed = new OutboxWrites();
         for (Write write : writes) {
@@ -63,7 +69,10 @@ final class OutboxWrites {
         return writes.stream().map(Write::target).toList();
     }
 
-    /** Not for the rows that a view gives to a lake: each INSERT would make a snapshot, and fail while the lake is unreachable. */
+    /**
+     * Waits until the outboxes have delivered the block's messages. Rows that a view writes to a lake table are not waited for: each INSERT
+     * would make a snapshot of its own, and would fail while the lake is unreachable.
+     */
     void awaitSent(Map<String, TargetResult> results) {
         writes.stream()
                 .filter(write -> write.outbox().kind() != OutboxKind.LAKE || write.target().viewPath().isEmpty())

@@ -27,11 +27,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A table as a view further down the chain reads it: the committed rows, and after them the rows that the same block is about to give it.
- * It offers no granules, projections or row count, because these would know only the committed rows. Any thread.
+ * A table as a view further down the chain reads it: the committed rows, followed by the <i>pending</i> rows that the same block is about
+ * to add. It offers no granules, projections or row count, because these would cover only the committed rows. Thread-safe.
  *
- * @param stored  the table itself, or a table that reads it in all shards
- * @param table   the table that gets the rows
+ * @param stored the source of the committed rows: the table itself, or a table that reads it in all shards
+ * @param table the table that gets the pending rows
  * @param pending at least one row, with all stored columns of {@code table}
  */
 record PendingSource(TableSource stored, TableEngine table, Block pending) implements TableSource {
@@ -70,7 +70,8 @@ record PendingSource(TableSource stored, TableEngine table, Block pending) imple
     @Override
     public TableSource openedFor(Principal principal) {
         if (stored.spread().isPresent()) {
-            // The analyzer takes this for a plain table, and the shards' row policies cannot filter the pending rows.
+            // Require the right to read all rows. The analyzer takes this source for a plain table, and the row policies on the shards
+            // cannot filter the pending rows.
             principal.requireWhole(table.entry().database(), table.entry().name().name());
         }
         return new PendingSource(stored.openedFor(principal), table, pending);
@@ -83,18 +84,24 @@ record PendingSource(TableSource stored, TableEngine table, Block pending) imple
             return combined.scan(stored, pick(asStored(context), combined.columns()));
         }
         Block own = pick(asStored(context), request.columns());
-        // Without this, each shard would apply the table's force_select_final, which the analyzer has decided against.
+        // Turn FINAL off explicitly, or each shard would apply the table's force_select_final, which the analyzer has decided against.
         return BlockStream.followedBy(stored.scan(request, context.withNodesSettings(NOT_FINAL)), own);
     }
 
-    /** The rows as the new part will have them. */
+    /**
+     * Returns the pending rows as their new part will store them, which is merged by the table's engine if {@code optimize_on_insert} is
+     * on.
+     */
     private Block asStored(QueryContext context) {
         return context.settings().get(QuerySettings.OPTIMIZE_ON_INSERT) && table.rows() instanceof MergeTreeSource parts
                 ? parts.keys().get().merged(parts.keys().get().of(pending, List.of(), 0)).block()
                 : pending;
     }
 
-    /** The pending rows are in no part and on no shard yet, so their virtual columns have the defaults of their types. */
+    /**
+     * Returns the named columns of the pending rows. These rows are in no part and on no shard yet, so a virtual column gets its type's
+     * default.
+     */
     private Block pick(Block rows, List<String> names) {
         List<Field> fields = new ArrayList<>();
         List<Column> columns = new ArrayList<>();

@@ -11,14 +11,20 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The {@link OwnRows} of one block of an INSERT, which may be a repeat. The views run first as if the block were new. If they have read a
- * table of their chain, ZooKeeper is asked afterwards whether that table has had the block, and if so they run again without the pending
- * rows. Asking first would miss the original INSERT if it commits in between. Owned by the inserting thread.
+ * The {@link OwnRows} for a block of an INSERT, which may repeat an earlier INSERT. A view that reads a table of its own chain must see the
+ * block's rows once: as pending rows if the block is new, and as stored rows if it is a repeat.
+ *
+ * <p>The views first run as if the block were new. If they have read such a table, ZooKeeper is asked afterwards whether that table has had
+ * the block, and if so the views run again without the pending rows. Asking first would miss an original INSERT that commits in between.
+ * Not thread-safe; owned by the inserting thread.
  */
 final class RepeatedOwnRows implements OwnRows {
-    /** By path of views, the tables that views have read with all their pending rows since the last question. */
+    /** The tables, by view path, that a view has read with all pending rows, and that have not been checked for the block's hash since. */
     private final Map<String, InsertPlan.Routed> unchecked = new HashMap<>();
-    /** By path of views, the tables that have the block, each with the table partitions that it has dropped since and takes again. */
+    /**
+     * The tables, by view path, that already have the block. Each has the table partitions that were dropped since, and so take the rows
+     * again.
+     */
     private final Map<String, Set<String>> repeated = new HashMap<>();
 
     @Override
@@ -32,9 +38,10 @@ final class RepeatedOwnRows implements OwnRows {
     }
 
     /**
-     * Returns whether the views must run again. This node then has the rows of the original INSERT.
+     * Asks ZooKeeper whether the tables that the views have read already have the block. Returns true if one does, in which case the views
+     * must run again; by then this node has the rows of the original INSERT.
      *
-     * @throws RetriableException ZooKeeper cannot be asked, or those rows have not arrived yet
+     * @throws RetriableException if ZooKeeper cannot be asked, or the original rows have not reached this node yet
      */
     boolean findRepeats(RepeatedBlocks blocks) {
         Map<String, Set<String>> found = new HashMap<>();

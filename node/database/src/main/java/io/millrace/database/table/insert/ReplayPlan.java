@@ -29,7 +29,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The views of a Kafka table that lead to one MergeTree table or outbox. Used by one thread. */
+/**
+ * The views of a Kafka table that lead to one MergeTree table or outbox. They are run on replayed messages to repair a lost part of that
+ * target. Not thread-safe.
+ */
 public final class ReplayPlan {
     private final UUID target;
     private final InsertPlan plan;
@@ -40,7 +43,11 @@ public final class ReplayPlan {
     private boolean hasStop;
     private Predicate<Route> isHere = _ -> true;
 
-    /** @param letters the plan of the table of dead letters, if that leads to the target */
+    /**
+     * Reduces the Kafka table's plan to the views that lead to the target.
+     *
+     * @param letters the plan of the table of dead letters, if that table is the target or leads to it
+     */
     public ReplayPlan(InsertPlan whole, Optional<InsertPlan> letters, UUID target, QueryContext context) {
         this.target = target;
         this.plan = pruned(whole);
@@ -51,7 +58,9 @@ public final class ReplayPlan {
                 whole.views().stream().filter(view -> letters.isPresent() || leading.contains(view.id())).toList());
     }
 
-    /** The same with only the rows that the splitter gives to that shard; empty if no Distributed table is on the way. */
+    /**
+     * Returns a plan that offers only the rows that the splitter assigns to the given shard. Empty if the rows pass no Distributed table.
+     */
     public Optional<ReplayPlan> within(String shard, Splitter splitter) {
         if (Stream.concat(plan.tables(), letters.stream().flatMap(InsertPlan::tables))
                 .noneMatch(table -> table.entry().kind() == TableKind.DISTRIBUTED)) {
@@ -64,7 +73,7 @@ public final class ReplayPlan {
     }
 
     private InsertPlan pruned(InsertPlan from) {
-        // The rows were accepted once. A constraint that was added later must not lose them.
+        // Leave out the constraints. The rows were accepted once, and a constraint that was added later must not reject them now.
         return new InsertPlan(from.table(), from.columns(), null, from.views()
                 .stream()
                 .map(view -> view.withTarget(pruned(view.target())))
@@ -80,7 +89,10 @@ public final class ReplayPlan {
         return whole.columnsOfViews();
     }
 
-    /** Offers the rows of each view: of all messages, and then without those that fail. Returns whether some were taken. */
+    /**
+     * Runs the views, and offers the rows that each gives the target to {@code taker}, until the taker accepts some. The rows of all
+     * messages are offered first, and then the rows without the messages that a view fails on. Returns whether any rows were accepted.
+     */
     public boolean offer(Block messages, BlockTrace trace, List<SourceRange> ranges, Predicate<InsertRows> taker) {
         try {
             List<InsertPlan.Routed> routed = new ArrayList<>();
@@ -97,16 +109,23 @@ public final class ReplayPlan {
         try {
             return offer(isolated(messages, trace), ranges, taker);
         } catch (PoisonException e) {
-            return false; // more messages fail than a committed block can have had
+            // So many messages fail that these views cannot have produced a committed block.
+            return false;
         }
     }
 
-    /** After an unsuccessful offer: the error of a view that must not fail. The rows may still come once the view is repaired. */
+    /**
+     * After no offer was accepted, returns the error of a view whose error policy is to stop, if such a view has failed. The lost rows may
+     * still be recovered once that view is fixed.
+     */
     public Optional<UserException> obstacle() {
         return Optional.ofNullable(hasStop ? failure : null);
     }
 
-    /** Repeats the consumer's search for poison messages. The block was committed, so a view that stops now had another policy then. */
+    /**
+     * Repeats the consumer's search for the messages that views fail on, and returns the rows of the others and the dead letters. The block
+     * was committed, so a view whose policy is now to stop must have had another policy at that time.
+     */
     private List<InsertPlan.Routed> isolated(Block messages, BlockTrace trace) {
         ViewTrial.Rules now = ViewTrial.Rules.of(context);
         ViewTrial.Rules then = new ViewTrial.Rules(now.optimize(), now.policy().andThen(policy -> {
@@ -123,7 +142,9 @@ public final class ReplayPlan {
         return routed;
     }
 
-    /** Without and with {@code optimize_on_insert}. */
+    /**
+     * Offers the target's rows from each path of views to the taker, both as they are and as {@code optimize_on_insert} would merge them.
+     */
     private boolean offer(List<InsertPlan.Routed> routed, List<SourceRange> ranges, Predicate<InsertRows> taker) {
         List<InsertPlan.Routed> here = routed.stream()
                 .filter(each -> isTarget(each.table())

@@ -18,10 +18,10 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * The header that a writer sends to the participant of another shard about the rows that follow. The rows of each load come after it, as
- * they are, in messages of {@link ColumnBytes}.
+ * The header that a writer sends to the participant in another shard, to describe the rows that follow. The rows of each load come after
+ * the header, in messages of {@link ColumnBytes}.
  *
- * @param isPlaced whether placements have chosen the shard for all rows
+ * @param isPlaced whether the shard of every row was chosen by a table's placement
  */
 record Shipment(Terms terms, boolean isPlaced, List<Load> loads) {
     static final BinaryCodec<Shipment> CODEC = BinaryCodec.of(Shipment.class,
@@ -34,15 +34,15 @@ record Shipment(Terms terms, boolean isPlaced, List<Load> loads) {
     private record Limits(int partsToDelay, int partsToThrow, long minFreeBytes, double minFreeRatio) {}
 
     /**
-     * How the rows are written.
+     * The settings under which the participant writes the rows.
      *
-     * @param ranges the messages that they were made of; empty if they cannot be rebuilt from Kafka
-     * @param limits without the quorum, which is asked for later
+     * @param ranges the Kafka offsets that the rows were made from; empty if their parts cannot be repaired by replaying Kafka
+     * @param limits the limits of the insert, without the quorum, which the writer requests in a later message
      */
     record Terms(boolean isFromKafka, List<SourceRange> ranges, long maxPartitions, boolean optimize,
             InsertLimits limits) {}
 
-    /** The rows for one table. */
+    /** Describes the rows that a shipment has for one table. The rows themselves follow in {@code messageCount} messages. */
     record Load(UUID table, String name, List<StoredColumn> columns, String viewPath, int viewVersion,
             String hashText, int messageCount) {
         Load(UUID table, String name, List<StoredColumn> columns, String viewPath, int viewVersion,

@@ -33,10 +33,10 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Takes the rows that a writer of another shard has for this one. Its views have run there; the keys, the engine's rule and the gate are
- * this node's work. Any thread.
+ * Receives the rows that a writer in another shard sends for this shard. The writer has already run the views. This node computes the
+ * table's keys, applies the engine's merge rule, and checks the insert limits. Thread-safe.
  *
- * @param engines finds an open table
+ * @param engines finds an open table by its UUID
  */
 public record ShipmentIntake(Function<UUID, Optional<TableEngine>> engines, ServerDefaults server,
         StorageServices storage) implements Intake {
@@ -50,7 +50,7 @@ public record ShipmentIntake(Function<UUID, Optional<TableEngine>> engines, Serv
         List<InsertTarget> targets = new ArrayList<>();
         Set<TableQuorum> quorums = new LinkedHashSet<>();
         try (Allowance heap = Allowance.unlimited()) {
-            // All rows first, so that the writer can go on to the next shard.
+            // Read all rows before processing any, so that the writer can go on to the next shard.
             List<List<List<Column>>> pieces = heap.during(() -> shipment.loads()
                     .stream()
                     .map(load -> IntStream.range(0, load.messageCount())
@@ -95,7 +95,10 @@ public record ShipmentIntake(Function<UUID, Optional<TableEngine>> engines, Serv
         }
     }
 
-    /** An ALTER may have come since the writer planned its insert. Then the columns are matched by their ids, and converted. */
+    /**
+     * Builds a block with the table's current columns from the columns that the writer sent. If an ALTER has changed the table since the
+     * writer planned its insert, the columns are matched by their ids and converted.
+     */
     Block rowsFor(TableEngine table, Shipment.Load load, List<List<Column>> pieces) {
         TableDefinition definition = table.describe();
         Schema stored = definition.storedSchema();

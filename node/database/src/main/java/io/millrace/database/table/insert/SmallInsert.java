@@ -20,23 +20,26 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One block that has passed defaults, constraints, views and keys, and can share parts with others. Used by one thread at a time. */
+/**
+ * One block of a small INSERT that has already passed defaults, constraints, views and the computation of keys, and that can share parts
+ * with other small inserts in one commit. Not thread-safe; used by one thread at a time.
+ */
 public final class SmallInsert {
-    /** The objects around the values of a column, roughly. */
+    /** An estimate of the memory that a column's objects take beyond its values. */
     private static final int COLUMN_OVERHEAD_BYTES = 128;
 
     private final TableWriter writer;
     private final List<Piece> pieces;
     private final Given given;
-    /** The view paths whose rows a table has already. */
+    /** The view paths whose target tables already have this insert's rows. They stay left out if the rows are routed again. */
     private final Set<String> leftOut;
 
-    /** What is needed to route it again, after a change of shards or views. */
+    /** The insert's original input, which is kept so that the rows can be routed again after the shards or the views have changed. */
     private record Given(Block rows, @Nullable OmittedMask omitted,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes,
             boolean isSpread) {}
 
-    /** The rows for one table, after {@code optimize_on_insert}; at least one. */
+    /** The rows that the insert gives one table, after {@code optimize_on_insert} has merged them. A piece has at least one row. */
     record Piece(InsertPlan.Routed rows, TablePath table, List<String> partitions, Optional<BlockHash> hash) {}
 
     private SmallInsert(TableWriter writer, List<Piece> pieces, Given given, Set<String> leftOut) {
@@ -46,7 +49,10 @@ public final class SmallInsert {
         this.pieces = pieces;
     }
 
-    /** Empty if a table keeps rows outside a MergeTree, if no row is kept, or if the block is known to be a repeat. */
+    /**
+     * Prepares a block for a shared commit. The result is empty if the block must be inserted alone: a target keeps its rows outside a
+     * MergeTree, no row is left to store, or the block is known to be a repeat.
+     */
     static Optional<SmallInsert> of(TableWriter writer, Block block, @Nullable OmittedMask omitted,
             List<InsertPlan.Routed> routed,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
@@ -60,7 +66,8 @@ public final class SmallInsert {
                 InsertRows rows = writer.options().optimize() ? parts.merge().apply(parts.rows()) : parts.rows();
                 int count = rows.block().rowCount();
                 if (count > 0) {
-                    // A copy, because the arrays of a decoder have room for many more rows.
+                    // Copy the rows, because the decoder's arrays have room for many more rows and would waste memory while the insert
+                    // waits.
                     Block compact = rows.block().gather(ColumnShapes.sequence(count), count);
                     pieces.add(
                             new Piece(each.with(compact), writer.shards().logOf(each, parts.replica().path()),
@@ -89,7 +96,7 @@ public final class SmallInsert {
                 .sum();
     }
 
-    /** Commits it as a normal INSERT does. Throws as {@link TableWriter#write}. */
+    /** Commits this insert by itself, as a normal INSERT does. Throws as {@link TableWriter#write} does. */
     public void commitAlone() {
         writer.commitAlone(pieces.stream().map(Piece::rows).toList(), given.hashes(), false,
                 () -> writer.route(given.rows(), given.omitted(), given.hashes())
@@ -98,19 +105,21 @@ public final class SmallInsert {
                         .toList());
     }
 
-    /** Whether its hashes count in all shards. */
+    /** Returns whether the insert's rows are routed to shards, so that its block hashes deduplicate across all shards. */
     boolean isSpread() {
         return given.isSpread();
     }
 
-    /** Whether it has rows that only this shard can take. */
+    /**
+     * Returns whether the insert has rows that only the given shard can take. Rows that were routed at random could go to another shard.
+     */
     boolean needs(String shard) {
         return pieces.stream()
                 .map(piece -> piece.rows().route())
                 .anyMatch(route -> !(route instanceof Route.Random) && route.shardOr("").equals(shard));
     }
 
-    /** Leaves out the rows that have one of these hashes. Empty if none are left. */
+    /** Returns this insert without the rows whose block hash is one of the given hashes, or empty if no rows are left. */
     Optional<SmallInsert> without(Set<BlockHash> hashes) {
         Set<String> stored = Stream.concat(leftOut.stream(), pieces.stream()
                 .filter(piece -> piece.hash().filter(hashes::contains).isPresent())

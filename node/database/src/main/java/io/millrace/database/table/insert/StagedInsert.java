@@ -29,7 +29,10 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** All blocks of a refresh, for one transaction that the caller sends. Owned by one thread. */
+/**
+ * Stages all blocks of one refresh of a materialized view, so that they are committed together in one ZooKeeper transaction, which the
+ * caller sends. Not thread-safe.
+ */
 public final class StagedInsert implements AutoCloseable {
     private final InsertPlan plan;
     private final boolean isSwap;
@@ -45,7 +48,11 @@ public final class StagedInsert implements AutoCloseable {
     private final List<Block> inMemory = new ArrayList<>();
     private final List<Runnable> afterCommit = new ArrayList<>();
 
-    /** @param isSwap the rows replace those of the plan's table */
+    /**
+     * Starts an insert without any rows.
+     *
+     * @param isSwap whether the staged rows replace all rows of the plan's table, instead of being appended
+     */
     public StagedInsert(InsertPlan plan, boolean isSwap, TableWriter.Options options, ShardWrites shards,
             Allowance allowance) {
         StorageServices storage = shards.storage();
@@ -73,12 +80,15 @@ public final class StagedInsert implements AutoCloseable {
         try {
             prepare(sharded);
         } catch (ShardAwayException e) {
-            throw sharded.explain(e); // the next try of the refresh skips the shard, if it may
+            // The next attempt of the refresh skips the unavailable shard, if that is allowed.
+            throw sharded.explain(e);
         }
     }
 
     private void prepare(ShardedBlock sharded) {
-        if (!isSwap) { // what is swapped is made anew in each shard, so a shard that leaves takes nothing with it
+        if (!isSwap) {
+            // Only an append must check for shards that are leaving. A swap makes the rows anew in each shard, so no rows are lost with
+            // such a shard.
             sharded.requireShards(false);
             isOwnShardClosed.add(sharded.isOwnShardClosed());
         }
@@ -117,30 +127,35 @@ public final class StagedInsert implements AutoCloseable {
                 }
             }
             case TableWrite.None _ -> {
-                // Only its views see the rows.
+                // The table stores nothing. Only its views see the rows.
             }
         }
     }
 
-    /** Swaps the rows of a Memory table. A repeat does no harm, so it comes first, and a lost reply cannot skip it. */
+    /**
+     * Replaces the rows of a Memory table, if the refresh is a swap into one. Doing that twice is harmless, so it happens before the
+     * commit, where a lost reply cannot cause it to be skipped.
+     */
     public void beforeCommit() {
         if (isSwap && plan.table() instanceof MemoryEngine memory) {
             memory.replaceRows(inMemory);
         }
     }
 
-    /** See {@link StagedParts#plan}. */
+    /** Returns the ZooKeeper operations that commit all staged rows. Call it before each attempt; see {@link StagedParts#plan}. */
     public List<ZnodeOp> ops() {
         try {
             if (isOwnShardClosed.stream().anyMatch(BooleanSupplier::getAsBoolean)) {
                 throw new StaleBlockException("this node's shard is being removed from the cluster");
             }
             mayBeLogged = true;
-            // The placements after the heads of the logs.
+            // Read the placements after the log heads. Creating a placement changes the heads, so a new placement is either seen here or
+            // fails the transaction.
             List<ZnodeOp> ops = Stream.of(parts.plan(), holders.plan(), placements.freshOps(), keeper.ops())
                     .flatMap(List::stream)
                     .toList();
-            if (!isSwap) { // after the heads too, so that a later cut fails the transaction
+            if (!isSwap) {
+                // Check the views after the log heads were read, too, so that a job that marks a head later fails the transaction.
                 plan.tables()
                         .map(TableEngine::entry)
                         .filter(table -> table.kind() == TableKind.MERGE_TREE)

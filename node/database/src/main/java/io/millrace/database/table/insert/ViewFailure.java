@@ -15,13 +15,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A view, or the table that it writes to, has failed on a value.
+ * The failure of a materialized view, or of the table that it writes to, on a value in its input.
  *
- * @param path  from the first view to that one
- * @param input the rows that it was given
+ * @param path the chain of views from the first one to the one that failed
+ * @param input the rows that the failed view was given
  */
 record ViewFailure(List<InsertPlan.View> path, Block input, UserException cause) {
-    /** An error that is not listed, such as a limit or a missing table, is blamed on a message only if that is far too large. */
+    /**
+     * The errors that a bad value can cause, and that are therefore blamed on a message. Any other error, such as a limit or a missing
+     * table, is blamed on a message only if the message needs far too much memory.
+     */
     private static final Set<ErrorCode> OF_VALUES = EnumSet.of(ErrorCode.ARGUMENT_OUT_OF_BOUND,
             ErrorCode.ATTEMPT_TO_READ_AFTER_EOF,
             ErrorCode.BAD_ARGUMENTS, ErrorCode.CANNOT_COMPILE_REGEXP,
@@ -50,10 +53,12 @@ record ViewFailure(List<InsertPlan.View> path, Block input, UserException cause)
     }
 
     /**
-     * The error for what work on rows has thrown, also if a value has met a bug or a limit of the JVM.
+     * Converts what was thrown while rows were processed into a user error, so that it can be blamed on a message. That includes a value
+     * that ran into a bug, or into the JVM's limit of stack or heap.
      *
-     * @throws RuntimeException the argument, if it is the failure of a disk, of ZooKeeper or of another node. These have their own classes
-     * @throws OutOfMemoryError the argument, if the heap is short without these rows too
+     * @throws RuntimeException the argument itself, if it is a failure of a disk, of ZooKeeper or of another node, which have their own
+     *     classes
+     * @throws OutOfMemoryError the argument itself, if the heap is short even without these rows
      */
     static UserException errorOf(Throwable thrown) {
         return switch (thrown) {
@@ -67,7 +72,7 @@ record ViewFailure(List<InsertPlan.View> path, Block input, UserException cause)
         };
     }
 
-    /** What the JDK throws for an argument, an index or a number that the code did not expect. */
+    /** Returns whether the exception is one that the JDK throws for an argument, an index or a number that the code did not expect. */
     private static boolean isBug(Throwable e) {
         return e.getClass().getPackageName().matches("java\\.(lang|nio|util(\\.regex)?|time.*)")
                 && e instanceof RuntimeException && (e.getCause() == null || isBug(e.getCause()));
@@ -77,18 +82,25 @@ record ViewFailure(List<InsertPlan.View> path, Block input, UserException cause)
         return path.stream().map(InsertPlan.View::id).collect(Collectors.joining("/"));
     }
 
-    /** Takes out what the view has made for other shards, so that it skips the whole block. */
+    /**
+     * Removes the rows that the failed view, and the views after it, have produced for other shards, so that the view skips the whole
+     * block.
+     */
     void removeRowsFrom(List<InsertPlan.Routed> routed) {
         String failed = viewPath() + "/";
         routed.removeIf(each -> (each.viewPath() + "/").startsWith(failed));
     }
 
-    /** That of the nearest view on the path that has one. */
+    /** Returns the error policy of the failed view, or else of the nearest view before it that has one, or else {@code otherwise}. */
     ErrorPolicy policy(ErrorPolicy otherwise) {
         return path.reversed().stream().flatMap(view -> view.policy().stream()).findFirst().orElse(otherwise);
     }
 
-    /** @throws UserException if the view or its target fails without rows too, as on a scalar subquery or a detached dictionary */
+    /**
+     * Checks that the rows are to blame for the failure, by running the view on an empty block.
+     *
+     * @throws UserException if the view or its target fails without rows too, for example in a scalar subquery or on a detached dictionary
+     */
     void requireCausedByRows() {
         InsertPlan.View view = path.getLast();
         try {
@@ -100,7 +112,8 @@ record ViewFailure(List<InsertPlan.View> path, Block input, UserException cause)
 
     Rejection rejection(KeptMessage message, ErrorPolicy policy) {
         InsertPlan.View view = path.getLast();
-        // The search for the column would meet such a failure again, outside of errorOf.
+        // Do not search for the failing column after these errors. The search would hit the same failure again, and errorOf would not be
+        // there to convert it.
         boolean isConverted = cause.code() == ErrorCode.MEMORY_LIMIT_EXCEEDED
                 || cause.code() == ErrorCode.TOO_DEEP_RECURSION || cause.code() == ErrorCode.LOGICAL_ERROR;
         String column = isConverted ? ""

@@ -14,25 +14,33 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Counts what the views make of one block from Kafka against its consumer's memory. Used by one thread at a time: the
- * one that commits the block, or a pool thread that it waits for.
+ * Charges the rows that views produce from one Kafka block to the consumer's memory. Not thread-safe; used by the thread that commits the
+ * block, or by a pool thread that it waits for.
  */
 final class ViewResults {
-    /** A column that a view only passes on takes no more memory. */
+    /**
+     * The columns that are already charged, by identity. A column that a view only passes on takes no more memory, and is not charged
+     * again.
+     */
     private final Set<Column> counted = Collections.newSetFromMap(new IdentityHashMap<>());
     private final LongConsumer made;
     private long sizeBytes;
 
-    /** @param made is told the bytes so far, and may refuse them */
+    /**
+     * Starts to count the results of the views that process {@code source}.
+     *
+     * @param made receives the total bytes produced so far, and throws if there is no memory for them
+     */
     ViewResults(Block source, LongConsumer made) {
         this.made = made;
         counted.addAll(source.columns());
     }
 
     /**
-     * Runs the views.
+     * Runs the views, and charges their results as they grow.
      *
-     * @throws io.millrace.values.error.UserException MEMORY_LIMIT_EXCEEDED (241), also if the heap has no room for what a function makes
+     * @throws io.millrace.values.error.UserException MEMORY_LIMIT_EXCEEDED (241) if the results are too large, or if the heap has no room
+     *     for what a function produces
      */
     <T> T during(Supplier<T> views) {
         try (Allowance heap = Allowance.unlimited()) {
@@ -49,7 +57,7 @@ final class ViewResults {
         made.accept(sizeBytes + resultBytes);
     }
 
-    /** Returns its argument. */
+    /** Charges the memory of rows that a view has produced, and returns the same rows. */
     InsertPlan.Routed count(InsertPlan.Routed rows) {
         sizeBytes += rows.block().columns().stream().filter(counted::add).mapToLong(Column::sizeBytes).sum();
         made.accept(sizeBytes);

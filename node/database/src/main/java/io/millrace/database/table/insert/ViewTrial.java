@@ -23,17 +23,23 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Runs views on pieces of a block, and keeps the rows that their tables would take. Each message is in one kept run, so the tables of a
- * chain agree even if a view is random. Used for one block, by one thread.
+ * Runs views on pieces of a block during the search for messages that make them fail, and keeps the rows of the accepted runs for the
+ * target tables. Each message is in only one kept run, so the tables of a chain agree even if a view is not deterministic. An instance is
+ * used for one block, by one thread.
  */
 final class ViewTrial implements PoisonSearch.Trial {
     /**
-     * @param optimize {@code optimize_on_insert}, which checks signs
-     * @param policy   says what follows from a failure
-     * @param isReplay a message that is still a dead letter goes into no table
+     * The rules by which a trial runs the views and handles their failures.
+     *
+     * @param optimize the setting {@code optimize_on_insert}, under which an invalid sign of a row is a failure too
+     * @param policy chooses what happens to a message that a view fails on
+     * @param isReplay whether dead letters are being replayed. A letter that stays a dead letter then gives no rows to any table
      */
     record Rules(boolean optimize, Function<ViewFailure, ErrorPolicy> policy, boolean isReplay) {
-        /** For a consumer. */
+        /**
+         * Returns the rules for a Kafka consumer with these settings. A view without an error policy stops, unless errors of views are to
+         * be ignored.
+         */
         static Rules of(QueryContext profile) {
             ErrorPolicy otherwise = profile.settings().get(QuerySettings.MATERIALIZED_VIEWS_IGNORE_ERRORS)
                     ? ErrorPolicy.SKIP
@@ -50,14 +56,21 @@ final class ViewTrial implements PoisonSearch.Trial {
     private final List<InsertPlan.Routed> kept = new ArrayList<>();
     private final Set<String> passWithoutRows = new HashSet<>();
 
-    /** @param counting sees the rows that are kept, and throws if there is no memory for them */
+    /**
+     * Creates a trial of the plan's views.
+     *
+     * @param counting is applied to all rows that are kept, and throws if there is no memory for them
+     */
     ViewTrial(InsertPlan plan, Rules rules, UnaryOperator<InsertPlan.Routed> counting) {
         this.counting = counting;
         this.plan = plan;
         this.rules = rules;
     }
 
-    /** Searches each view of the Kafka table by itself, so that those that do not fail see the whole block. */
+    /**
+     * Finds the messages that views fail on, and adds the rows that the views produce to {@code out}. Each view of the Kafka table is
+     * searched separately, so that a view that does not fail processes the whole block at once.
+     */
     static List<Rejection> isolate(InsertPlan plan, Rules rules, PoisonSearch search,
             UnaryOperator<InsertPlan.Routed> counting, List<InsertPlan.Routed> out) {
         List<ViewTrial> trials = plan.views()
@@ -96,7 +109,7 @@ final class ViewTrial implements PoisonSearch.Trial {
     }
 
     private List<ViewFailure> run(Block rows, List<InsertPlan.Routed> out) {
-        // What one run has asked for must not count against the next.
+        // Release the memory that this run has reserved, so that it does not count against the next run.
         List<ViewFailure> failures = Allowance.leaving(_ -> 0, () -> {
             List<ViewFailure> found = new ArrayList<>();
             plan.pass(rows, routed -> out.add(routed.checked(rules.optimize())), found);
@@ -111,12 +124,15 @@ final class ViewTrial implements PoisonSearch.Trial {
         return failures;
     }
 
-    /** One block for each path of views and route. */
+    /** Returns the rows that were kept, joined into one block for each combination of view path and route. */
     List<InsertPlan.Routed> rows() {
         return InsertPlan.Routed.joined(kept, each -> List.of(each.viewPath(), each.route()));
     }
 
-    /** Rows for the table of dead letters; perhaps none. */
+    /**
+     * Returns the rows for the table of dead letters, from the messages that failed to parse or that a view rejected. Empty if none of them
+     * is to become a dead letter.
+     */
     static Optional<Block> letters(InsertPlan plan, BlockTrace trace, List<Rejection> ofViews, Instant now) {
         List<Rejection> letters = Stream.concat(trace.unparsed().stream(), ofViews.stream())
                 .filter(rejection -> rejection.policy() == ErrorPolicy.DEAD_LETTER_QUEUE)
