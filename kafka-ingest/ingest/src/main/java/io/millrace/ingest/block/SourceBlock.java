@@ -5,7 +5,9 @@ import io.millrace.coordination.log.SourceRange;
 import io.millrace.formats.unknown.UnknownField;
 import io.millrace.values.type.Block;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
@@ -31,6 +33,20 @@ public record SourceBlock(Block block, List<SourceRange> ranges, List<LedgerAdva
         unknownFields = List.copyOf(unknownFields);
         if (ranges.isEmpty()) {
             throw new IllegalArgumentException("a block of no topic partition");
+        }
+    }
+
+    /**
+     * Refuses a block that was begun before a column came to be needed.
+     *
+     * @throws IllegalStateException the block lacks one of these columns. The consumer then reads its messages again
+     */
+    public void requireColumns(Set<String> names) {
+        Set<String> missing = new HashSet<>(names);
+        block.schema().fields().forEach(field -> missing.remove(field.name()));
+        if (!missing.isEmpty()) {
+            throw new IllegalStateException(
+                    "a view was added that reads " + missing + "; the block is read again with them");
         }
     }
 

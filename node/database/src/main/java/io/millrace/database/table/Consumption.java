@@ -13,6 +13,7 @@ import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.system.ShardWarning;
+import io.millrace.database.table.deduplication.DeduplicatingSink;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.KeyedTables;
 import io.millrace.database.table.engine.KafkaEngine;
@@ -203,7 +204,7 @@ public final class Consumption implements AutoCloseable {
     }
 
     private void start(KafkaEngine table) {
-        ViewSink views = sinkOf(table.entry());
+        BlockSink views = sinkOf(table.entry());
         BlockSink sink = lastVersionsOf(table).<BlockSink> map(versions -> new LookupSink(views, versions))
                 .orElse(views);
         KafkaTableConsumer consumer = table.newConsumer(
@@ -257,20 +258,22 @@ public final class Consumption implements AutoCloseable {
                 .toList();
     }
 
-    ViewSink sinkOf(TableEntry table) {
-        return new ViewSink(table.name().toString(), () -> planOf(table), () -> planNamed(DeadLetterTables.LETTERS),
-                () -> deduplicationOf(table), inserts.shards(), services.kafka().maxPartitions(), services.contexts(),
-                services.storage().ticker(),
-                BlockStage.VIEWS.in(services.kafka().meters()), services.storage().context().store().pool());
+    BlockSink sinkOf(TableEntry table) {
+        return new DeduplicatingSink(
+                new ViewSink(table.name().toString(), () -> planOf(table), () -> planNamed(DeadLetterTables.LETTERS),
+                        inserts.shards(), services.kafka().maxPartitions(), services.contexts(),
+                        services.storage().ticker(), BlockStage.VIEWS.in(services.kafka().meters()),
+                        services.storage().context().store().pool()),
+                () -> deduplicationOf(table));
     }
 
-    private Optional<ViewSink.Deduplication> deduplicationOf(TableEntry table) {
+    private Optional<DeduplicatingSink.Deduplication> deduplicationOf(TableEntry table) {
         if (!(planOf(table).table() instanceof KafkaEngine kafka)) {
             return Optional.empty();
         }
         Catalog now = planned.get();
         return inserts.deduplicatorOf(kafka, now)
-                .map(rows -> new ViewSink.Deduplication(rows, inserts.planOf(now.require(rows.table().name()))));
+                .map(rows -> new DeduplicatingSink.Deduplication(rows, inserts.planOf(now.require(rows.table().name()))));
     }
 
     private InsertPlan planNamed(QualifiedName table) {

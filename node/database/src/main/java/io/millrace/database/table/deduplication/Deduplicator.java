@@ -23,33 +23,41 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Decides the blocks of one Kafka table. Any thread, and one block of a topic partition at a time. */
+/**
+ * Decides which rows in the blocks of one Kafka table are repeats. It is thread-safe, but the blocks of one topic partition must come one
+ * after the other.
+ */
 public record Deduplicator(KeyExpression key, Duration window, KeyTableReader table) {
-    /** A block loads this share of the table's keys into indexes that lack them, or at least so many. */
+    /**
+     * While the index in memory lacks keys, each block loads one in this many of the key table's keys into it, and at least {@link
+     * #LEAST_LOADED_KEYS}.
+     */
     private static final int LOADED_ONE_IN = 6;
     private static final long LEAST_LOADED_KEYS = 4_000_000;
 
     /**
-     * A decided block.
+     * The result for one block.
      *
-     * @param passed           what the views get
-     * @param keyRows          for the key table, in the same commit
-     * @param repeatedMessages by range, the messages of which no row has passed
-     * @param onVisible        call it once the block is committed, and this node has applied it
+     * @param passed the block without its repeats, which is what the views get
+     * @param keyRows the rows for the key table, which must be in the same commit
+     * @param repeatedMessages for each range of offsets, the number of messages whose rows were all repeats
+     * @param onVisible must be called once the block is committed and this node has applied it. It adds the block's keys to the index in
+     *     memory
      */
     public record Decided(SourceBlock passed, List<Block> keyRows, Map<SourceRange, Long> repeatedMessages,
             Runnable onVisible) {}
 
-    /** The columns of the Kafka table that it reads, virtual ones included. */
+    /** Returns the columns of the Kafka table that the key is computed from, virtual ones included. */
     public Set<String> requiredColumns() {
         return key.requiredColumns();
     }
 
     /**
-     * Steps 1 to 3.
+     * Computes the keys of a block, and finds the rows whose key has passed within the window. These are steps 1 to 3 of the package's
+     * protocol.
      *
      * @throws RetriableException this node does not have all earlier keys yet
-     * @throws PoisonException    the key's expression fails on a message
+     * @throws PoisonException the key's expression fails on a message
      */
     public Decided decide(SourceBlock source) {
         StringColumn keys = keysOf(source);
@@ -89,7 +97,7 @@ public record Deduplicator(KeyExpression key, Duration window, KeyTableReader ta
         return search.decide(); // step 3
     }
 
-    /** Step 4. */
+    /** Adds the keys of a committed range to the index of its topic partition, which is step 4 of the package's protocol. */
     private void committed(SourceRange range, LedgerAdvance advance, Optional<PassedKeys> rows) {
         table.indexes()
                 .use(idOf(range),
@@ -123,9 +131,10 @@ public record Deduplicator(KeyExpression key, Duration window, KeyTableReader ta
     }
 
     /**
-     * Nobody can tell whether a message without a computable key is a repeat, so its topic partition waits at it.
+     * Checks that the key of each message can be computed. Otherwise nobody can tell whether the message is a repeat, so its topic
+     * partition waits at it.
      *
-     * @throws PoisonException which names the first such message of each topic partition
+     * @throws PoisonException names the first such message of each topic partition
      */
     public void check(Block rows, List<KeptMessage> messages) {
         var _ = new PoisonSearch(rows, messages, () -> false).run(List.of(new PoisonSearch.Trial() {

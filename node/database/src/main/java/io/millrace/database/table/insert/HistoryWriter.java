@@ -22,27 +22,29 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Writes stored rows through a view, or into a shadow, for a job. Any thread.
+ * Writes rows that a table or topic has had for some time through a view, or into a hidden table. The caller commits each batch together
+ * with its own progress, so the rows need no block hashes. This is the one way by which a job writes rows. Thread-safe.
  *
- * @param plan      see {@link InsertPlanner#planHistory} and {@link InsertPlanner#planCopy}
- * @param redirects by table. If there are any, no other table gets rows
+ * @param name stands for this writer in the heads of logs. A log that names it as its only writer keeps that mark
+ * @param plan comes from {@link InsertPlanner#planHistory} or {@link InsertPlanner#planCopy}
+ * @param redirects by the id of a table, where its rows go instead. If there are any redirects, no other table gets rows
  */
-public record HistoryWriter(String job, InsertPlan plan, Map<UUID, Redirect> redirects, ShardWrites shards,
+public record HistoryWriter(String name, InsertPlan plan, Map<UUID, Redirect> redirects, ShardWrites shards,
         QueryContext profile) {
-    /** What a commit gives the view's own target, or the shadows. */
+    /** How much a commit gives to the view's own target, or to the hidden tables. Rows for further views behind those do not count. */
     public record Written(long rowCount, long sizeBytes) {}
 
     /**
-     * The rows for a table go into its shadow instead.
+     * Sends the rows for a table into a hidden table instead.
      *
-     * @param partitions rows of other table partitions are left out; empty for all
+     * @param partitions the rows of other table partitions are left out; empty for all
      */
-    public record Redirect(TableEngine shadow, Set<String> partitions) {
+    public record Redirect(TableEngine hidden, Set<String> partitions) {
         boolean replaces(String partition) {
             return partitions.isEmpty() || partitions.contains(partition);
         }
 
-        /** Those of the rows that the shadow takes; empty if there are none. */
+        /** Returns only the rows that the hidden table takes. The result is empty if there are no such rows. */
         Optional<InsertPlan.Routed> replaced(InsertPlan.Routed rows) {
             return partitions.isEmpty() ? Optional.of(rows) : rows.in(partitions);
         }
@@ -57,12 +59,12 @@ public record HistoryWriter(String job, InsertPlan plan, Map<UUID, Redirect> red
         return plan.views().stream().allMatch(view -> view.program().takesPieces());
     }
 
-    /** Whether the same rows would fail again. */
+    /** Whether an error was caused by a value in the rows, so that the same rows would fail again. */
     public static boolean isOfValue(UserException e) {
         return ViewFailure.isOfValue(e);
     }
 
-    /** The parts of some rows, which no log names yet. It may be handed to another thread. */
+    /** The parts of one batch, which are written but not yet in any log. The object may be handed from one thread to another. */
     public static final class Prepared implements AutoCloseable {
         private final PreparedWrites writes;
         private final Written written;
@@ -77,11 +79,12 @@ public record HistoryWriter(String job, InsertPlan plan, Map<UUID, Redirect> red
         }
 
         /**
-         * Tries one commit.
+         * Tries to commit the batch once.
          *
-         * @param progress its operations are in the transaction, if there are parts. They must let the rows in only once
-         * @throws RetriableException      not committed, or the rows have not reached their quorum
-         * @throws UnknownOutcomeException perhaps committed
+         * @param progress gives the operations that record the caller's progress in the same transaction. They must fail if the rows are
+         *     committed already. A batch without parts has no transaction, so they are not run then
+         * @throws RetriableException the batch is not committed, or has not reached its quorum
+         * @throws UnknownOutcomeException the batch may be committed
          */
         public void commit(CommitGuard progress) {
             writes.alsoGuardBy(progress);
@@ -100,9 +103,9 @@ public record HistoryWriter(String job, InsertPlan plan, Map<UUID, Redirect> red
         List<InsertPlan.Routed> routed = new ArrayList<>();
         ThreadPool pool = shards.storage().context().store().pool();
         Supplier<List<Block>> pass = () -> {
-            try (ReprocessedOwnRows reprocessed = new ReprocessedOwnRows(redirects)) {
+            try (RedirectedOwnRows redirected = new RedirectedOwnRows(redirects)) {
                 shards.route(plan, ShardChoice.BY_KEY_OR_OWN)
-                        .withOwnRows(redirects.isEmpty() ? OwnRows.NEW : reprocessed)
+                        .withOwnRows(redirects.isEmpty() ? OwnRows.NEW : redirected)
                         .passPieces(pieces, each -> redirected(each).ifPresent(routed::add));
             }
             return pieces;
@@ -114,10 +117,10 @@ public record HistoryWriter(String job, InsertPlan plan, Map<UUID, Redirect> red
                 .toList();
         Written written = new Written(own.stream().mapToLong(Block::rowCount).sum(),
                 own.stream().mapToLong(Block::sizeBytes).sum());
-        // No limit of table partitions: a batch is cut smaller if its transaction is too large.
+        // There is no limit on table partitions, because the caller makes its batches smaller if a transaction is too large.
         PreparedWrites.Rules rules = new PreparedWrites.Rules(0,
                 profile.settings().get(QuerySettings.OPTIMIZE_ON_INSERT),
-                () -> InsertLimits.of(profile.settings()), Stream::empty, job);
+                () -> InsertLimits.of(profile.settings()), Stream::empty, name, Set.of());
         return new Prepared(new PreparedWrites(shards.storage().context().newUuid().toString(), routed, List.of(),
                 (_, _) -> Optional.empty(), rules, shards), written);
     }
@@ -127,6 +130,6 @@ public record HistoryWriter(String job, InsertPlan plan, Map<UUID, Redirect> red
             return Optional.of(rows);
         }
         return Optional.ofNullable(redirects.get(rows.table().entry().uuid()))
-                .flatMap(to -> to.replaced(rows).map(kept -> kept.into(to.shadow())));
+                .flatMap(to -> to.replaced(rows).map(kept -> kept.into(to.hidden())));
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.database.table.insert;
 
-import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.coordination.commit.BlockRecord;
 import io.millrace.coordination.commit.CommitGuard;
 import io.millrace.coordination.commit.CommitOutcome;
@@ -13,7 +12,6 @@ import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.table.TablePath;
-import io.millrace.database.table.deduplication.Deduplicator;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.engine.TableWrite;
 import io.millrace.database.table.kafka.KafkaAccess;
@@ -40,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -47,7 +46,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The rows of one block for all targets of a plan, prepared: parts written, nothing visible. Owned by one thread at a time.
+ * The rows that one block gives to all targets of a plan. Their parts are written, but nothing is visible until the commit. One thread at a
+ * time owns this object.
  */
 final class PreparedWrites implements PreparedInsert {
     private static final Duration COPIES_TIMEOUT = Duration.ofSeconds(5);
@@ -55,22 +55,23 @@ final class PreparedWrites implements PreparedInsert {
     /**
      * How a block is written.
      *
-     * @param limits as they are now
-     * @param passed tables that the block may leave without rows, but whose earlier blocks its offsets would pass
-     * @param job    that writes the block; empty for other writers
+     * @param limits gives the limits as they are at the time of the call
+     * @param passed the tables that the block may leave without rows, while its offsets still pass their earlier blocks
+     * @param writer the name of the {@link HistoryWriter} that writes the block; empty for other writers
+     * @param sideTables the ids of tables whose parts are worth writing on a second thread, at the same time as the others
      */
     record Rules(long maxPartitions, boolean optimize, Supplier<InsertLimits> limits,
-            Supplier<Stream<TableQuorum>> passed, String job) {
+            Supplier<Stream<TableQuorum>> passed, String writer, Set<UUID> sideTables) {
         Rules(long maxPartitions, boolean optimize, Supplier<InsertLimits> limits,
                 Supplier<Stream<TableQuorum>> passed) {
-            this(maxPartitions, optimize, limits, passed, "");
+            this(maxPartitions, optimize, limits, passed, "", Set.of());
         }
     }
 
     private final ShardWrites shards;
     private final Rules rules;
     private final List<TableQuorum> tables = new ArrayList<>();
-    private final Set<TableReplica> keyTables = new HashSet<>();
+    private final Set<TableReplica> sideTables = new HashSet<>();
     private final List<Runnable> afterCommit = new ArrayList<>();
     private final List<Runnable> beforeCommit = new ArrayList<>();
     private final KeeperWrites keeper = new KeeperWrites();
@@ -79,29 +80,28 @@ final class PreparedWrites implements PreparedInsert {
     private final PreparedParts parts;
     private final QuorumInsert quorum;
     private final CommitGuard guard;
-    /** By view path: the tables with parts, and whether their rows have a hash. */
+    /** Has the view path of each table that gets parts, and tells whether the rows of that path have a block hash. */
     private final Map<String, Boolean> hashed = new HashMap<>();
-    /** The hashes that count in all shards. */
+    /** The block hashes that must be looked up in all shards, each with the logs of its table. */
     private final Map<BlockHash, List<TablePath>> spread = new HashMap<>();
     private boolean isSent;
     private boolean isLocalWritten;
     private List<Rejection> rejections = List.of();
-    private Map<SourceRange, Long> repeats = Map.of();
     private Runnable onVisible = () -> {};
 
     /**
-     * Writes the parts, here and on the participants of other shards.
+     * Writes the parts, both on this node and on the participants in other shards.
      *
-     * @param hashes what deduplicates rows that came by a view path, given whether their table deduplicates; empty for none
-     * @throws ShardAwayException  a shard takes no rows now
-     * @throws StaleBlockException the rows are to be routed again
+     * @param hashes gets a view path and whether its table deduplicates, and returns the block hash for those rows; empty for none
+     * @throws ShardAwayException a shard takes no rows now
+     * @throws StaleBlockException the rows must be routed again
      */
     PreparedWrites(String token, List<InsertPlan.Routed> routed, List<SourceRange> ranges,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes, Rules rules, ShardWrites shards) {
         StorageServices storage = shards.storage();
         boolean isFromKafka = !ranges.isEmpty();
         PlacementGuard placements = new PlacementGuard(storage.placements(), storage.ticker());
-        ShardedBlock block = new ShardedBlock(shards, routed, isFromKafka, !rules.job().isEmpty(), placements);
+        ShardedBlock block = new ShardedBlock(shards, routed, isFromKafka, !rules.writer().isEmpty(), placements);
         this.shards = shards;
         this.rules = rules;
         this.outboxes = new OutboxWrites();
@@ -110,7 +110,7 @@ final class PreparedWrites implements PreparedInsert {
                 .and(RepeatedBlocks.guardOf(routed))
                 .and(block.guardOf(shards.viewsGuard(
                         routed.stream().mapToLong(InsertPlan.Routed::ddlIndex).min().orElse(Long.MAX_VALUE),
-                        rules.job())));
+                        rules.writer())));
         try {
             block.requireShards(isFromKafka);
             this.parts = prepare(token, block, new Shipment.Terms(isFromKafka, ranges, rules.maxPartitions(),
@@ -123,7 +123,7 @@ final class PreparedWrites implements PreparedInsert {
         this.quorum = quorumOf(parts, tables, rules);
     }
 
-    /** More rows for the own tables of an insert that is committed. */
+    /** Prepares further rows for this shard's tables, after the first commit of the same insert has left them out. */
     private PreparedWrites(PreparedWrites first, OutboxWrites outboxes, List<InsertTarget> targets) {
         StorageServices storage = first.shards.storage();
         String token = storage.context().newUuid().toString();
@@ -159,7 +159,7 @@ final class PreparedWrites implements PreparedInsert {
             Map<String, Optional<BlockHash>> sent = new HashMap<>();
             block.send(holders, terms, rows -> sent.computeIfAbsent(rows.viewPath(),
                     path -> note(rows, hashes.apply(path, isDeduplicating(rows)), block)));
-            own = shards.storage().inserter().prepare(token, ownTargets(block, terms, hashes), keyTables);
+            own = shards.storage().inserter().prepare(token, ownTargets(block, terms, hashes), sideTables);
         } catch (RuntimeException | Error e) {
             holders.release(true);
             throw e;
@@ -174,7 +174,7 @@ final class PreparedWrites implements PreparedInsert {
         return own;
     }
 
-    /** One row is enough to ask the engine. */
+    /** Whether the table of these rows deduplicates inserts. The engine gives the same answer for one row as for all. */
     private static boolean isDeduplicating(InsertPlan.Routed rows) {
         return rows.table().write(rows.block().slice(0, 1), List.of(), 0) instanceof TableWrite.Parts write
                 && write.isDeduplicating();
@@ -200,8 +200,8 @@ final class PreparedWrites implements PreparedInsert {
                 case TableWrite.Parts write -> {
                     write.gate().admit(write.rows(), terms.limits());
                     tables.add(write.gate().quorum());
-                    if (KafkaKeyTables.isKeyTable(r.table().entry().name())) {
-                        keyTables.add(write.replica());
+                    if (rules.sideTables().contains(r.table().entry().uuid())) {
+                        sideTables.add(write.replica());
                     }
                     targets.add(new InsertTarget(write.replica(),
                             terms.optimize() ? write.merge().apply(write.rows()) : write.rows(), r.viewPath(),
@@ -227,7 +227,7 @@ final class PreparedWrites implements PreparedInsert {
         return targets;
     }
 
-    /** Commits; may be called again after a RetriableException or UnknownOutcomeException. */
+    /** Commits the block. It may be called again after a RetriableException or an UnknownOutcomeException. */
     @Override
     public CommitOutcome commit(List<LedgerAdvance> ledgers) {
         quorum.begin(ledgers);
@@ -241,7 +241,7 @@ final class PreparedWrites implements PreparedInsert {
             outcome = keeper.commitWith(parts, ledgers); // steps 3 and 4
         } catch (UnknownOutcomeException e) {
             if (parts.isCommitted()) {
-                writeLocalTargets(); // there may be no further call, and a repeated INSERT is a duplicate
+                writeLocalTargets(); // the caller may give up, and a repeat of the INSERT would be dropped
             }
             throw e;
         }
@@ -286,7 +286,10 @@ final class PreparedWrites implements PreparedInsert {
         holders.awaitCopies(() -> rules.limits().get().quorum(), maxWait);
     }
 
-    /** Writes the rows that the commit left out as duplicates although they were dropped since; empty if there are none. */
+    /**
+     * Prepares the rows that the commit has left out as duplicates, although their table partitions were dropped since the first insert.
+     * The result is empty if there are no such rows.
+     */
     Optional<PreparedWrites> prepareDropped(CommitOutcome outcome) {
         OutboxWrites missed = outboxes.missed(parts.resultsByViewPath(outcome));
         List<InsertTarget> missing = Stream.concat(parts.droppedDuplicates(outcome).stream(), missed.targets().stream())
@@ -294,7 +297,10 @@ final class PreparedWrites implements PreparedInsert {
         return missing.isEmpty() ? Optional.empty() : Optional.of(new PreparedWrites(this, missed, missing));
     }
 
-    /** The same for a block that is spread over shards, whose rows are not all here: by table partition, the view paths that lack it. */
+    /**
+     * For a repeated block that is spread over shards, returns the table partitions that were dropped since the first insert, each with the
+     * view paths that lack it. This node does not have all prepared rows of such a block, so the caller must prepare them again.
+     */
     Map<String, Set<String>> droppedInShards(CommitOutcome outcome) {
         Map<String, Set<String>> dropped = new TreeMap<>();
         if (!spread.isEmpty()) {
@@ -321,16 +327,10 @@ final class PreparedWrites implements PreparedInsert {
         return rejections;
     }
 
-    /** See {@link Deduplicator.Decided}. */
-    PreparedWrites deduplicated(Map<SourceRange, Long> repeatedMessages, Runnable whenVisible) {
-        repeats = repeatedMessages;
-        onVisible = whenVisible;
+    /** Sets an action that runs once the block is committed and this node has applied it. Returns this object. */
+    PreparedWrites whenVisible(Runnable action) {
+        onVisible = action;
         return this;
-    }
-
-    @Override
-    public Map<SourceRange, Long> repeats() {
-        return repeats;
     }
 
     /** Waits until the parts that an INSERT waits for have left their outboxes. A consumer does not wait. */
@@ -338,12 +338,12 @@ final class PreparedWrites implements PreparedInsert {
         outboxes.awaitSent(parts.resultsByViewPath(outcome));
     }
 
-    /** Only for a block without rows for a KeeperMap. */
+    /** Adds the hashes of a batch of asynchronous inserts to the commit. The block must have no rows for a KeeperMap table. */
     void alsoCommit(GatheredHashes hashes) {
         parts.alsoCommit(hashes::nextTry);
     }
 
-    /** It is asked only if there are parts. */
+    /** Adds a guard to the commit. The guard is asked only if the block has parts, since there is no transaction otherwise. */
     void alsoGuardBy(CommitGuard further) {
         parts.guardBy(guard.and(further));
     }
@@ -352,7 +352,7 @@ final class PreparedWrites implements PreparedInsert {
         return keeper;
     }
 
-    /** Not if rows are still to be sent, or kept in a table. */
+    /** Frees the rows, unless some of them are still to be sent to Kafka or to be kept in a table in memory. Returns whether it did. */
     @Override
     public boolean forgetRows() {
         if (!afterCommit.isEmpty() || (!isSent && !beforeCommit.isEmpty())) {
@@ -364,7 +364,7 @@ final class PreparedWrites implements PreparedInsert {
         return true;
     }
 
-    /** Whether the rows themselves stay in a table; parts and messages have copies. */
+    /** Whether a table in memory keeps the block's own arrays. Parts and messages have copies of the rows. */
     @Override
     public boolean keepsRows() {
         return !afterCommit.isEmpty();

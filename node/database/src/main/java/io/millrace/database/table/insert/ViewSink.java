@@ -7,7 +7,6 @@ import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.database.table.deduplication.Deduplicator;
 import io.millrace.database.table.distributed.ShardChoice;
 import io.millrace.database.table.distributed.ShardRouter;
 import io.millrace.database.table.distributed.Splitter;
@@ -30,52 +29,57 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Where the blocks of one Kafka table go: the views that are attached when a block is complete. Any thread. */
+/**
+ * Sends the blocks of one Kafka table through the views that are attached when a block is complete, and writes the parts of their targets.
+ * Features add to that by decorating this sink. Thread-safe.
+ */
 public final class ViewSink implements BlockSink {
-    /** A longer search for poison messages goes on in smaller blocks. */
+    /** If the search for the messages that a view fails on takes longer than this, it goes on in smaller blocks. */
     private static final Duration SEARCH_TIME = Duration.ofSeconds(5);
     private static final Duration PERIOD_FOR_EACH_WRITER = Duration.ofMillis(50);
 
     private final String table;
     private final Supplier<InsertPlan> plans;
     private final Supplier<InsertPlan> letterPlans;
-    private final Supplier<Optional<Deduplication>> deduplications;
     private final ShardWrites shards;
     private final long maxPartitions;
     private final Supplier<QueryContext> profile;
     private final Ticker ticker;
     private final Histogram views;
     private final ThreadPool pool;
-    /** As of the last block. */
+    /** This age and the delay below are what the targets wanted when the last block was prepared. */
     private volatile Duration leastBlockAge = Duration.ZERO;
     private volatile FlushDelay flushDelay = FlushDelay.NONE;
 
-    /** What drops the table's repeats, and the plan of its key table. */
-    public record Deduplication(Deduplicator rows, InsertPlan keyPlan) {}
+    /**
+     * Rows for a further table, which a decorator of this sink commits together with a block. They may go to any shard.
+     *
+     * @param flushDelay how seldom that table wants blocks
+     * @param onVisible runs once the block is committed and this node has applied it
+     */
+    public record SideRows(InsertPlan plan, List<Block> blocks, FlushDelay flushDelay, Runnable onVisible) {}
 
     /**
-     * @param plans the plan of the newest catalog; throws what is wrong with it
-     * @param letterPlans the same for the table of dead letters
-     * @param deduplications of the newest catalog too; empty for a table without a key
+     * Makes the sink of one Kafka table.
+     *
+     * @param plans gives the table's plan under the newest catalog, or throws what is wrong with that plan
+     * @param letterPlans gives the plan of the table of dead letters, in the same way
      * @param profile has the settings of the default profile, as they are now
-     * @param views how long the queries of all views take for a block
+     * @param views records how long the queries of all views take for a block
      */
     public ViewSink(String table, Supplier<InsertPlan> plans, Supplier<InsertPlan> letterPlans,
-            Supplier<Optional<Deduplication>> deduplications, ShardWrites shards,
-            long maxPartitions,
-            Supplier<QueryContext> profile, Ticker ticker,
+            ShardWrites shards, long maxPartitions, Supplier<QueryContext> profile, Ticker ticker,
             Histogram views, ThreadPool pool) {
         this.table = table;
         this.plans = plans;
         this.letterPlans = letterPlans;
-        this.deduplications = deduplications;
         this.shards = shards;
         this.maxPartitions = maxPartitions;
         this.profile = profile;
@@ -86,13 +90,7 @@ public final class ViewSink implements BlockSink {
 
     @Override
     public Set<String> requiredColumns() {
-        return columnsOf(plans.get(), deduplications.get());
-    }
-
-    private static Set<String> columnsOf(InsertPlan plan, Optional<Deduplication> deduplication) {
-        Set<String> names = new HashSet<>(plan.columnsOfViews());
-        deduplication.ifPresent(each -> names.addAll(each.rows().requiredColumns()));
-        return names;
+        return plans.get().columnsOfViews();
     }
 
     @Override
@@ -107,51 +105,57 @@ public final class ViewSink implements BlockSink {
 
     @Override
     public PreparedInsert prepare(SourceBlock source) {
+        return prepare(planFor(source, Optional.empty()), source, List.of());
+    }
+
+    /** Works like {@link #prepare(SourceBlock)}, and adds rows for a further table to the same commit. */
+    public PreparedInsert prepare(SourceBlock source, SideRows side) {
+        InsertPlan plan = planFor(source, Optional.of(side.flushDelay()));
+        List<InsertPlan.Routed> sideRows = new ArrayList<>();
+        side.blocks().forEach(rows -> side.plan().insert(rows, null, sideRows::add));
+        return prepare(plan, source, sideRows).whenVisible(side.onVisible());
+    }
+
+    /**
+     * Returns the newest plan, and notes how its tables want the next blocks to be flushed.
+     *
+     * @param sideDelay the wish of the further table, if the block has {@link SideRows}
+     */
+    private InsertPlan planFor(SourceBlock source, Optional<FlushDelay> sideDelay) {
         InsertPlan plan = plans.get();
         if (plan.views().isEmpty()) {
-            // The last view was dropped while the block was being filled: its rows must stay in Kafka.
+            // The last view was dropped while the block was being filled, so its rows must stay in Kafka.
             throw new RetriableException("no materialized view reads from " + table);
         }
-        Optional<Deduplication> deduplication = deduplications.get();
-        Set<String> missing = columnsOf(plan, deduplication);
-        source.block().schema().fields().forEach(field -> missing.remove(field.name()));
-        if (!missing.isEmpty()) {
-            throw new IllegalStateException(
-                    "a view was added that reads " + missing + "; the block is read again with them");
-        }
+        source.requireColumns(plan.columnsOfViews());
         leastBlockAge = plan.tables()
                 .map(TableEngine::leastBlockAge)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
-        flushDelay = Stream.concat(plan.tables().map(TableEngine::flushDelay),
-                deduplication.stream().map(each -> each.rows().table().flushDelay()))
-                .reduce(delayForWriters(plan, deduplication.isPresent()), FlushDelay::or);
-        if (deduplication.isEmpty()) {
-            return prepare(plan, source, List.of());
-        }
-        Deduplicator.Decided decided = deduplication.get().rows().decide(source);
-        List<InsertPlan.Routed> keys = new ArrayList<>();
-        decided.keyRows().forEach(rows -> deduplication.get().keyPlan().insert(rows, null, keys::add));
-        return prepare(plan, decided.passed(), keys).deduplicated(decided.repeatedMessages(), decided.onVisible());
+        flushDelay = Stream.concat(plan.tables().map(TableEngine::flushDelay), sideDelay.stream())
+                .reduce(delayForWriters(plan, sideDelay.isPresent()), FlushDelay::or);
+        return plan;
     }
 
-    /** @param keys rows for the key table */
-    private PreparedWrites prepare(InsertPlan plan, SourceBlock source, List<InsertPlan.Routed> keys) {
+    private PreparedWrites prepare(InsertPlan plan, SourceBlock source, List<InsertPlan.Routed> sideRows) {
         try {
             Instant now = profile.get().now();
             Splitter splitter = shards.router()
                     .splitter(ShardChoice.BY_KEY_OR_OWN, ShardRouter.seedOf(source.ranges()));
-            return BlockTime.during(now, () -> prepare(plan.splitBy(splitter), splitter, source, keys, now));
+            return BlockTime.during(now, () -> prepare(plan.splitBy(splitter), splitter, source, sideRows, now));
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError thrown) {
             UserException e = ViewFailure.errorOf(thrown); // keys are computed after the views, and may fail as well
             throw ViewFailure.isOfValue(e) && !source.trace().isOn() ? new PoisonException(e) : e;
         }
     }
 
-    /** Every replica applies the blocks of all writers, so a log gets no more of them in a large cluster than in a small one. */
-    private FlushDelay delayForWriters(InsertPlan plan, boolean hasKeyTable) {
+    /**
+     * Returns a delay between flushes that grows with the number of nodes that write to the same tables. Every replica applies the blocks
+     * of all writers, and with this delay a log gets no more blocks in a large cluster than in a small one.
+     */
+    private FlushDelay delayForWriters(InsertPlan plan, boolean hasSideRows) {
         Topology topology = shards.storage().topologies().current();
-        boolean isSpread = hasKeyTable
+        boolean isSpread = hasSideRows
                 || plan.tables().anyMatch(table -> table.entry().kind() == TableKind.DISTRIBUTED);
         int count = (isSpread ? topology.withEmptied() : Stream.of(topology.own()))
                 .mapToInt(shard -> shard.liveNodes().size())
@@ -159,7 +163,7 @@ public final class ViewSink implements BlockSink {
         return new FlushDelay(PERIOD_FOR_EACH_WRITER.multipliedBy(count), count + " nodes write to its tables");
     }
 
-    private PreparedWrites prepare(InsertPlan plan, Splitter splitter, SourceBlock source, List<InsertPlan.Routed> keys,
+    private PreparedWrites prepare(InsertPlan plan, Splitter splitter, SourceBlock source, List<InsertPlan.Routed> sideRows,
             Instant now) {
         List<InsertPlan.Routed> routed = new ArrayList<>();
         List<Rejection> rejections = List.of();
@@ -180,18 +184,19 @@ public final class ViewSink implements BlockSink {
         }
         ViewTrial.letters(plan, source.trace(), rejections, now)
                 .ifPresent(letters -> letterPlans.get().splitBy(splitter).insert(letters, null, routed::add));
-        routed.addAll(keys);
-        // No block hash: the ledger's version lets each range in once, and a range read again after a seek is wanted again.
+        routed.addAll(sideRows);
+        // The rows get no block hash. The ledger's version lets each range of offsets in only once, and a range that is read again after a
+        // seek is meant to be stored again.
         return new PreparedWrites(source.token(), routed, source.ranges(),
                 (viewPath, write) -> Optional.empty(),
                 new PreparedWrites.Rules(maxPartitions, profile.get().settings().get(QuerySettings.OPTIMIZE_ON_INSERT),
-                        () -> InsertLimits.of(profile.get().settings()), plan::quorums),
+                        () -> InsertLimits.of(profile.get().settings()), plan::quorums, "",
+                        sideRows.stream().map(rows -> rows.table().entry().uuid()).collect(Collectors.toSet())),
                 shards).without(rejections);
     }
 
     @Override
     public void check(KeptMessage message, Block rows) {
-        deduplications.get().ifPresent(each -> each.rows().check(rows, List.of(message)));
         ViewResults results = new ViewResults(rows, _ -> {});
         results.during(() -> isolate(shards.route(plans.get(), ShardChoice.BY_KEY_OR_OWN), rows, List.of(message),
                 results, new ArrayList<>()));

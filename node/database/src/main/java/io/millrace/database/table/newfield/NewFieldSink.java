@@ -4,17 +4,15 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.commit.StaleBlockException;
-import io.millrace.coordination.log.SourceRange;
 import io.millrace.formats.unknown.UnknownField;
 import io.millrace.ingest.block.BlockSink;
+import io.millrace.ingest.block.ForwardingInsert;
 import io.millrace.ingest.block.ForwardingSink;
 import io.millrace.ingest.block.PreparedInsert;
-import io.millrace.ingest.block.Rejection;
 import io.millrace.ingest.block.SourceBlock;
 import io.millrace.ingest.settings.NewFieldSettings;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /** Holds back the blocks of one Kafka table that need new columns, and counts the unknown fields of the others. Any thread. */
 record NewFieldSink(BlockSink views, TableEntry table, NewFieldSettings settings,
@@ -54,7 +52,7 @@ record NewFieldSink(BlockSink views, TableEntry table, NewFieldSettings settings
     }
 
     /** A block that is read again must not count twice. */
-    private record Counted(PreparedInsert insert, Runnable count) implements PreparedInsert {
+    private record Counted(PreparedInsert insert, Runnable count) implements ForwardingInsert {
         @Override
         public CommitOutcome commit(List<LedgerAdvance> advances) {
             CommitOutcome outcome = insert.commit(advances);
@@ -62,36 +60,6 @@ record NewFieldSink(BlockSink views, TableEntry table, NewFieldSettings settings
                 count.run();
             }
             return outcome;
-        }
-
-        @Override
-        public void awaitCopies() {
-            insert.awaitCopies();
-        }
-
-        @Override
-        public boolean forgetRows() {
-            return insert.forgetRows();
-        }
-
-        @Override
-        public List<Rejection> rejections() {
-            return insert.rejections();
-        }
-
-        @Override
-        public Map<SourceRange, Long> repeats() {
-            return insert.repeats();
-        }
-
-        @Override
-        public boolean keepsRows() {
-            return insert.keepsRows();
-        }
-
-        @Override
-        public void close() {
-            insert.close();
         }
     }
 }

@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * The {@link OwnRows} of one batch of REPROCESS, which computes rows again that the tables of the chain have already. A view must not see
- * both versions. So in the table partitions that the job replaces, it reads the shadow and the batch instead of the table. Used by one
- * thread, which closes it when the views have run.
+ * The {@link OwnRows} of one batch of a {@link HistoryWriter} with redirects, which computes rows again that the tables of the chain have
+ * already. A view must not see both versions. So in the table partitions that are being replaced, the view reads the hidden table and the
+ * batch instead of the table. One thread uses this object, and closes it when the views have run.
  */
-final class ReprocessedOwnRows implements OwnRows, AutoCloseable {
+final class RedirectedOwnRows implements OwnRows, AutoCloseable {
     private final Map<UUID, HistoryWriter.Redirect> redirects;
     private final List<PartSnapshot> snapshots = new ArrayList<>();
 
-    ReprocessedOwnRows(Map<UUID, HistoryWriter.Redirect> redirects) {
+    RedirectedOwnRows(Map<UUID, HistoryWriter.Redirect> redirects) {
         this.redirects = redirects;
     }
 
@@ -38,8 +38,8 @@ final class ReprocessedOwnRows implements OwnRows, AutoCloseable {
         }
         try (PartSnapshot live = table.replica().storage().snapshot();
                 PartSnapshot kept = live.only(part -> !redirect.replaces(part.fact().tablePartition()));
-                PartSnapshot shadow = ((MergeTreeSource) redirect.shadow().rows()).replica().storage().snapshot()) {
-            snapshots.add(kept.plus(shadow));
+                PartSnapshot hidden = ((MergeTreeSource) redirect.hidden().rows()).replica().storage().snapshot()) {
+            snapshots.add(kept.plus(hidden));
         }
         return new Seen(table.limitedTo(snapshots.getLast()),
                 rows.stream().flatMap(piece -> redirect.replaced(piece).stream()).toList());
