@@ -30,6 +30,7 @@
     <module>node/backup</module>
     <module>node/lake</module>
     <module>node/rebalance</module>
+    <module>node/jobs</module>
     <module>node/pipelines</module>
     <module>node/api</module>
     <module>node/client</module>
@@ -267,6 +268,11 @@
         <artifactId>millrace-lake</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-jobs</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>

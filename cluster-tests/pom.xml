@@ -23,7 +23,7 @@
     <!-- For the simulation, and only for it; ArchitectureTest watches. -->
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-database</artifactId>
+      <artifactId>millrace-jobs</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

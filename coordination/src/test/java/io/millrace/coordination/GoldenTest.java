@@ -40,6 +40,7 @@ import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.replica.QuorumMark;
 import io.millrace.coordination.replica.ReplicaOwner;
 import io.millrace.coordination.replica.ReplicaState;
+import io.millrace.coordination.table.CursorPhase;
 import io.millrace.coordination.table.JobCursor;
 import io.millrace.coordination.table.JobMarks;
 import io.millrace.coordination.table.LogHead;
@@ -130,9 +131,10 @@ class GoldenTest {
                         LedgerState::decode),
                 of("log-head", new LogHead("5f2c", 1, false), LogHead.CODEC::text, LogHead.CODEC::parse),
                 of("log-head-with-jobs",
-                        new LogHead("5f2c", 1, false, new JobMarks(12, List.of(new JobCursor("j1", 3, 9,
-                                new JobCursor.Place(4, "202603", 2), "j1/f", true,
-                                new JobCursor.Report("n1", 5, 6, 7, 8, "room"))), "j1/f", "j0")),
+                        new LogHead("5f2c", 1, false,
+                                new JobMarks(12, List.of(new JobCursor("j1", new CursorPhase.Reading(3, 9,
+                                        new JobCursor.Place(4, "202603", 2), "j1/f"), true,
+                                        new JobCursor.Report("n1", 5, 6, 7, 8, "room"))), "j1/f", "j0")),
                         LogHead.CODEC::text, LogHead.CODEC::parse),
                 of("truncation", new TruncationMark(99), TruncationMark.CODEC::text, TruncationMark.CODEC::parse),
                 of("schema", new TableSchema(3, "a UInt8"), TableSchema.CODEC::text, TableSchema.CODEC::parse),

@@ -3,7 +3,7 @@ package io.millrace.clustertests.simulation;
 import io.millrace.catalog.ddl.DdlFailpoints;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
-import io.millrace.database.job.JobFailpoints;
+import io.millrace.jobs.runner.JobFailpoints;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.storage.replica.ReplicaFailpoints;
 import java.util.ArrayList;
@@ -172,7 +172,7 @@ final class JobWork {
 
     /**
      * No answer has a row twice, or lacks one that both replicas of a shard have shown. Every other query of all shards refuses replicas
-     * that are behind. Its answer must have every committed row, whether or not the node has applied the cut of the table's POPULATE.
+     * that are behind. Its answer must have every committed row, whether or not the node has applied the cutover of the table's POPULATE.
      */
     private void read(JobTarget target, SimulatedNode node, boolean isOfAllShards) {
         String table = isOfAllShards ? target.whole() : target.name();
@@ -183,7 +183,7 @@ final class JobWork {
         if (isWhole) {
             owed.addAll(committed(target));
         }
-        // Until a node has applied the cut, its rows may be of a cancelled job, which takes them back.
+        // Until a node has applied the cutover, its rows may be of a cancelled job, which takes them back.
         boolean isFilled = target.source().isEmpty() || (node.isUp() && node.running().sql().hasFilled(target.view()));
         clients.send(node, "SELECT key, step FROM " + table + (isWhole ? WHOLE : "")).ifPresent(rows -> {
             Set<List<Long>> distinct = new HashSet<>(rows);

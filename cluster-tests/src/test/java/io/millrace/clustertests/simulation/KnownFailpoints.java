@@ -1,8 +1,8 @@
 package io.millrace.clustertests.simulation;
 
 import io.millrace.coordination.failpoint.Failpoints;
-import io.millrace.database.job.JobFailpoints;
 import io.millrace.ingest.block.BlockSink;
+import io.millrace.jobs.runner.JobFailpoints;
 import io.millrace.storage.store.PartStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.millrace.database.job.JobFailpoints;
+import io.millrace.jobs.runner.JobFailpoints;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -83,7 +83,7 @@ final class SimulationIT {
         World.Outcome first = new World(12, Plan.Size.JOBS, false).run();
 
         assertThat(new World(12, Plan.Size.JOBS, false).run().traceHash()).isEqualTo(first.traceHash());
-        assertThat(first.counts().failpoints()).containsKey(JobFailpoints.AFTER_CUT);
+        assertThat(first.counts().failpoints()).containsKey(JobFailpoints.AFTER_CUTOVER);
     }
 
     @ParameterizedTest

@@ -9,6 +9,7 @@ import io.millrace.catalog.ddl.DdlApplier;
 import io.millrace.catalog.ddl.DdlPosition;
 import io.millrace.catalog.ddl.DdlService;
 import io.millrace.catalog.ddl.FirstCatalog;
+import io.millrace.catalog.ddl.StagingLog;
 import io.millrace.catalog.ddl.StoredCatalog;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.ddl.DdlLog;
@@ -16,13 +17,15 @@ import io.millrace.coordination.ddl.DdlProgress;
 import io.millrace.coordination.ddl.DdlSnapshots;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.shard.OwnNode;
 import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.thread.Task;
 import io.millrace.database.activity.Activity;
 import io.millrace.database.audit.AuditTrail;
-import io.millrace.database.job.Jobs;
+import io.millrace.database.feature.FeatureRegistry;
+import io.millrace.database.feature.OpenNode;
 import io.millrace.database.resource.CpuShare;
 import io.millrace.database.resource.QueryResources;
 import io.millrace.database.resource.QueryThreads;
@@ -34,6 +37,7 @@ import io.millrace.database.session.Session;
 import io.millrace.database.statement.StatementRunner;
 import io.millrace.database.statement.StatementTasks;
 import io.millrace.database.statement.define.LoggedDdl;
+import io.millrace.database.statement.insert.ExactPopulation;
 import io.millrace.database.statement.insert.Inserts;
 import io.millrace.database.statement.insert.Population;
 import io.millrace.database.statement.query.SelectRows;
@@ -52,6 +56,7 @@ import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ReplicaSearch;
 import io.millrace.database.table.engine.TableEngines;
+import io.millrace.database.table.insert.InsertCopies;
 import io.millrace.database.table.remote.FragmentService;
 import io.millrace.database.table.ttl.Retention;
 import io.millrace.ingest.block.BlockSink;
@@ -62,6 +67,8 @@ import io.millrace.ingest.memory.SimulatedRecordSources;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.jobs.feature.JobsFeature;
+import io.millrace.jobs.runner.JobServices;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
@@ -115,7 +122,7 @@ final class SqlProcess implements AutoCloseable {
     private final Retention retention;
     private final LiveTables tables;
     private final QueryResources resources;
-    private final Jobs jobs;
+    private final FeatureRegistry features;
     private @Nullable StatementRunner statements;
     private @Nullable DdlService ddl;
     private long statementCount;
@@ -156,11 +163,13 @@ final class SqlProcess implements AutoCloseable {
                         Meters.NONE));
         Principals principals = new Principals(() -> catalog.catalog().directory(), () -> AccessConfig.NONE,
                 position::knowsAllItCan, node.ticker(), node.clock());
+        this.features = new FeatureRegistry(systemTables, kept::push, _ -> {});
         this.tables = new LiveTables(services, new LiveTables.Additions(principals, systemTables, Optional::empty,
+                () -> features.provided(InsertCopies.class),
                 TableEngines.BUILT_IN, new Consumption.DdlState(position::hasCaughtUp, position::appliedIndex)));
         this.resources = new QueryResources(memory, new QueryThreads(CpuShare.ofMachine(Meters.NONE)),
                 new TemporaryDisk(Path.of("target", "unused"), 0, 0));
-        this.jobs = new Jobs(tables, current, resources);
+        JobsFeature.register(JobServices.of(tables, current, resources), features);
     }
 
     private record SimulatedSetup(SimulatedRecordSources brokers) implements KafkaSetup, ReadingClients {
@@ -201,7 +210,7 @@ final class SqlProcess implements AutoCloseable {
     void open(Consumer<Runnable> untilDone) {
         TableLifecycle lifecycle = new TableLifecycle(tables, changed -> {
             topologies.tablesChanged();
-            jobs.follow(changed);
+            features.catalogOpened(changed);
             followed = changed;
         });
         kept.push(lifecycle);
@@ -218,8 +227,6 @@ final class SqlProcess implements AutoCloseable {
             var _ = thread.join(TIMEOUT);
         });
         untilDone.accept(() -> kept.push(log.watch(applier::wake)));
-        kept.push(jobs);
-        jobs.start(ddl);
         Activity activity = Activity.of(() -> config);
         tables.inserts().serveOtherShards();
         new FragmentService(tables.reads(), resources, activity, tables.principals(), () -> config, Optional::empty)
@@ -242,12 +249,15 @@ final class SqlProcess implements AutoCloseable {
                 queues);
         LoggedDdl logged = new LoggedDdl(catalog, ddl, tables, services, inserts, () -> config, List.of());
         StatementTasks tasks = new StatementTasks();
-        jobs.addStatements(tasks, logged);
         tasks.add(Statement.SelectStatement.class, new SelectRows(tables));
         tasks.add(Statement.Insert.class, inserts);
         tasks.add(DdlStatement.CreateMaterializedView.class,
-                jobs.populate(logged, new Population(catalog, tables, services.server().definers(), logged)));
+                features.provided(ExactPopulation.class)
+                        .orElseThrow()
+                        .taskOf(logged, new Population(catalog, tables, services.server().definers(), logged)));
         tasks.add(DdlStatement.class, logged);
+        features.opened(new OpenNode(tasks, logged, new StagingLog(ddl, log, node.fence(), node.members(), catalog),
+                NodeInfo.of(process.node(), "any", "any", "simulated", 0, Map.of(), Map.of())));
         return new StatementRunner(() -> config, tasks, catalog, tables, services.storage().rescue(), queues, resources,
                 activity, AuditTrail.NONE, Meters.NONE);
     }

@@ -74,7 +74,9 @@ public record JointCommit(Znodes znodes, WriterFence fence, TablePath home, Stri
             // would read them a second time.
             boolean onlyAdds = entries.stream().allMatch(LogEntry.PartsAdded.class::isInstance);
             if (jobs.isFrozen()
-                    || jobs.cursors().stream().anyMatch(cursor -> !onlyAdds || (cursor.isMirroring() && !isInsert))) {
+                    || jobs.cursors()
+                            .stream()
+                            .anyMatch(cursor -> !onlyAdds || (cursor.allowsOnlyInserts() && !isInsert))) {
                 throw new RetriableException("a job is using the table at " + table + "; see system.jobs");
             }
             return plan(head, jobs.withOnlyWriter(""));

@@ -21,16 +21,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a block out of a log that a job has frozen, and out of one whose views have changed since the block went through them. It costs no
- * request while neither is so. Any thread.
+ * Keeps a block out of a log that a job has frozen, and out of a log that has got a new view since the block went through its views. The
+ * guard sends no request to ZooKeeper while neither is the case. Thread-safe.
  *
- * @param ddlIndex of the catalog whose views the block has gone through
- * @param job      that writes the block; empty for other writers
+ * @param ddlIndex the index of the catalog whose views the block has gone through
+ * @param job the job that writes the block; empty for other writers
  */
 public record ViewsGuard(Znodes znodes, Ticker ticker, long ddlIndex, String job) implements CommitGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ViewsGuard.class);
 
-    /** A head that has changed meanwhile fails the commit, which then reads it and asks again. */
+    /**
+     * The guard adds no operations of its own. The commit already checks the version of each head, and calls this method again if one has
+     * changed.
+     */
     @Override
     public List<ZnodeOp> ops(Map<TablePath, Versioned<LogHead>> heads) {
         heads.forEach((log, head) -> {
@@ -46,9 +49,9 @@ public record ViewsGuard(Znodes znodes, Ticker ticker, long ddlIndex, String job
     }
 
     /**
-     * Waits while the log is frozen.
+     * Waits while the log is frozen, and ends a freeze that lasts too long.
      *
-     * @throws StaleViewsException its views are newer
+     * @throws StaleViewsException the table has a view that the block has not gone through
      */
     public void check(TablePath log) {
         Deadline thawAt = Deadline.after(ticker, JobMarks.LONGEST_FREEZE);
@@ -65,7 +68,10 @@ public record ViewsGuard(Znodes znodes, Ticker ticker, long ddlIndex, String job
         }
     }
 
-    /** The commit checks the version before this write. So it fails once, and never succeeds while the mark is there. */
+    /**
+     * Clears the mark that lets a job take back all rows of the log. The commit expects the version of the head from before this write. So
+     * it fails once and is retried, and never succeeds while the mark is there.
+     */
     private void removeOnlyWriter(TablePath log, Versioned<LogHead> head) {
         try {
             znodes.multi(LogHead.mark(log, head, head.value().jobs().withOnlyWriter("")));

@@ -7,19 +7,21 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What jobs keep in the head of a log that they read. Every transaction on the log checks the head, and so sees the newest marks. Format
- * level 8.
+ * What jobs keep in the head of a log that they read or write. Every transaction on the log checks the version of the head, so no commit,
+ * merge or drop succeeds without having seen the newest marks. They belong to format level 8.
  *
- * @param viewsSince a block must have gone through the views of a catalog with at least this index of the DDL log
- * @param freeze     while it is not empty, no rows are added. It begins with the id of its job, and is never used again
- * @param onlyWriter a job that has written all rows of the log, and may take them back. Any other writer removes this first
+ * @param viewsSince a block may be committed only if it has gone through the views of a catalog with at least this index of the DDL log
+ * @param freeze while this is not empty, no rows are added to the log. It is the id of a job, a slash, and a token that is unique to this
+ *     one freeze
+ * @param onlyWriter the job that has written all rows of the log, and may therefore remove them if it fails; otherwise empty. Any other
+ *     writer clears this mark before its commit
  */
 public record JobMarks(@Stored(orElse = "0", omitDefault = true) long viewsSince,
         @Stored(orElse = "[]", omitDefault = true) List<JobCursor> cursors,
         @Stored(orElse = "\"\"", omitDefault = true) String freeze,
         @Stored(orElse = "\"\"", omitDefault = true) String onlyWriter) {
     public static final JobMarks NONE = new JobMarks(0, List.of(), "", "");
-    /** After this time anybody may end a freeze. */
+    /** Any writer may end a freeze that has lasted this long, so that a job whose node has died does not stop inserts. */
     public static final Duration LONGEST_FREEZE = Duration.ofSeconds(5);
 
     public JobMarks {
@@ -35,13 +37,13 @@ public record JobMarks(@Stored(orElse = "0", omitDefault = true) long viewsSince
                 onlyWriter);
     }
 
-    /** Without any mark of this job. */
+    /** Returns these marks without the cursor, the freeze and the {@code onlyWriter} of one job. */
     public JobMarks without(String job) {
         return new JobMarks(viewsSince, others(job).toList(), freezeOf(job).isEmpty() ? freeze : "",
                 onlyWriter.equals(job) ? "" : onlyWriter);
     }
 
-    /** @param job empty for none */
+    /** Returns marks that name this job as the only writer of the log. An empty name clears that mark. */
     public JobMarks withOnlyWriter(String job) {
         return new JobMarks(viewsSince, cursors, freeze, job);
     }
@@ -58,38 +60,42 @@ public record JobMarks(@Stored(orElse = "0", omitDefault = true) long viewsSince
         return !freeze.isEmpty();
     }
 
-    /** Empty if this job has not frozen the log. */
+    /** Returns the freeze if this job has frozen the log, and otherwise an empty text. */
     public String freezeOf(String job) {
         return freeze.startsWith(job + "/") ? freeze : "";
     }
 
-    /** The job must have a short round again before its next freeze, so a shard that is down stops the others only once. */
+    /**
+     * Freezes the log for the job of a cursor. The job needs another short round here before it can freeze again, so a shard that is down
+     * makes the inserts of other shards wait only once.
+     */
     public JobMarks frozen(JobCursor by, String token) {
-        return new JobMarks(viewsSince, cursors, by.job() + "/" + token, onlyWriter).with(by.notNear());
+        return new JobMarks(viewsSince, cursors, by.job() + "/" + token, onlyWriter).with(by.notNearEnd());
     }
 
     public JobMarks thawed() {
         return new JobMarks(viewsSince, cursors, "", onlyWriter);
     }
 
-    /** Whether the job has read all rows of the log, and none can follow. */
+    /** Whether the job has read all rows of the log, and its freeze keeps further rows out. */
     public boolean isReadWhole(String job) {
-        return !freezeOf(job).isEmpty()
-                && cursorOf(job).filter(cursor -> cursor.isBetweenRounds() && cursor.freeze().equals(freeze))
-                        .isPresent();
+        return !freezeOf(job).isEmpty() && cursorOf(job)
+                .filter(cursor -> cursor.phase() instanceof CursorPhase.BetweenRounds last
+                        && last.freeze().equals(freeze))
+                .isPresent();
     }
 
     public boolean allowsMerge(long minBlock, long maxBlock) {
         return cursors.stream().allMatch(cursor -> cursor.allowsMerge(minBlock, maxBlock));
     }
 
-    /** Whether a part may be repaired or given up. */
+    /** Whether the cursors of all jobs allow a part that begins at this block to be repaired or given up. */
     public boolean allowsRepair(long minBlock) {
-        return cursors.stream().noneMatch(cursor -> cursor.holdsPart(minBlock));
+        return cursors.stream().allMatch(cursor -> cursor.allowsRepair(minBlock));
     }
 
-    /** Whether all jobs have read a part that ends at this block. */
+    /** Whether a part that ends at this block may be dropped, because all jobs have read it. */
     public boolean allowsDrop(long maxBlock) {
-        return cursors.stream().allMatch(cursor -> maxBlock <= cursor.doneUpTo());
+        return cursors.stream().allMatch(cursor -> cursor.allowsDrop(maxBlock));
     }
 }

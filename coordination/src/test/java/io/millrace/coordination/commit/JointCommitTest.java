@@ -3,9 +3,11 @@ package io.millrace.coordination.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.memory.MultiFault;
+import io.millrace.coordination.table.JobCursor;
 import io.millrace.coordination.table.JobMarks;
 import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
@@ -14,6 +16,7 @@ import io.millrace.coordination.time.Deadline;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +84,24 @@ final class JointCommitTest extends MemoryCommitFixture {
         assertThat(joint("second").settle(deadline())).isFalse();
         tables.drop(FROM, ID.toString());
         assertThatThrownBy(() -> joint("first").settle(deadline())).isInstanceOf(UnknownOutcomeException.class);
+    }
+
+    @Test
+    void aLogThatAJobUsesLosesNoRowsAndGetsOnlyThoseThatTheJobAllows() {
+        JobCursor reading = JobCursor.start("job", "n1");
+        JointCommit.Entries adding = new JointCommit.Entries(TO, ID, Map.of(), List.of(target("t", TO, -1).entry()));
+        JointCommit.Entries dropping = new JointCommit.Entries(TO, ID, Map.of(),
+                List.of(new LogEntry.PartsDropped("t", "r1", List.of(), "moved")));
+        Consumer<JobMarks> mark = marks -> other.multi(LogHead.mark(TO, tables.head(TO).orElseThrow(), marks));
+
+        mark.accept(JobMarks.NONE.with(reading));
+        assertThat(adding.plan(znodes, false)).isNotEmpty();
+        assertThatThrownBy(() -> dropping.plan(znodes, false)).isInstanceOf(RetriableException.class);
+        mark.accept(JobMarks.NONE.with(JobCursor.dualWrite("job")));
+        assertThat(adding.plan(znodes, true)).isNotEmpty();
+        assertThatThrownBy(() -> adding.plan(znodes, false)).isInstanceOf(RetriableException.class);
+        mark.accept(JobMarks.NONE.frozen(reading, "token"));
+        assertThatThrownBy(() -> adding.plan(znodes, true)).isInstanceOf(RetriableException.class);
     }
 
     @Test

@@ -12,7 +12,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * A {@link ShadowStep} as an entry of the DDL log. Its statement is only for people. Format level 8. Pure.
+ * Stores a {@link ShadowStep} as an entry of the DDL log, since format level 8. The SQL text of such an entry is only there for people to
+ * read. Nodes go by these attributes:
  *
  * <pre>
  * job      its id
@@ -35,7 +36,7 @@ final class ShadowEntries {
                         new TreeMap<>(attributes));
     }
 
-    /** Empty for other entries. */
+    /** Returns the step that an entry of the DDL log stands for. The result is empty for any other kind of entry. */
     static Optional<ShadowStep> decode(LoggedStatement entry) {
         Map<String, String> attributes = entry.attributes();
         return Optional.ofNullable(attributes.get("job"))

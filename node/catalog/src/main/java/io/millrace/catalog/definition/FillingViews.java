@@ -12,11 +12,14 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** The rules for materialized views that a job is giving their history. Pure. */
+/** The rules for materialized views that are being populated by a job, and that inserts do not run yet. All methods are pure functions. */
 public final class FillingViews {
     private FillingViews() {}
 
-    /** The table that has the rows which a view's source has got, if that is a MergeTree or Kafka table. */
+    /**
+     * Returns the MergeTree or Kafka table from which a job can read the earlier rows of a view's source. For a Distributed source that is
+     * the table behind it. The result is empty if there is no such table.
+     */
     public static Optional<TableEntry> storedSource(QualifiedName source, Catalog catalog) {
         Optional<TableEntry> named = catalog.attached(source);
         return named.filter(table -> table.kind() == TableKind.DISTRIBUTED)
@@ -35,18 +38,21 @@ public final class FillingViews {
                         .isPresent());
     }
 
-    /** The source of the view, and the table behind it. */
+    /** Returns the tables that the view's job reads: the source, and the table to which that source passes its rows, if any. */
     public static List<QualifiedName> readBy(TableEntry view, Catalog catalog) {
         QualifiedName source = ViewSources.of(view).orElseThrow();
         return Stream.concat(Stream.of(source), catalog.entry(source).flatMap(TableEntry::passesTo).stream()).toList();
     }
 
-    /** The view, its target, and the table behind that. */
+    /**
+     * Returns the names through which the view's rows pass: the view itself, its target, and the table behind a target that only forwards
+     * rows.
+     */
     public static List<QualifiedName> writtenBy(TableEntry view, Catalog catalog) {
         return ForwardingTables.of(view.name(), catalog);
     }
 
-    /** The tables and views that still lack rows, each with the view whose job brings them. */
+    /** Returns the tables and views that still lack rows, each with the view whose job is bringing those rows. */
     public static Map<QualifiedName, TableEntry> incomplete(Catalog catalog) {
         Map<QualifiedName, TableEntry> found = new HashMap<>();
         catalog.tables()
@@ -55,7 +61,10 @@ public final class FillingViews {
         return found;
     }
 
-    /** Lets inserts run the view, and gives it this name. A view that has the name is dropped. */
+    /**
+     * Returns the change of the catalog at the cutover of a POPULATE. Inserts run the view from then on, and it gets its final name.
+     * Another view that has this name is dropped.
+     */
     public static CatalogStep finish(Catalog catalog, UUID view, QualifiedName name) {
         TableEntry before = catalog.byUuid(view)
                 .filter(TableEntry::isFilling)
@@ -72,7 +81,10 @@ public final class FillingViews {
                 Stream.concat(drop.effects().stream(), Stream.of(new Effect.Renamed(before.name(), renamed))).toList());
     }
 
-    /** Refuses a step that takes from a job what it reads or writes, unless it drops the view too. */
+    /**
+     * Refuses a change of the catalog that drops, renames or alters a table which a POPULATE reads or writes. It is allowed if it drops the
+     * job's view too.
+     */
     static void check(Catalog before, CatalogStep step) {
         for (Effect effect : step.effects()) {
             if (effect instanceof Effect.Appeared(TableEntry view) && view.isFilling()

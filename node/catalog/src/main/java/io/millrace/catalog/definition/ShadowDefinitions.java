@@ -16,15 +16,17 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Makes the definition of a shadow from that of its table. Pure. */
+/** Derives the definition of a shadow, the hidden table that a job fills, from the definition of its table. */
 public final class ShadowDefinitions {
     private static final String UUID_MACRO = "{uuid}";
 
     private ShadowDefinitions() {}
 
     /**
-     * @param retyped columns with their new types
-     * @param changes a new sorting key also takes the place of the primary key
+     * Returns the definition of a table's shadow.
+     *
+     * @param retyped the columns that get another type, with those types
+     * @param changes the engine and the keys that differ from the table's. A new sorting key also takes the place of the primary key
      * @throws UserException CREATE TABLE would refuse the result
      */
     public static TableEntry of(TableEntry table, UUID uuid, List<ColumnDefinition> retyped, Storage changes) {
@@ -67,7 +69,10 @@ public final class ShadowDefinitions {
         return List.copyOf(columns.values());
     }
 
-    /** Both tables need a log, so a written path gets a beginning with the UUID. */
+    /**
+     * Gives the shadow a path in ZooKeeper of its own, because it must not share the log of its table. A path that the user has written
+     * gets the UUID put in front.
+     */
     private static DdlStatement.Engine withOwnPath(DdlStatement.Engine engine, TableEntry table) {
         List<Expression> replication = EngineArguments.of(engine).replication();
         if (replication.isEmpty() || !(replication.getFirst() instanceof Literal.StringLiteral(String path))

@@ -10,12 +10,12 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The hidden tables of a job that rebuilds a table or reprocesses a view. They are open on all nodes, and no statement sees them. Format
- * level 8.
+ * What the catalog has of a job that rebuilds a table or reprocesses a view: its hidden tables, called shadows. They are open on all nodes,
+ * but no statement can name them. They belong to format level 8.
  *
- * @param isSwapped a rebuilt table is in its place. Its shadow is the former table, and gets a copy of every insert
- * @param uses      the tables and views that must stay as they are, among them those that have a shadow. The first is the view of a
- *                  REPROCESS, or the table of a rebuild
+ * @param isSwapped whether a rebuild has made its cutover. The shadow is then the former table, and gets a copy of every insert
+ * @param uses the tables and views that must stay as they are, among them those that have a shadow. The first is the view of a REPROCESS,
+ *     or the table of a rebuild
  */
 public record ShadowJob(UUID id, boolean isSwapped, List<UUID> uses, List<Shadow> shadows) {
     public ShadowJob {
@@ -23,7 +23,7 @@ public record ShadowJob(UUID id, boolean isSwapped, List<UUID> uses, List<Shadow
         shadows = List.copyOf(shadows);
     }
 
-    /** @param table has the name of the table that it is a shadow {@code of} */
+    /** A hidden table, and the UUID of the table that it is the shadow of. Both have the same name. */
     public record Shadow(UUID of, TableEntry table) {}
 
     public Optional<TableEntry> shadowOf(UUID table) {
@@ -34,7 +34,7 @@ public record ShadowJob(UUID id, boolean isSwapped, List<UUID> uses, List<Shadow
         return shadows.stream().map(Shadow::table);
     }
 
-    /** For a statement that would disturb this job. */
+    /** Returns the error for a statement that would disturb this job by changing the given table. */
     public UserException refusal(QualifiedName table) {
         return new UserException(ErrorCode.HAVE_DEPENDENT_OBJECTS, "This statement cannot run on " + table + (isSwapped
                 ? " while its rebuild can be rolled back. End that with REBUILD TABLE " + SqlText.name(table)

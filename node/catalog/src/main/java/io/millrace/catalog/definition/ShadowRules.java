@@ -9,11 +9,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** What other statements may do beside a {@link ShadowJob}, and what that means for its shadows. Pure. */
+/**
+ * Decides which statements may run while a {@link ShadowJob} uses their tables, and what such a statement does to the job's shadows. All
+ * methods are pure functions.
+ */
 public final class ShadowRules {
     private ShadowRules() {}
 
-    /** Whether a job is to replace table partitions of this table. */
+    /** Whether a REPROCESS is running that will replace table partitions of this table. */
     public static boolean isBeingReprocessed(UUID table, Catalog catalog) {
         return catalog.jobs()
                 .stream()
@@ -46,7 +49,7 @@ public final class ShadowRules {
         }
     }
 
-    /** Whether a view reads or writes the table otherwise than by inserts. */
+    /** Whether a view reads or writes the table in another way than by being run for inserts. */
     private static boolean disturbs(TableEntry view, TableEntry table, Catalog catalog) {
         return view.isFilling()
                 ? FillingViews.readBy(view, catalog).contains(table.name()) || catalog.reachedFrom(view).contains(table)
@@ -54,7 +57,10 @@ public final class ShadowRules {
                         && view.target().equals(Optional.of(table.name()));
     }
 
-    /** Refuses a step that takes from a job what it uses, unless it drops all tables that the job changes. */
+    /**
+     * Refuses a change of the catalog that drops, renames or alters something which a job needs. It is allowed if it also drops all tables
+     * that the job changes.
+     */
     static void check(Catalog before, CatalogStep step) {
         for (ShadowJob job : before.jobs()) {
             List<TableEntry> changed = job.shadows()
@@ -86,7 +92,10 @@ public final class ShadowRules {
                 && next.elements().withColumns(List.of()).equals(old.elements().withColumns(List.of()));
     }
 
-    /** The step, and what follows from it: shadows get the new columns of their tables, and go if a table of their job has gone. */
+    /**
+     * Returns a change of the catalog together with its effects on shadows. A shadow gets the new columns of its table, and all shadows of
+     * a job are dropped when one of that job's tables is.
+     */
     public static CatalogStep withShadows(CatalogStep step) {
         Catalog next = step.next();
         List<Effect> effects = new ArrayList<>(step.effects());

@@ -6,12 +6,15 @@ import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.UUID;
 
-/** What the job of a {@link ShadowJob} puts into the DDL log. Pure, so all nodes decide alike. */
+/**
+ * A change of the catalog that a rebuild or a REPROCESS writes to the DDL log. Applying it is a pure function, so all nodes get the same
+ * catalog.
+ */
 public sealed interface ShadowStep {
     /** @throws UserException when the step is invalid; the catalog stays as it was */
     CatalogStep apply(Catalog catalog);
 
-    /** Creates the shadows. */
+    /** Starts a job in the catalog, and creates its shadows. */
     record Add(ShadowJob job) implements ShadowStep {
         @Override
         public CatalogStep apply(Catalog catalog) {
@@ -21,7 +24,7 @@ public sealed interface ShadowStep {
         }
     }
 
-    /** A table and its shadow change places. A second swap undoes the first. */
+    /** Lets the table of a rebuild and its shadow change places. A second swap undoes the first, and so rolls the rebuild back. */
     record Swap(UUID job) implements ShadowStep {
         @Override
         public CatalogStep apply(Catalog catalog) {
@@ -39,7 +42,7 @@ public sealed interface ShadowStep {
         }
     }
 
-    /** Deletes the shadows. Does nothing if they are gone. */
+    /** Removes a job from the catalog, and drops its shadows. It does nothing if they are gone already. */
     record Drop(UUID job) implements ShadowStep {
         @Override
         public CatalogStep apply(Catalog catalog) {

@@ -1,10 +1,12 @@
 package io.millrace.database.feature;
 
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.database.session.QueryService;
 import io.millrace.database.statement.define.DdlHook;
 import io.millrace.database.system.RowTable;
 import io.millrace.database.system.ShardWarning;
 import io.millrace.database.system.SystemTables;
+import io.millrace.sql.table.TopicTables;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +22,7 @@ public final class FeatureRegistry {
     private final Consumer<Runnable> reloads;
     private final List<Supplier<Optional<ShardWarning>>> warnings = new ArrayList<>();
     private final List<DdlHook> ddlHooks = new ArrayList<>();
+    private final List<Consumer<Catalog>> whenCatalogOpened = new ArrayList<>();
     private final List<Consumer<OpenNode>> whenOpen = new ArrayList<>();
     private final List<Consumer<QueryService>> whenServing = new ArrayList<>();
     private final Map<Class<?>, Object> provided = new HashMap<>();
@@ -47,11 +50,19 @@ public final class FeatureRegistry {
         ddlHooks.add(hook);
     }
 
-    /** Registers the one instance of a type that the node looks up: {@link TopicTables}, or the backend of a service of the admin RPC. */
+    /**
+     * Registers the one instance of a type that the node looks up, such as {@link TopicTables} or the backend of a service of the admin
+     * RPC.
+     */
     public <T> void provide(Class<T> type, T object) {
         if (provided.putIfAbsent(type, object) != null) {
             throw new IllegalStateException("two features provide " + type.getSimpleName());
         }
+    }
+
+    /** The action gets each new catalog once its tables are open on this node, beginning with the first. It must not block. */
+    public void whenCatalogOpened(Consumer<Catalog> action) {
+        whenCatalogOpened.add(action);
     }
 
     /** The place to add statements, and to start loops. */
@@ -86,6 +97,10 @@ public final class FeatureRegistry {
 
     public <T> Optional<T> provided(Class<T> type) {
         return Optional.ofNullable(provided.get(type)).map(type::cast);
+    }
+
+    public void catalogOpened(Catalog catalog) {
+        whenCatalogOpened.forEach(action -> action.accept(catalog));
     }
 
     public void opened(OpenNode node) {

@@ -273,7 +273,8 @@ public final class Consumption implements AutoCloseable {
         }
         Catalog now = planned.get();
         return inserts.deduplicatorOf(kafka, now)
-                .map(rows -> new DeduplicatingSink.Deduplication(rows, inserts.planOf(now.require(rows.table().name()))));
+                .map(rows -> new DeduplicatingSink.Deduplication(rows,
+                        inserts.planOf(now.require(rows.table().name()))));
     }
 
     private InsertPlan planNamed(QualifiedName table) {

@@ -53,16 +53,20 @@ public final class InsertPlans {
     private final ShardWrites shards;
     private final StreamIndexes keyIndexes;
     private final SubplanCache subplans;
-    /** Of the present catalog, made when first wanted. */
+    /** The plans of the present catalog. Each is made when it is first needed. */
     private volatile Map<Purpose, Planned> plans = new ConcurrentHashMap<>();
-    /** For each table that a rebuild has swapped out, the one in its place. Running INSERTs know only the first. */
+    /** For each table that was swapped out, the UUID of the table that has taken its place. A running INSERT knows only the old UUID. */
     private final Map<UUID, UUID> successors = new ConcurrentHashMap<>();
     /** While a statement is being applied, the catalog may name tables that are closed already. */
     private volatile boolean isChanging;
 
     private record Purpose(UUID table, SettingValues viewSettings) {}
 
-    /** @param definers by name, with the rights that the plan was checked against */
+    /**
+     * A plan, and what it was checked against.
+     *
+     * @param definers the definers of its views by their names, with the rights that they had then
+     */
     private record Planned(InsertPlan plan, Map<String, Principal> definers) {}
 
     InsertPlans(LiveTables tables, TableServices services) {
@@ -104,7 +108,10 @@ public final class InsertPlans {
         return isChanging || catalog.ddlIndex() != tables.catalog().ddlIndex();
     }
 
-    /** Not for consumers: a change waits for them to stop. */
+    /**
+     * Waits until no statement is being applied to the tables. A consumer must not call this, because a change waits for the consumers to
+     * stop.
+     */
     private void awaitChange() {
         var _ = Retry.every(Duration.ofMillis(5))
                 .await(Deadline.after(services.storage().ticker(), CHANGE_TIMEOUT), () -> !isChanging,
@@ -122,7 +129,10 @@ public final class InsertPlans {
                 new ShipmentIntake(this::engineOf, services.server(), storage));
     }
 
-    /** Empty if the table is dropped or detached. If only this node cannot open it, another replica may take the rows. */
+    /**
+     * Returns the table for rows that another shard sends. The result is empty if the table is dropped or detached. If only this node
+     * cannot open the table, the call throws, so that the sender tries another replica.
+     */
     private Optional<TableEngine> engineOf(UUID table) {
         UserException failure = tables.failures().get(table);
         if (failure != null) {
@@ -133,7 +143,10 @@ public final class InsertPlans {
         return tables.engine(table);
     }
 
-    /** The table for rows that go into it, which must not miss a view. */
+    /**
+     * Returns the open table for an insert. It throws if this node cannot read the definition of a view that may need the rows, because
+     * that view would miss them.
+     */
     TableEngine writable(TableEntry entry) {
         tables.catalog().unreadableViewOf(entry.name()).ifPresent(view -> {
             String text = "Table " + entry.name() + " rejects inserts on this node, because " + view.name()
@@ -167,7 +180,10 @@ public final class InsertPlans {
         return known.plan();
     }
 
-    /** A lookup for each definer. Only after a change of access are rights compared, once. */
+    /**
+     * Whether the definers of a plan's views still have the rights that the plan was checked against. That takes one lookup for each
+     * definer. The rights themselves are compared only once after each change of access.
+     */
     private boolean hasPresentRights(Planned known) {
         for (Map.Entry<String, Principal> then : known.definers().entrySet()) {
             Principal now;
@@ -186,7 +202,7 @@ public final class InsertPlans {
 
     private InsertPlanner planner(Catalog catalog, Definers definers) {
         return new InsertPlanner(catalog, this::writable, tables, services.server().zone(), services.contexts(),
-                definers).telling(shards::giveUpFormer).keepingIn(subplans);
+                definers).withCopies(tables.copies()).keepingIn(subplans);
     }
 
     public InsertPlanner planner() {
@@ -240,7 +256,12 @@ public final class InsertPlans {
         }
 
         @Override
-        public boolean isOutdated(InsertPlan plan, boolean isTableGone) {
+        public boolean explains(RuntimeException failure, InsertPlan plan) {
+            // A replaced table may be dropped before this node knows that. Or it is closed for good, which looks like an outage.
+            boolean isTableGone = failure instanceof UserException e && e.code() == ErrorCode.UNKNOWN_TABLE;
+            if (!isTableGone && !(failure instanceof RetriableException)) {
+                return false;
+            }
             awaitChange();
             return missesFilledView(plan) || plan.tables()
                     .map(each -> each.entry().uuid())
@@ -256,7 +277,7 @@ public final class InsertPlans {
         }
     }
 
-    /** Replays a block from Kafka, to rebuild parts that no replica has. */
+    /** Returns what reads a block from Kafka again, to repair parts that no replica has. */
     public BlockReplay replay() {
         KeyReplay keys = new KeyReplay();
         return (table, ranges, committedAt, taker) -> {
@@ -264,7 +285,8 @@ public final class InsertPlans {
             Catalog catalog = tables.catalog();
             return new ViewReplay(catalog, this::writable, tables, services.server(), services.storage().nodeName(),
                     table, shards.router(), services.storage().macros().shard(),
-                    kafka -> deduplicatorOf(kafka, catalog), keys, OwnRows.committed(services.storage()))
+                    kafka -> deduplicatorOf(kafka, catalog), keys, OwnRows.committed(services.storage()),
+                    tables.copies().withoutReports())
                     .run(ranges, committedAt, taker, hasAllViews);
         };
     }

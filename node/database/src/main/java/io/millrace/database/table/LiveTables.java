@@ -12,6 +12,7 @@ import io.millrace.database.table.engine.DisabledEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.engine.TableEngines;
 import io.millrace.database.table.file.FileFunctions;
+import io.millrace.database.table.insert.InsertCopies;
 import io.millrace.database.table.newfield.NewFields;
 import io.millrace.database.table.remote.ShardReads;
 import io.millrace.database.table.s3.S3Access;
@@ -54,12 +55,13 @@ public final class LiveTables implements TableResolver {
      * afterwards, before the first table is opened.
      */
     public record Additions(Principals principals, SystemTables systemTables, Supplier<Optional<TopicTables>> topics,
-            TableEngines engines, Consumption.DdlState ddl) {}
+            Supplier<Optional<InsertCopies>> copies, TableEngines engines, Consumption.DdlState ddl) {}
 
     /** Without features, system tables and configured users. */
     public LiveTables(TableServices services) {
         this(services, catalog -> new Additions(Principals.of(() -> catalog.get().directory()), new SystemTables(),
-                Optional::empty, TableEngines.BUILT_IN, new Consumption.DdlState(() -> true, () -> Long.MAX_VALUE)));
+                Optional::empty, Optional::empty, TableEngines.BUILT_IN,
+                new Consumption.DdlState(() -> true, () -> Long.MAX_VALUE)));
     }
 
     public LiveTables(TableServices services, Additions additions) {
@@ -99,6 +101,10 @@ public final class LiveTables implements TableResolver {
 
     public Principals principals() {
         return additions.principals();
+    }
+
+    InsertCopies copies() {
+        return additions.copies().get().orElse(InsertCopies.UNAVAILABLE);
     }
 
     Map<UUID, TableEngine> engines() {

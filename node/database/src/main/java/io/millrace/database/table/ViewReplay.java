@@ -15,6 +15,7 @@ import io.millrace.database.table.distributed.ShardRouter;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.engine.TableWrite;
+import io.millrace.database.table.insert.InsertCopies;
 import io.millrace.database.table.insert.InsertPlanner;
 import io.millrace.database.table.insert.OwnRows;
 import io.millrace.database.table.insert.ReplayPlan;
@@ -52,7 +53,8 @@ import java.util.stream.Stream;
  */
 record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, TableResolver resolver,
         ServerDefaults server, String nodeName, UUID target, ShardRouter router, String shard,
-        Function<KafkaEngine, Optional<Deduplicator>> deduplicators, KeyReplay keys, OwnRows ownRows) {
+        Function<KafkaEngine, Optional<Deduplicator>> deduplicators, KeyReplay keys, OwnRows ownRows,
+        InsertCopies copies) {
     private static final Duration BROKER_TIMEOUT = Duration.ofSeconds(10);
     /** The views ran shortly before the commit, by a clock that may differ a little from ZooKeeper's. */
     private static final List<Integer> SECONDS_FROM_COMMIT = IntStream.rangeClosed(-30, 3)
@@ -172,7 +174,7 @@ record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, Ta
     ReplayPlan plan(TableEntry source, Instant now) {
         Supplier<QueryContext> contexts = () -> server.contexts().get().withNow(now);
         InsertPlanner planner = new InsertPlanner(catalog, engines, resolver, server.zone(), contexts,
-                server.definers());
+                server.definers()).withCopies(copies);
         Optional<TableEntry> letters = catalog.entry(DeadLetterTables.LETTERS)
                 .filter(table -> leadsToTarget(table, new HashSet<>(), new ArrayList<>()));
         return new ReplayPlan(planner.plan(source).withOwnRows(ownRows),

@@ -38,6 +38,7 @@ import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.TableEngine;
+import io.millrace.database.table.insert.InsertCopies;
 import io.millrace.database.table.insert.LetterReplay;
 import io.millrace.database.table.insert.OwnRows;
 import io.millrace.database.table.insert.ReplayPlan;
@@ -345,7 +346,8 @@ final class DeadLettersIT {
             TableEntry table = catalog.tables().filter(t -> t.name().toString().equals(name)).findFirst().orElseThrow();
             Block stored = select("SELECT * FROM " + name);
             ReplayPlan plan = new ViewReplay(catalog, this::engine, tables, services.server(), "n1", table.uuid(),
-                    tables.inserts().shards().router(), "01", _ -> Optional.empty(), new KeyReplay(), OwnRows.NEW)
+                    tables.inserts().shards().router(), "01", _ -> Optional.empty(), new KeyReplay(), OwnRows.NEW,
+                    InsertCopies.NONE)
                     .plan(queue(), NOW);
             assertThat(plan.offer(block.block(), block.trace(), block.ranges(),
                     rows -> rowHashes(rows.block()).equals(rowHashes(stored)))).as(name).isTrue();

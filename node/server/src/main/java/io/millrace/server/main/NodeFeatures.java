@@ -2,6 +2,7 @@ package io.millrace.server.main;
 
 import io.millrace.backup.feature.BackupFeature;
 import io.millrace.database.feature.Feature;
+import io.millrace.jobs.feature.JobsFeature;
 import io.millrace.lake.feature.LakeFeature;
 import io.millrace.pipelines.feature.PipelinesFeature;
 import io.millrace.rebalance.feature.RebalanceFeature;
@@ -14,7 +15,8 @@ final class NodeFeatures {
     private NodeFeatures() {}
 
     static List<Feature> all(ConfigInForce config) {
-        return List.of(new LakeFeature(), new PipelinesFeature(), new RebalanceFeature(), new WarmUpFeature(),
+        return List.of(new LakeFeature(), new PipelinesFeature(), new RebalanceFeature(), new JobsFeature(),
+                new WarmUpFeature(),
                 new BackupFeature(() -> config.get().backups(), () -> config.get().schedule()));
     }
 }

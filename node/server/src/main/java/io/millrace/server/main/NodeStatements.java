@@ -4,7 +4,6 @@ import io.millrace.catalog.ddl.CatalogHolder;
 import io.millrace.coordination.oncluster.ClusterQueueRunner;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.activity.Activity;
-import io.millrace.database.job.Jobs;
 import io.millrace.database.refresh.RefreshCommands;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.statement.StatementTasks;
@@ -27,6 +26,7 @@ import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.database.statement.define.TemporaryTableDdl;
 import io.millrace.database.statement.define.UnstoredColumns;
 import io.millrace.database.statement.define.ViewComments;
+import io.millrace.database.statement.insert.ExactPopulation;
 import io.millrace.database.statement.insert.Population;
 import io.millrace.database.statement.insert.QueryLogViews;
 import io.millrace.database.statement.oncluster.AfterBacklog;
@@ -79,10 +79,10 @@ final class NodeStatements {
     private final LiveTables tables;
     private final StorageServices storage;
     private final Ticker ticker;
-    private final Jobs jobs;
+    private final ExactPopulation exactPopulation;
 
-    NodeStatements(CatalogHolder catalog, LiveTables tables, StorageServices storage, Jobs jobs) {
-        this.jobs = jobs;
+    NodeStatements(CatalogHolder catalog, LiveTables tables, StorageServices storage, ExactPopulation exactPopulation) {
+        this.exactPopulation = exactPopulation;
         this.catalog = catalog;
         this.tables = tables;
         this.storage = storage;
@@ -96,14 +96,13 @@ final class NodeStatements {
     /** Before all others, which act on this node or its shard. */
     void addOnCluster(ShardChanges changes) {
         tasks.add(AccessStatement.class, new ChangeAccess(changes.logged()));
-        jobs.addStatements(tasks, changes.logged());
         tasks.add(Statement.class, new AllNodes(changes.logged(), tasks));
         tasks.add(Statement.class, new AllShards(changes));
     }
 
     void addQueries(Activity activity, AccessListing access) {
         tasks.add(Statement.SelectStatement.class,
-                new OwnShardNotice(jobs.withNotices(new SelectRows(tables)), storage.topologies(), catalog::catalog));
+                new OwnShardNotice(new SelectRows(tables), storage.topologies(), catalog::catalog));
         tasks.add(Statement.Explain.class, new ExplainStatement(tables));
         tasks.add(Statement.Use.class, new UseDatabase(tables));
         tasks.add(Statement.SetSettings.class, new SetInSession(tables.principals()));
@@ -132,7 +131,7 @@ final class NodeStatements {
         tasks.add(Statement.Kill.class, new KillMutation(targets));
         tasks.add(DdlStatement.class, temporary);
         Population inexact = new Population(catalog, tables, logged.services().server().definers(), logged);
-        StatementTask<DdlStatement.CreateMaterializedView> population = jobs.populate(logged, inexact);
+        StatementTask<DdlStatement.CreateMaterializedView> population = exactPopulation.taskOf(logged, inexact);
         tasks.add(DdlStatement.CreateTable.class, new CloneTable(logged, tasks));
         tasks.add(DdlStatement.class, new PartialFill(logged, population));
         tasks.add(DdlStatement.AlterTable.class, new UnstoredColumns(logged, tasks));

@@ -19,6 +19,7 @@ import io.millrace.database.statement.alter.ShardChanges;
 import io.millrace.database.statement.alter.TargetTables;
 import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.database.statement.define.TemporaryTableDdl;
+import io.millrace.database.statement.insert.ExactPopulation;
 import io.millrace.database.statement.insert.Inserts;
 import io.millrace.database.statement.oncluster.AllNodes;
 import io.millrace.database.statement.oncluster.OnClusterExecution;
@@ -97,11 +98,11 @@ final class NodeWiring {
             if (cluster.onDisk.tables().findAny().isPresent()) {
                 enterShard(cluster, tables); // it may have rows
             }
-            ZkRecoveryWiring rebuild = ZkRecoveryWiring.open(start, cluster, storage, tables);
+            ZkRecoveryWiring zkRecovery = ZkRecoveryWiring.open(start, cluster, storage, tables);
             NodeInfo self = register(cluster, storage,
                     start.runs()
                             .bind("rpc_port", config.rpcPort(),
-                                    port -> openAdminPort(port, rebuild, tables)));
+                                    port -> openAdminPort(port, zkRecovery, tables)));
             start.failpoints().reach(StartFailpoints.AFTER_REGISTRATION);
             TableWiring.Opened opened = tables.open(); // step 5
             start.keep(drain)
@@ -110,7 +111,7 @@ final class NodeWiring {
                             opened.ddl()::followConsumers, storage.merges(),
                             storage.calls(), tables.refreshes, tables.activity::runningIds, opened.asyncInserts()));
             start.failpoints().reach(StartFailpoints.AFTER_TABLES);
-            StatementRunner statements = statements(rebuild, storage, tables, opened, self);
+            StatementRunner statements = statements(zkRecovery, storage, tables, opened, self);
             AllNodes.serve(storage.calls(), statements);
             start.keep(tables.live.consumption()
                     .newFields()
@@ -138,14 +139,14 @@ final class NodeWiring {
         });
     }
 
-    private int openAdminPort(int port, ZkRecoveryWiring rebuild, TableWiring tables) {
+    private int openAdminPort(int port, ZkRecoveryWiring zkRecovery, TableWiring tables) {
         DrainService drainer = new DrainService(drain);
         AdminServer admin = start.keep(AdminServer.start(config.listenHost(), port,
                 new RunningNodeAdmin(tables.running, tables.services.kafka().ledgers(), ticker,
                         Optional.of(drainer)),
                 endpoints.authentication(), new CallRights(tables.live.principals(), start.audit()),
                 start.certificates().rpc(config), endpoints.armed(), tables.registry.provided(Rebalancer.class),
-                Optional.of(rebuild.recovery()), tables.registry.provided(BackupOperations.class)
+                Optional.of(zkRecovery.recovery()), tables.registry.provided(BackupOperations.class)
                         .map(backups -> new BackupService(config.nodeName(), endpoints.queries(), backups::all,
                                 () -> start.inForce().get().schedule()))));
         admin.followReadiness(() -> start.readiness().missing().isEmpty());
@@ -176,7 +177,7 @@ final class NodeWiring {
         return self;
     }
 
-    private StatementRunner statements(ZkRecoveryWiring rebuild, StorageWiring storage, TableWiring parts,
+    private StatementRunner statements(ZkRecoveryWiring zkRecovery, StorageWiring storage, TableWiring parts,
             TableWiring.Opened opened, NodeInfo self) {
         CatalogHolder catalog = parts.catalog;
         LiveTables tables = parts.live;
@@ -192,9 +193,10 @@ final class NodeWiring {
         start.keep(parts.orders)
                 .start(new OnClusterExecution(changes, parts.resources, parts.position::appliedIndex),
                         opened.applier()::wake);
-        NodeStatements kinds = new NodeStatements(catalog, tables, parts.services.storage(), parts.jobs);
+        NodeStatements kinds = new NodeStatements(catalog, tables, parts.services.storage(),
+                parts.registry.provided(ExactPopulation.class).orElse(ExactPopulation.NONE));
         kinds.addOnCluster(changes);
-        kinds.tasks().add(RestoreReplica.ACTIONS, rebuild.statement());
+        kinds.tasks().add(RestoreReplica.ACTIONS, zkRecovery.statement());
         kinds.addQueries(parts.activity, parts.listing);
         kinds.addChanges(changes, new TemporaryTableDdl(catalog, tables, parts.lifecycle, inserts, storage.memory()),
                 parts.orders);

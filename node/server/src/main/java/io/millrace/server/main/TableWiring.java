@@ -35,7 +35,6 @@ import io.millrace.database.file.NodeFiles;
 import io.millrace.database.gauge.KafkaGauges;
 import io.millrace.database.gauge.TableGauges;
 import io.millrace.database.gauge.TierGauges;
-import io.millrace.database.job.Jobs;
 import io.millrace.database.meter.MeterList;
 import io.millrace.database.refresh.Refreshes;
 import io.millrace.database.resource.CpuShare;
@@ -67,6 +66,7 @@ import io.millrace.database.table.distributed.ReplicaSearch;
 import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.database.table.distributed.SweptCatalog;
 import io.millrace.database.table.engine.TableEngines;
+import io.millrace.database.table.insert.InsertCopies;
 import io.millrace.database.table.owner.PresentOwners;
 import io.millrace.database.table.owner.RevealingViews;
 import io.millrace.database.table.remote.FragmentService;
@@ -119,7 +119,6 @@ final class TableWiring {
     final TableLifecycle lifecycle;
     final QueryResources resources;
     final Refreshes refreshes;
-    final Jobs jobs;
     final TableServices services;
     final DdlPosition position;
     final ClusterQueueRunner orders;
@@ -189,7 +188,8 @@ final class TableWiring {
         orders = new ClusterQueueRunner(new ClusterQueue(cluster.znodes, cluster.fence), macros.shard(), topologies,
                 storage.context().threads(), start.loops(), start.failpoints(), start.end());
         live = new LiveTables(services(schemas),
-                new LiveTables.Additions(principals, systemTables, () -> registry.provided(TopicTables.class), engines,
+                new LiveTables.Additions(principals, systemTables, () -> registry.provided(TopicTables.class),
+                        () -> registry.provided(InsertCopies.class), engines,
                         new Consumption.DdlState(() -> position.hasCaughtUp() && orders.backlog().isEmpty(),
                                 position::appliedIndex)));
         services = live.services();
@@ -202,14 +202,13 @@ final class TableWiring {
                 new TemporaryDisk(config.temporaryPath(), config.maxTemporaryBytes(), config.keepFreeBytes())
                         .shownIn(meters));
         refreshes = new Refreshes(live, services, current, resources, meters);
-        jobs = new Jobs(live, current, resources);
         running = new RunningNode(start.inForce(), catalog, live, services, cluster.members, refreshes,
                 cluster.adopted.orElse(List.of()));
         shards = new ShardWatch(() -> running.shardWarnings().stream().map(ShardWarning::message).toList());
         lifecycle = new TableLifecycle(live, changed -> {
             topologies.tablesChanged();
             refreshes.follow(changed);
-            jobs.follow(changed);
+            registry.catalogOpened(changed);
             shards.wake();
         });
         activity = Activity.of(() -> start.inForce().get().database());
@@ -224,8 +223,8 @@ final class TableWiring {
         systemTables.add(AuditTables.of(config.nodeName(), start.audit()));
         systemTables.add(AccessTables.of(listing));
         systemTables.add(LimitTables.of(principals, activity));
-        systemTables.add(List.of(BackgroundTaskTable.of(start.loops()), jobs.table()));
-        FeatureContext context = new FeatureContext(live, services, catalog::catalog, running, resources, cuts,
+        systemTables.add(List.of(BackgroundTaskTable.of(start.loops())));
+        FeatureContext context = new FeatureContext(live, services, catalog::catalog, current, running, resources, cuts,
                 heldCuts, meters);
         features.forEach(feature -> feature.register(context, registry));
         KafkaGauges.showIn(meters, running, InstantSource.system());
@@ -299,7 +298,6 @@ final class TableWiring {
         cluster.unlessRescued(() -> log.watch(applier::wake)).ifPresent(start::keep);
         cluster.unlessRescued(() -> cluster.members.watch(shards::wake)).ifPresent(start::keep);
         startMaintenance(ddl);
-        start.keep(jobs).start(ddl);
         start.keep(asyncInserts);
         start.keep(logViews).start();
         start.keep(storage.calls()).followDdl(position::appliedIndex);

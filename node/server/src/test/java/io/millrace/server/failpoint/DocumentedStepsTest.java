@@ -78,7 +78,7 @@ final class DocumentedStepsTest {
             new Protocol("iceberg", "node/lake/src/main/java/io/millrace/lake/table", "Steps"),
             new Protocol("columns", "node/database/src/main/java/io/millrace/database/table/newfield", "Steps"),
             new Protocol("refresh", "node/database/src/main/java/io/millrace/database/refresh", "Steps of a refresh"),
-            new Protocol("job", "node/database/src/main/java/io/millrace/database/job", "Steps"),
+            new Protocol("job", "node/jobs/src/main/java/io/millrace/jobs", "Steps"),
             new Protocol("mirror", "node/pipelines/src/main/java/io/millrace/pipelines/mirror", "Steps"),
             new Protocol("order", "coordination/src/main/java/io/millrace/coordination/oncluster", "Steps"),
             new Protocol("fence", "coordination/src/main/java/io/millrace/coordination/fence", "Steps"),
@@ -113,6 +113,7 @@ final class DocumentedStepsTest {
             Map.entry("node/lake/api", "each step is one write, and IcebergTableTest fails between them"),
             Map.entry("replication/cold", "it only reads, and its cache is checked when it is used"),
             Map.entry("node/remote", "it only reads, and nothing of it is durable"),
+            Map.entry("node/round", "its reader has the failpoints, as job.2 and job.3"),
             Map.entry("node/table/mask", "it only reads, and its masks are in memory"),
             Map.entry("node/table/deduplication", "only its last step is durable, and that is the commit of the block"),
             Map.entry("node/table/mirror", "it only reads, and its block is committed like any other"),
@@ -215,7 +216,7 @@ final class DocumentedStepsTest {
         List<String> known = PROTOCOLS.stream().map(Protocol::packageInfo).toList();
         List<String> forgotten = new ArrayList<>();
         for (String module : List.of("coordination", "replication/storage", "kafka-ingest/ingest", "node/catalog",
-                "node/database", "node/backup", "node/lake", "node/rebalance", "node/pipelines",
+                "node/database", "node/backup", "node/lake", "node/rebalance", "node/pipelines", "node/jobs",
                 "node/server")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
                 for (Path file : files.filter(f -> f.endsWith("package-info.java")).toList()) {
@@ -239,7 +240,7 @@ final class DocumentedStepsTest {
     void everyClassOfNamesIsListed() throws IOException {
         Set<String> found = new TreeSet<>();
         for (String module : List.of("coordination", "replication/storage", "kafka-ingest/ingest", "node/catalog",
-                "node/database", "node/backup", "node/lake", "node/rebalance", "node/pipelines",
+                "node/database", "node/backup", "node/lake", "node/rebalance", "node/pipelines", "node/jobs",
                 "node/server")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
                 files.filter(f -> f.getFileName().toString().matches("\\w+Failpoints\\.java"))

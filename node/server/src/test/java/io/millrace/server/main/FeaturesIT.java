@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.backup.feature.BackupFeature;
 import io.millrace.database.feature.Feature;
+import io.millrace.jobs.feature.JobsFeature;
 import io.millrace.lake.feature.LakeFeature;
 import io.millrace.pipelines.feature.PipelinesFeature;
 import io.millrace.rebalance.feature.RebalanceFeature;
@@ -21,7 +22,7 @@ final class FeaturesIT {
             "BACKUP TABLE t TO File('b')", LakeFeature.class,
             "CREATE TABLE lake (x Int64) ENGINE = IcebergLocal('lake')",
             PipelinesFeature.class, "SELECT * FROM system.kafka_pipelines", RebalanceFeature.class,
-            "SELECT * FROM system.rebalance");
+            "SELECT * FROM system.rebalance", JobsFeature.class, "REBUILD TABLE t ORDER BY (x, -x)");
     private static final String TABLE = "CREATE TABLE t ENGINE = MergeTree ORDER BY x AS SELECT toInt64(number) AS x FROM numbers(5)";
 
     @TempDir
@@ -51,6 +52,25 @@ final class FeaturesIT {
                     "3");
             assertThat(node.ask("SELECT count() FROM system.background_tasks WHERE name = 'rebalance'"))
                     .isEqualTo(left == RebalanceFeature.class ? "0" : "1");
+        }
+    }
+
+    @Test
+    void aNodeWithoutJobsNeitherMissesAFormerTableNorPopulatesInSilence() throws Exception {
+        Path data = dir.resolve("n1");
+        try (TestNode node = TestNode.alone(data, "")) {
+            node.run(TABLE, "REBUILD TABLE t ORDER BY (x, -x)");
+        }
+        try (TestNode node = TestNode.without(JobsFeature.class, data)) {
+            assertThat(node.ask("INSERT INTO t VALUES (7)")).contains("SUPPORT_IS_DISABLED", "former table");
+            node.run(TABLE.replace("TABLE t", "TABLE u"),
+                    "CREATE MATERIALIZED VIEW v ENGINE = MergeTree ORDER BY x POPULATE AS SELECT x FROM u");
+            assertThat(node.ask("SELECT sum(x) FROM v")).isEqualTo("10");
+            node.await("SELECT count() FROM system.query_log WHERE toString(notices) LIKE '%misses rows%'", "1");
+        }
+        try (TestNode node = TestNode.alone(data, "")) {
+            node.run("INSERT INTO t VALUES (7)", "REBUILD TABLE t ROLLBACK");
+            assertThat(node.ask("SELECT sum(x) FROM t")).isEqualTo("17");
         }
     }
 

@@ -12,7 +12,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 
 /** Which parts of one table this node is merging, and whether it may merge at all. For any thread. */
 final class MergeClaims {
@@ -70,8 +69,9 @@ final class MergeClaims {
 
     /** @return whether that changes what may be merged */
     synchronized boolean follow(String job, Optional<JobCursor> cursor) {
-        Function<JobCursor, List<Long>> round = each -> List.of(each.doneUpTo(), each.upTo());
-        boolean isOther = !jobs.cursorOf(job).map(round).equals(cursor.map(round));
+        boolean isOther = !jobs.cursorOf(job)
+                .flatMap(JobCursor::heldBlocks)
+                .equals(cursor.flatMap(JobCursor::heldBlocks));
         jobs = cursor.isPresent() ? jobs.with(cursor.get()) : jobs.without(job);
         return isOther;
     }

@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  * @param failures gets each view that fails on a value, and the other views go on; null if that fails the block
  */
 record ChainRun(OwnRows ownRows, Consumer<Routed> out, @Nullable List<ViewFailure> failures) {
-    /** Rows for one shard. */
+    /** The rows of the block that go to one shard. */
     private record Piece(Route route, Block rows) {}
 
     /**
-     * How the block has come to a table.
+     * The way by which the block has come to a table.
      *
-     * @param passed what it gives to each table on the way
+     * @param passed the rows that the block gives to each earlier table on that way
      */
     private record Way(List<View> views, List<List<Routed>> passed) {
         static final Way START = new Way(List.of(), List.of());
@@ -48,17 +48,17 @@ record ChainRun(OwnRows ownRows, Consumer<Routed> out, @Nullable List<ViewFailur
         }
     }
 
-    /** The plan's table keeps the rows, and its views see them. */
+    /** Stores the rows in the plan's table, and sends them through its views. */
     void insert(InsertPlan plan, Block given, @Nullable OmittedMask omitted) {
         keep(plan, List.of(Way.START.routed(plan, plan.complete(given, omitted), new Route.Direct())), Way.START);
     }
 
-    /** Only the views see the rows: they come from a topic, or the table has them already. */
+    /** Sends the rows only through the views, because they come from a topic or the table has them already. */
     void pass(InsertPlan plan, Block rows) {
         pass(plan, List.of(new Piece(new Route.Direct(), rows)), Way.START);
     }
 
-    /** As {@link #pass}, for the block that these slices make together. */
+    /** Works like {@link #pass} for the block that these slices make together. */
     void passPieces(InsertPlan plan, List<Block> slices) {
         for (View view : plan.views()) {
             try {
@@ -89,22 +89,36 @@ record ChainRun(OwnRows ownRows, Consumer<Routed> out, @Nullable List<ViewFailur
         List<CompiledView> programs = plan.views().stream().map(View::program).toList();
         List<Block> parsed = pieces.stream().map(piece -> SharedSpans.addTo(piece.rows(), programs)).toList();
         for (View view : plan.views()) {
-            if (view.former().isPresent()) {
-                pieces.forEach(piece -> copy(view, piece, way.through(view)));
+            if (view.copy().isPresent()) {
+                pieces.forEach(piece -> copy(view, view.copy().get(), piece, way.through(view)));
             } else {
                 run(view, pieces, parsed, way.through(view));
             }
         }
     }
 
-    private void copy(View view, Piece piece, Way way) {
-        view.former()
-                .orElseThrow()
-                .feed(piece.rows(), copies -> new ChainRun(ownRows, copies, null).insert(view.target(),
-                        List.of(new Piece(piece.route(), view.program().apply(piece.rows()))), way), out);
+    /** A hidden copy gets either all rows of the piece or none, and its failure does not fail the insert. */
+    private void copy(View view, InsertCopies.Copy copy, Piece piece, Way way) {
+        List<Routed> routed = new ArrayList<>();
+        try {
+            copy.check().accept(piece.rows());
+            new ChainRun(ownRows, each -> routed.add(each.checked(true)), null).insert(view.target(),
+                    List.of(new Piece(piece.route(), view.program().apply(piece.rows()))), way);
+        } catch (UserException e) {
+            if (e.isOfStatement()) {
+                throw e;
+            }
+            copy.onMiss().accept(e);
+            return;
+        }
+        routed.forEach(out);
     }
 
-    /** @param parsed the rows of each piece, with what the table's views share of their JSON texts */
+    /**
+     * Runs one view on all pieces, and inserts the results into its target.
+     *
+     * @param parsed the rows of each piece, together with what the table's views share of their parsed JSON texts
+     */
     private void run(View view, List<Piece> pieces, List<Block> parsed, Way way) {
         Block input = pieces.getFirst().rows();
         try {

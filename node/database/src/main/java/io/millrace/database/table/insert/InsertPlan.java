@@ -34,12 +34,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a block for one table goes: into it, and through its views into others. Made of one catalog. Immutable; any thread.
+ * Says where a block for one table goes: into that table, and through its views into other tables. A plan reflects one version of the
+ * catalog. It is immutable and thread-safe.
  *
- * @param columns null for a Kafka table that is consumed: its block is complete
- * @param constraints null for rows that are read again from Kafka
- * @param ddlIndex of the catalog
- * @param ownRows  that of the plan which is given a block holds for the whole chain
+ * @param columns fills in defaults and converts types; null for a Kafka table that is consumed, whose blocks have all columns already
+ * @param constraints null for rows that the table has accepted before, and that are only read again
+ * @param ddlIndex the index of the catalog that the plan was made of
+ * @param ownRows decides what a view sees of the block's rows in an earlier table. Only the value of the outermost plan counts
  */
 public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nullable Constraints constraints,
         List<View> views, long ddlIndex, OwnRows ownRows) {
@@ -54,24 +55,27 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
 
     boolean hasFilledView() {
         return views.stream()
-                .anyMatch(view -> (view.isFilled() && view.former().isEmpty()) || view.target().hasFilledView());
+                .anyMatch(view -> (view.isFilled() && view.copy().isEmpty()) || view.target().hasFilledView());
     }
 
     /**
-     * A materialized view and what its rows go into.
+     * One way by which rows leave a table: a materialized view, or something that works like one, together with the plan of its target.
      *
-     * @param distributed only for the way from a Distributed table to its destination, where the splitter divides the rows
-     * @param isFilled    a job has given it the rows that its source had before
-     * @param former      only for the way from a rebuilt table to the one before it
+     * @param distributed present only on the way from a Distributed table to its destination, where the splitter divides the rows by shard
+     * @param isFilled whether the target has got the older rows of the source without their block hashes, as POPULATE gives them
+     * @param copy present only on the way from a table to its hidden copy
      */
     record View(String name, String id, int version, CompiledView program, InsertPlan target,
             Optional<ErrorPolicy> policy, Optional<DistributedTarget> distributed, Splitter splitter,
-            boolean isFilled, Optional<FormerTable> former) {
+            boolean isFilled, Optional<InsertCopies.Copy> copy) {
         View withTarget(InsertPlan other) {
-            return new View(name, id, version, program, other, policy, distributed, splitter, isFilled, former);
+            return new View(name, id, version, program, other, policy, distributed, splitter, isFilled, copy);
         }
 
-        /** @param route of all the rows so far */
+        /**
+         * Divides the rows by shard if this is the way out of a Distributed table. Otherwise all rows keep the route that they have come
+         * by.
+         */
         Map<Route, Block> split(Block rows, Route route) {
             Map<Route, Block> pieces = distributed.map(table -> splitter.split(table, rows)).orElse(Map.of());
             return pieces.isEmpty() ? Map.of(route, rows) : pieces;
@@ -83,10 +87,11 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
     }
 
     /**
-     * Complete rows for one table.
+     * The rows that one block gives to one table in one shard, with all stored columns.
      *
-     * @param ddlIndex of the catalog whose views they go through
-     * @param witness  if views go without these rows because the table has them already, a check of that
+     * @param ddlIndex the index of the catalog whose views the rows have gone through
+     * @param witness present if views go without these rows because the table has them already. It makes the commit check that this is
+     *     still so
      */
     record Routed(TableEngine table, Block block, String viewPath, int viewVersion, Route route, long ddlIndex,
             Optional<ZnodeOp> witness) {
@@ -102,7 +107,7 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
             return new Routed(table, other, viewPath, viewVersion, route, ddlIndex, witness);
         }
 
-        /** Those of the rows that belong into these table partitions; empty if there are none. */
+        /** Returns only the rows that belong into these table partitions. The result is empty if there are no such rows. */
         Optional<Routed> in(Set<String> partitions) {
             if (!(table.write(block, List.of(), 0) instanceof TableWrite.Parts write)) {
                 return Optional.empty();
@@ -116,7 +121,7 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
             return new Routed(other, block, viewPath, viewVersion, route, ddlIndex, witness);
         }
 
-        /** One block for all pieces with the same key, in the order of the first ones. */
+        /** Joins the pieces that have the same key into one block each. The results are in the order in which their keys first occur. */
         static List<Routed> joined(List<Routed> pieces, Function<Routed, Object> key) {
             return pieces.stream()
                     .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()))
@@ -131,7 +136,11 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
             return viewPath.isEmpty() ? 0 : 1 + viewPath.chars().filter(c -> c == '/').count();
         }
 
-        /** @throws UserException what the table would say about their keys and signs */
+        /**
+         * Computes the keys of the rows, and returns the rows unchanged.
+         *
+         * @throws UserException the table would refuse a key or a sign
+         */
         Routed checked(boolean optimize) {
             if (table.write(block, List.of(), 0) instanceof TableWrite.Parts parts && optimize) {
                 InsertRows _ = parts.merge().apply(parts.rows());
@@ -148,35 +157,41 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
         return new InsertPlan(table, columns, constraints, views, ddlIndex, other);
     }
 
-    /** The plan for one block. Without a splitter all rows stay with their writer. */
+    /**
+     * Returns a plan for one block, whose rows this splitter divides among the shards. In a plan without a splitter, all rows stay in the
+     * shard of their writer.
+     */
     InsertPlan splitBy(Splitter splitter) {
         return withViews(views.stream()
                 .map(view -> new View(view.name(), view.id(), view.version(), view.program(),
                         view.target().splitBy(splitter), view.policy(), view.distributed(), splitter, view.isFilled(),
-                        view.former()))
+                        view.copy()))
                 .toList());
     }
 
-    /** All that rows can reach. */
+    /** Returns all tables that the rows can reach, beginning with the plan's own. */
     public Stream<TableEngine> tables() {
         return plans().map(InsertPlan::table);
     }
 
-    /** If this path of views leads to a former table, the path and the table that it gets its rows from. */
-    Optional<Map.Entry<String, TableEngine>> copiedAt(String viewPath) {
+    /** A table whose rows are copied into a hidden table, and the path of views by which it gets them. */
+    record Original(String viewPath, TableEngine table) {}
+
+    /** If a path of views ends at a {@linkplain InsertCopies copy}, returns the table that is copied. Otherwise the result is empty. */
+    Optional<Original> originalOf(String viewPath) {
         int slash = viewPath.lastIndexOf('/');
         String last = viewPath.substring(slash + 1);
-        return plans().filter(
-                each -> each.views.stream().anyMatch(view -> view.former().isPresent() && view.id().equals(last)))
+        return plans()
+                .filter(each -> each.views.stream().anyMatch(view -> view.copy().isPresent() && view.id().equals(last)))
                 .findFirst()
-                .map(each -> Map.entry(viewPath.substring(0, Math.max(0, slash)), each.table));
+                .map(each -> new Original(viewPath.substring(0, Math.max(0, slash)), each.table));
     }
 
     private Stream<InsertPlan> plans() {
         return Stream.concat(Stream.of(this), views.stream().flatMap(view -> view.target().plans()));
     }
 
-    /** Without the views that lead to none of these tables. */
+    /** Returns the plan without the views that lead to none of these tables. */
     public InsertPlan leadingTo(Set<UUID> wanted) {
         return withViews(views.stream()
                 .filter(view -> view.target().tables().anyMatch(each -> wanted.contains(each.entry().uuid())))
@@ -194,29 +209,29 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
         return tables().anyMatch(each -> each.entry().name().equals(name));
     }
 
-    /** Columns of the table, virtual ones included, that its views read. */
+    /** Returns the names of the table's columns that its views read, virtual ones included. */
     Set<String> columnsOfViews() {
         Set<String> names = new LinkedHashSet<>();
         views.forEach(view -> names.addAll(view.program().requiredSourceColumns()));
         return names;
     }
 
-    /** Of all tables that rows can reach. */
+    /** Returns the quorums of all tables that the rows can reach. */
     Stream<TableQuorum> quorums() {
         return tables().flatMap(each -> each.quorum().stream());
     }
 
-    /** Rows inserted into the table. */
+    /** Inserts a block: {@code out} gets the rows for the table itself, and then those for the targets of its views. */
     void insert(Block given, @Nullable OmittedMask omitted, Consumer<Routed> out) {
         new ChainRun(ownRows, out, null).insert(this, given, omitted);
     }
 
-    /** The same, but a view that fails on a value is added to {@code failures}, and the others go on. */
+    /** Inserts a block like the method above. But a view that fails on a value is added to {@code failures}, and the other views go on. */
     void insert(Block given, @Nullable OmittedMask omitted, Consumer<Routed> out, List<ViewFailure> failures) {
         new ChainRun(ownRows, out, failures).insert(this, given, omitted);
     }
 
-    /** The rows with all stored columns, if they pass the constraints. */
+    /** Returns the rows with all stored columns filled in, and throws if they violate a constraint. */
     Block complete(Block given, @Nullable OmittedMask omitted) {
         Block complete = columns == null ? given : columns.complete(given, omitted);
         if (constraints != null) {
@@ -225,12 +240,15 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
         return complete;
     }
 
-    /** Rows that its views see, without keeping them. */
+    /** Sends a block through the table's views, without storing it in the table itself. */
     void pass(Block block, Consumer<Routed> out) {
         new ChainRun(ownRows, out, null).pass(this, block);
     }
 
-    /** The same for a block in pieces. Only for the plan of a job, whose first views neither split rows by shard nor feed a former table. */
+    /**
+     * Works like {@link #pass} for a block that is given in pieces. It is only for the plans of a {@link HistoryWriter}, whose first views
+     * neither split rows by shard nor may fail alone.
+     */
     void passPieces(List<Block> pieces, Consumer<Routed> out) {
         new ChainRun(ownRows, out, null).passPieces(this, pieces);
     }

@@ -5,7 +5,6 @@ import io.millrace.catalog.definer.DefinerNeeds;
 import io.millrace.catalog.definer.Definers;
 import io.millrace.catalog.definer.ViewErrors;
 import io.millrace.catalog.definition.Catalog;
-import io.millrace.catalog.definition.ShadowJob;
 import io.millrace.catalog.definition.TableArguments;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
@@ -39,13 +38,12 @@ import io.millrace.values.type.Schema;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Makes insert plans of one catalog and the tables that are live under it. Used by one thread at a time. */
+/** Makes the {@link InsertPlan}s of one catalog, with the tables that are open under that catalog. Only one thread at a time may use it. */
 public final class InsertPlanner {
     /** A chain of views longer than this is taken for a circle. */
     private static final int MAX_DEPTH = 100;
@@ -58,14 +56,8 @@ public final class InsertPlanner {
     private final Definers definers;
     private boolean isForChecks;
     private SettingValues viewSettings = SettingValues.DEFAULTS;
-    private FormerTables formerTables = (_, _, _) -> {};
+    private InsertCopies copies = InsertCopies.NONE;
     private @Nullable SubplanCache subplans;
-
-    /** Is told of a former table that goes without rows. */
-    @FunctionalInterface
-    public interface FormerTables {
-        void giveUp(UUID job, TableEntry former, UserException cause);
-    }
 
     public InsertPlanner(Catalog catalog, Function<TableEntry, TableEngine> live, TableResolver resolver, ZoneId zone,
             Supplier<QueryContext> contexts, Definers definers) {
@@ -78,27 +70,33 @@ public final class InsertPlanner {
     }
 
     /**
-     * For plans that take no rows. A view whose definer lacks a right is no obstacle to a change of another, and one that is being filled
-     * counts already. Returns this.
+     * Makes the planner serve checks of definitions, whose plans take no rows. Such a plan leaves out views whose definer lacks a right, so
+     * that they do not block the change of another view. It includes views that are still being populated. Returns this planner.
      */
     public InsertPlanner forChecks() {
         isForChecks = true;
         return this;
     }
 
-    /** For plans whose rows are committed. Returns this. */
-    public InsertPlanner telling(FormerTables others) {
-        formerTables = others;
+    /** Makes the plans also feed the hidden copies of their tables. Every plan that takes rows needs this. Returns this planner. */
+    public InsertPlanner withCopies(InsertCopies hiddenTables) {
+        copies = hiddenTables;
         return this;
     }
 
-    /** For plans that take many blocks: their views keep there what they build from other tables. Returns this. */
+    /**
+     * Lets the views keep the join tables and sets that they build from other tables in this cache. That pays for plans that take many
+     * blocks. Returns this planner.
+     */
     public InsertPlanner keepingIn(SubplanCache cache) {
         subplans = cache;
         return this;
     }
 
-    /** For the plan of one statement, whose {@link InheritedSettings} these are. A view's own SETTINGS win. Returns this. */
+    /**
+     * Gives the views the {@link InheritedSettings} of the one INSERT that the plan is for. A view's own SETTINGS clause overrides them.
+     * Returns this planner.
+     */
     public InsertPlanner withViewSettings(SettingValues settings) {
         viewSettings = settings;
         return this;
@@ -167,7 +165,10 @@ public final class InsertPlanner {
         }
     }
 
-    /** Empty for a view that reads another view: rows go past that one into its target. */
+    /**
+     * Plans one materialized view over its source. The result is empty if that source is itself a view, because inserted rows go straight
+     * into the target of such a source and never trigger this view.
+     */
     private Optional<InsertPlan.View> triggered(TableEntry view) {
         QualifiedName name = ViewSources.of(view).orElseThrow();
         if (name.equals(ViewSources.QUERY_LOG)) {
@@ -179,19 +180,27 @@ public final class InsertPlanner {
                 .map(source -> view(view, live.apply(source).describe(), 0));
     }
 
-    /** For stored rows of a view's source, which go through this view alone. */
+    /**
+     * Returns a plan that sends rows which the view's source has stored already through this one view, and through no other view of that
+     * source.
+     */
     public InsertPlan planHistory(TableEntry view) {
         TableEngine source = live.apply(catalog.require(ViewSources.of(view).orElseThrow()));
         return new InsertPlan(source, null, null, List.of(view(view, source.describe(), 0)), catalog.ddlIndex());
     }
 
-    /** For stored rows of a table, which go into its shadow alone. */
-    public InsertPlan planCopy(TableEntry table, TableEntry shadow) {
+    /**
+     * Returns a plan that copies rows which a table has stored already into a hidden table, and runs none of the table's views.
+     *
+     * @param name stands in error messages where the name of a view would
+     */
+    public InsertPlan planCopy(TableEntry table, TableEntry target, String name) {
         TableEngine source = live.apply(table);
-        return new InsertPlan(source, null, null, List.of(copy(source, shadow, Optional.empty())), catalog.ddlIndex());
+        return new InsertPlan(source, null, null, List.of(copy(source, target, name, Optional.empty())),
+                catalog.ddlIndex());
     }
 
-    /** Where the rows of a refreshable view go. As in ClickHouse, the views of its target see them only with APPEND. */
+    /** Returns the plan for the result of a refreshable view. As in ClickHouse, the views of its target see the rows only with APPEND. */
     public InsertPlan planRefresh(TableEntry view) {
         checkRights(view);
         TableEntry target = catalog.require(view.target().orElseThrow());
@@ -228,36 +237,25 @@ public final class InsertPlanner {
                         .toList()
                 : List.of();
         Optional<InsertPlan.View> onward = TableArguments.destination(table).map(name -> forward(engine, name, depth));
-        Stream<InsertPlan.View> former = catalog.jobs()
+        Stream<InsertPlan.View> copied = copies.of(engine, catalog)
                 .stream()
-                .filter(ShadowJob::isSwapped)
-                .flatMap(job -> job.shadowOf(table.uuid())
-                        .stream()
-                        .map(shadow -> copy(engine, shadow, Optional.of(formerTable(job, engine, shadow)))));
+                .map(copy -> copy(engine, copy.target(), copy.name(), Optional.of(copy)));
         return new InsertPlan(engine, columns, new Constraints(table, contexts),
-                Stream.of(onward.stream(), views.stream(), former).flatMap(each -> each).toList(), catalog.ddlIndex());
+                Stream.of(onward.stream(), views.stream(), copied).flatMap(each -> each).toList(), catalog.ddlIndex());
     }
 
-    private FormerTable formerTable(ShadowJob job, TableEngine table, TableEntry former) {
-        // Compiled for each block, because types that cannot be compared must fail only the copy.
-        return new FormerTable(
-                () -> new RetypedColumns(table.entry(), table.describe().storedSchema(), former, contexts),
-                cause -> formerTables.giveUp(job.id(), former, cause));
-    }
-
-    /** A shadow works like the target of a view that selects all stored columns. It has no constraints and no views. */
-    private InsertPlan.View copy(TableEngine source, TableEntry shadow, Optional<FormerTable> former) {
+    /** A hidden table is fed like the target of a view that selects all stored columns. It has no constraints and no views of its own. */
+    private InsertPlan.View copy(TableEngine source, TableEntry hidden, String name, Optional<InsertCopies.Copy> copy) {
         TableEntry table = source.entry();
-        TableEngine target = live.apply(shadow);
-        return new InsertPlan.View("(the other table of REBUILD TABLE " + table.name() + ")", table.uuid().toString(),
-                table.schemaVersion(),
+        TableEngine target = live.apply(hidden);
+        return new InsertPlan.View(name, table.uuid().toString(), table.schemaVersion(),
                 passing(source, target.describe()),
                 new InsertPlan(target, new TargetColumns(target.describe(), zone, contexts, true), null, List.of(),
                         catalog.ddlIndex()),
-                Optional.empty(), Optional.empty(), Splitter.NONE, true, former);
+                Optional.empty(), Optional.empty(), Splitter.NONE, true, copy);
     }
 
-    /** Buffer and Distributed work like a view that selects the columns which their destination takes. */
+    /** A Buffer or Distributed table passes its rows on like a view that selects the columns which its destination takes. */
     private InsertPlan.View forward(TableEngine source, QualifiedName destination, int depth) {
         TableEntry table = source.entry();
         InsertPlan target = plan(catalog.require(destination), depth + 1);
@@ -269,7 +267,7 @@ public final class InsertPlanner {
                 Splitter.NONE, false, Optional.empty());
     }
 
-    /** Selects the stored columns that the destination has too. */
+    /** Compiles a query that selects those stored columns of the source which the destination has too. */
     private CompiledView passing(TableEngine source, TableDefinition destination) {
         QualifiedName name = source.entry().name();
         List<Expression> shared = source.describe()

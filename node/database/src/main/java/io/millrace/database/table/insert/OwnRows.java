@@ -14,7 +14,7 @@ import java.util.List;
  */
 @FunctionalInterface
 public interface OwnRows {
-    /** For a block that no table has had. */
+    /** Serves a block that no table has had before. */
     OwnRows NEW = Seen::new;
 
     /**
@@ -32,7 +32,7 @@ public interface OwnRows {
         };
     }
 
-    /** What the view reads: the rows of {@code stored}, and then the {@code pending} ones, of which there may be none. */
+    /** What the view reads: first the rows of {@code stored}, and then the {@code pending} rows, of which there may be none. */
     record Seen(TableSource stored, List<InsertPlan.Routed> pending) {}
 
     /**

@@ -9,13 +9,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What the client of an INSERT must know when its block was taken for a repeated one. Pure. */
+/** Writes the notices that the client of an INSERT gets when its block was taken for a repeat. All methods are pure functions. */
 final class RepeatNotices {
     private static final String SEPARATOR = "~";
 
     private RepeatNotices() {}
 
-    /** The end of a commit's token: a hash of the block's column names and types, and one of its rows. */
+    /**
+     * Returns the ending for the token of a block's commit. It has a hash of the column names and types, and a hash of the rows, so that a
+     * later block with the same deduplication token can be compared with this one.
+     */
     static String contentEndingOf(Block block) {
         List<String> columns = block.schema()
                 .fields()
@@ -26,7 +29,11 @@ final class RepeatNotices {
                 + Long.toHexString(ContentHash.of(block).high());
     }
 
-    /** @param contentEnding {@link #contentEndingOf} the block, or empty if it has no deduplication token */
+    /**
+     * Returns the notices that the outcome of a commit calls for, which are usually none.
+     *
+     * @param contentEnding the result of {@link #contentEndingOf} for the block, or empty if the block has no deduplication token
+     */
     static List<String> of(CommitOutcome outcome, String table, String contentEnding, InsertPlan plan) {
         List<TargetResult.AlreadyThere> repeats = outcome.targets()
                 .stream()
@@ -45,7 +52,7 @@ final class RepeatNotices {
             notices.add(wasDropped + "They are not inserted again, because REBUILD has changed the partition key."
                     + " If they are still missing, insert them without the others.");
         }
-        // RepeatedBlocks cannot tell whether the job has read the dropped rows.
+        // RepeatedBlocks cannot tell whether POPULATE has read the rows before they were dropped, so the view has got the whole block.
         if (!BlockRecord.isWholeRepeat(dropped) && outcome instanceof CommitOutcome.Committed && plan.hasFilledView()) {
             notices.add(wasDropped
                     + "A view that POPULATE has filled has got all of it again. REPROCESS VIEW mends that view.");
@@ -54,8 +61,9 @@ final class RepeatNotices {
     }
 
     /**
-     * The content of the earlier block is not known if it was stored in a batch of asynchronous inserts, or by release 0.4. It cannot be
-     * compared if the block had other columns, as before a change of a type.
+     * Whether the earlier block with the same deduplication token is known to have had other rows. Its content is not known if it was
+     * stored in a batch of asynchronous inserts, or by release 0.4. It also cannot be compared if the block had other columns, as before a
+     * change of a type.
      */
     private static boolean hasOtherContent(String earlierToken, String contentEnding) {
         String ofColumns = contentEnding.substring(0, contentEnding.lastIndexOf(SEPARATOR) + 1);

@@ -13,6 +13,8 @@ import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.table.distributed.Route;
 import io.millrace.database.table.engine.TableWrite;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,13 +22,15 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * A view that a job has filled got the older blocks of its source without their hashes. So if the source drops a block as a repeat, the
- * view must go without it too. Any thread.
+ * Keeps a repeated INSERT away from views that were populated. Such a view got the older rows of its source without their block hashes, so
+ * its target cannot recognize a repeat by itself. If the source drops a block as a repeat, the view must go without that block too.
+ * Thread-safe.
  */
 record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
     /**
-     * Asks ZooKeeper only for a deduplicated block that reaches such a view. If the first insert of the block commits after that, it has
-     * run the view, whose target then finds the repeat by itself.
+     * Returns the rows without those that populated views have made of a repeated block. ZooKeeper is asked only for a deduplicated block
+     * that reaches such a view. If the first insert of the block commits after that question, it has run the view, and the view's target
+     * recognizes the repeat by itself.
      *
      * @throws RetriableException ZooKeeper cannot be asked
      */
@@ -46,7 +50,13 @@ record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<B
                         .map(this::witnessesOf)
                         .orElse(List.of());
         if (!earlier.stream().allMatch(BlockRecord.Witness::isWholeRepeat)) {
-            plan.views().forEach(view -> view.former().ifPresent(FormerTable::missRepeat));
+            // The table takes only the rows that were dropped from it since, while its copy could take only all rows or none.
+            plan.views()
+                    .stream()
+                    .flatMap(view -> view.copy().stream())
+                    .forEach(copy -> copy.onMiss()
+                            .accept(new UserException(ErrorCode.INCORRECT_DATA,
+                                    "Rows of a dropped table partition were inserted again")));
         }
         Optional<ZnodeOp> witness = earlier.stream()
                 .filter(BlockRecord.Witness::isWholeRepeat)
@@ -68,7 +78,7 @@ record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<B
         return path.isEmpty() ? view : path + "/" + view;
     }
 
-    /** One for each log of the table that has had these rows. */
+    /** Returns a witness for each log of the table that has the hash of these rows already. */
     List<BlockRecord.Witness> witnessesOf(InsertPlan.Routed rows) {
         if (!(rows.table().write(rows.block().slice(0, 1), List.of(), 0) instanceof TableWrite.Parts write)) {
             return List.of();
@@ -82,7 +92,10 @@ record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<B
                 .toList();
     }
 
-    /** Keeps the source from taking a block without those views, should it forget the hash before the commit. */
+    /**
+     * Returns a guard that fails the commit if the source has forgotten the block's hash meanwhile. The source would otherwise take the
+     * block while its populated views go without it.
+     */
     static CommitGuard guardOf(List<InsertPlan.Routed> routed) {
         List<ZnodeOp> checks = routed.stream().flatMap(rows -> rows.witness().stream()).distinct().toList();
         return checks.isEmpty() ? CommitGuard.NONE : new CommitGuard() {

@@ -3,17 +3,8 @@ package io.millrace.database.table.insert;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.commit.ViewsGuard;
-import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.shard.Placement;
-import io.millrace.coordination.table.JobCursor;
-import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
-import io.millrace.coordination.table.Tables;
-import io.millrace.coordination.time.Deadline;
-import io.millrace.coordination.time.Retry;
-import io.millrace.coordination.znode.Versioned;
-import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.ShardChoice;
 import io.millrace.database.table.distributed.ShardPaths;
@@ -21,10 +12,8 @@ import io.millrace.database.table.distributed.ShardRouter;
 import io.millrace.database.table.distributed.ShardingKey;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -32,18 +21,13 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** What all writers of a node share to get rows into their shards. Any thread. */
+/** Holds what all writers of a node share to get rows into the right shards. Thread-safe. */
 public final class ShardWrites {
-    private static final Logger LOG = LoggerFactory.getLogger(ShardWrites.class);
-    private static final Duration GIVE_UP_TIMEOUT = Duration.ofSeconds(10);
-
     private final StorageServices storage;
     private final Supplier<QueryContext> contexts;
     private final ShardRouter router;
-    /** Of the present catalog; empty where a key no longer fits its table. */
+    /** The sharding keys that were parsed under the present catalog. A value is empty if the key no longer fits its table. */
     private final Map<PlacedTable, Optional<ShardingKey>> keys = new ConcurrentHashMap<>();
 
     private record PlacedTable(UUID table, int schemaVersion, String key) {}
@@ -62,12 +46,15 @@ public final class ShardWrites {
         return router;
     }
 
-    /** The catalog has changed. */
+    /** Forgets the parsed sharding keys. Call it when the catalog has changed. */
     public void forget() {
         keys.clear();
     }
 
-    /** The plan for one block whose split never has to be reproduced. */
+    /**
+     * Returns the plan for one block, with a random split among shards where the sharding key leaves a choice. It is for blocks whose split
+     * never has to be reproduced.
+     */
     InsertPlan route(InsertPlan plan, ShardChoice choice) {
         return plan.splitBy(router.splitter(choice, storage.context().threads().random().nextLong()));
     }
@@ -80,7 +67,7 @@ public final class ShardWrites {
         });
     }
 
-    /** Whether the slot of a row is in another shard than this, or may be. */
+    /** Whether the sharding key puts, or may put, one of the rows into another shard than the given one. */
     boolean hasStrays(TableEntry table, Block rows, String shard, Placement placement) {
         Optional<ShardingKey> key = placement.isGuarded() ? keyOf(table, placement) : Optional.empty();
         if (key.isEmpty()) {
@@ -108,38 +95,16 @@ public final class ShardWrites {
         });
     }
 
-    /** @param job empty for other writers */
-    ViewsGuard viewsGuard(long ddlIndex, String job) {
-        return new ViewsGuard(storage.context().znodes(), storage.ticker(), ddlIndex, job);
+    /**
+     * Returns the guard that keeps a block out of frozen logs and out of logs with newer views.
+     *
+     * @param writer the name of a {@link HistoryWriter}; empty for other writers
+     */
+    ViewsGuard viewsGuard(long ddlIndex, String writer) {
+        return new ViewsGuard(storage.context().znodes(), storage.ticker(), ddlIndex, writer);
     }
 
-    /** Writes into the head of a former table's log that it lacks rows. A rollback checks that head. */
-    public void giveUpFormer(UUID job, TableEntry former, UserException cause) {
-        try {
-            Retry.every(Duration.ofMillis(10))
-                    .call(Deadline.after(storage.ticker(), GIVE_UP_TIMEOUT), List.of(ZnodeConflictException.class,
-                            UnknownOutcomeException.class, RetriableException.class),
-                            () -> logsOf(former).stream().anyMatch(log -> breakCursor(job, former, log, cause)),
-                            (last, _) -> last);
-        } catch (ZnodeConflictException | UnknownOutcomeException | RetriableException e) {
-            throw new UserException(ErrorCode.TABLE_IS_READ_ONLY,
-                    "The rows were not inserted, they may be sent again: " + e.getMessage(), e);
-        }
-    }
-
-    /** Returns false if the log has no cursor of the job: its shard is new, or the job is over. */
-    private boolean breakCursor(UUID job, TableEntry former, TablePath log, UserException cause) {
-        Optional<Versioned<LogHead>> head = new Tables(storage.context().znodes()).head(log, former.uuid().toString());
-        Optional<JobCursor> cursor = head.flatMap(found -> found.value().jobs().cursorOf(job.toString()));
-        if (cursor.isPresent() && !cursor.get().isBroken()) {
-            JobCursor broken = cursor.get().broken("it cannot hold a new row (" + cause.code().name() + ")");
-            storage.context().fence().writeOnce(LogHead.mark(log, head.get(), head.get().value().jobs().with(broken)));
-            LOG.warn("The rebuild of {} can no longer be rolled back: {}", former.name(), cause.describe());
-        }
-        return cursor.isPresent();
-    }
-
-    /** The log that gets these rows. */
+    /** Returns the log that gets these rows, which depends on the shard that they are routed to. */
     TablePath logOf(InsertPlan.Routed rows, TablePath own) {
         TableEntry table = rows.table().entry();
         String shard = rows.route().shardOr(storage.macros().shard());
@@ -148,10 +113,10 @@ public final class ShardWrites {
                         .current()
                         .find(shard)
                         .map(found -> paths().pathIn(table, found))
-                        .orElseGet(() -> TablePath.of(table.uuid(), shard)); // it takes no rows
+                        .orElseGet(() -> TablePath.of(table.uuid(), shard)); // the shard is gone, so this log takes no rows
     }
 
-    /** The logs of a table, or of its outbox, in all shards. */
+    /** Returns the logs of a table in all shards. For a table with an outbox, they are the logs of the outbox. */
     public List<TablePath> logsOf(TableEntry table) {
         return storage.topologies()
                 .current()

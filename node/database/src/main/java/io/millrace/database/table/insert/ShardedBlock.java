@@ -40,32 +40,44 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * All that a plan has made of one block, by shard. What is not kept by shard, such as messages, a KeeperMap or a table with one log, is
- * the writer's own work. Owned by the inserting thread.
+ * All rows that a plan has made of one block, divided by the shard that must store them. Rows that belong to no shard are left to the
+ * writing node, such as messages, rows of a KeeperMap, or those of a table with one log for all shards. The inserting thread owns this
+ * object.
  */
 final class ShardedBlock {
-    /** Well below the largest message, since rows differ in size. */
+    /**
+     * The size of one message with rows for another shard. It is well below the limit of a message, because it is estimated from the
+     * average size of a row.
+     */
     private static final long MESSAGE_BYTES = 32 << 20;
-    /** Each part names all ranges of its block in the log. More than so many in all would not fit into one transaction. */
+    /**
+     * The log entry of each part names all ranges of offsets that its block has. More than this many, over all parts, would not fit into
+     * one transaction.
+     */
     private static final int MAX_RANGES = 2000;
 
     private final ShardWrites shards;
     private final String ownShard;
-    private final boolean isOfJob;
+    private final boolean isHistory;
     private final List<Routed> own = new ArrayList<>();
     private final SortedMap<String, List<Routed>> others = new TreeMap<>();
-    /** Of the rows that each shard keeps. */
+    /** For each shard, the routes by which its rows have come there. */
     private final SortedMap<String, List<Route>> routes = new TreeMap<>();
     private boolean isSpread;
 
     /**
-     * @param isFromKafka then rows that a leaving shard would refuse go elsewhere if they can, since nobody else could send them there
-     * @param isOfJob     then this shard takes the rows even if it is leaving, because the rebalance waits for the job
-     * @param guard       learns which placements the commit depends on
+     * Divides the rows of a block by shard.
+     *
+     * @param isFromKafka whether a consumer has read the block. Rows that a leaving shard would refuse then go to another shard if they
+     *     can, because no client could send them again
+     * @param isHistory whether a {@link HistoryWriter} writes the rows. Even a shard that is leaving takes those, because the rebalance
+     *     waits for that writer
+     * @param guard is told which placements the commit depends on
      */
-    ShardedBlock(ShardWrites shards, List<Routed> routed, boolean isFromKafka, boolean isOfJob, PlacementGuard guard) {
+    ShardedBlock(ShardWrites shards, List<Routed> routed, boolean isFromKafka, boolean isHistory,
+            PlacementGuard guard) {
         this.shards = shards;
-        this.isOfJob = isOfJob;
+        this.isHistory = isHistory;
         this.ownShard = shards.storage().macros().shard();
         Optional<Route> instead = isFromKafka ? topology().filter(now -> !takesRows(now, ownShard, false))
                 .map(now -> shards.router().anyShard(now, shards.storage().context().threads().random().nextLong()))
@@ -108,7 +120,10 @@ final class ShardedBlock {
         return shards.storage().topologies().known();
     }
 
-    /** A shard that is leaving takes only what the rebalance awaits: rows of its slots and of jobs. One that has left takes nothing. */
+    /**
+     * Whether a shard takes new rows. A shard that is leaving the cluster takes only rows that the rebalance waits for, which are those of
+     * its own slots and those of jobs. A shard that has left takes none.
+     */
     static boolean takesRows(Topology topology, String shard, boolean isAwaited) {
         return topology.find(shard).filter(found -> isAwaited || found.state() == ShardState.ACTIVE).isPresent();
     }
@@ -122,7 +137,10 @@ final class ShardedBlock {
         return isSpread;
     }
 
-    /** A shard that came after a job's cut has no mark of it. So the writer's own log is checked too, even if it gets no rows. */
+    /**
+     * Extends the guard to the logs in the writer's own shard, even if they get no rows. A shard that was added after a job's cutover has
+     * no mark of the new view, so its logs alone would let a block with the old views in.
+     */
     CommitGuard guardOf(ViewsGuard views) {
         List<TablePath> ownLogs = others.values()
                 .stream()
@@ -136,36 +154,40 @@ final class ShardedBlock {
         };
     }
 
-    /** One block for each table and path of views. */
+    /** Returns the rows that this node writes itself, as one block for each table and path of views. */
     List<Routed> own() {
         return isSpread ? Routed.joined(own, each -> List.of(each.table(), each.viewPath())) : own;
     }
 
-    /** For all other shards. */
+    /** Returns the rows that are sent to other shards. */
     Stream<Routed> sent() {
         return others.values().stream().flatMap(List::stream);
     }
 
     /**
-     * Call it before the rows are written, and again before each try of the commit: the node that empties a shard raises the fences of its
-     * nodes once they know. The answer keeps no rows.
+     * Returns a test of whether this node's shard has stopped taking these rows. Run the test before the rows are written, and again before
+     * each try of the commit, because the node that empties a shard raises the fences of that shard's nodes once they know. The test holds
+     * no reference to the rows.
      */
     BooleanSupplier isOwnShardClosed() {
         Topologies topologies = shards.storage().topologies();
         boolean hasRows = routes.containsKey(ownShard) || fillsOutbox();
-        boolean isAwaited = isOfJob || isPlaced(ownShard);
+        boolean isAwaited = isHistory || isPlaced(ownShard);
         return () -> hasRows
                 && topologies.known().filter(now -> !takesRows(now, now.ownShard(), isAwaited)).isPresent();
     }
 
-    /** A leaving shard still sends its outboxes. One that has left may be stopped and dropped at any moment. */
+    /**
+     * Whether the block puts rows into an outbox of this node's shard. A shard that is leaving still sends its outboxes, but one that has
+     * left may be stopped and dropped at any moment.
+     */
     private boolean fillsOutbox() {
         return own.stream()
                 .anyMatch(each -> !each.viewPath().isEmpty()
                         && each.table().entry().kind().has(TableKind.Feature.OUTBOX));
     }
 
-    /** Throws what keeps a shard from taking its rows, as far as this node knows. */
+    /** Throws if this node already knows of a reason why one of the shards cannot take its rows. */
     void requireShards(boolean isFromKafka) {
         if (isOwnShardClosed().getAsBoolean()) {
             if (routes.getOrDefault(ownShard, List.of()).contains(new Route.Direct())) {
@@ -203,7 +225,10 @@ final class ShardedBlock {
         return topology.find(shard).map(Shard::liveNodes).orElse(List.of());
     }
 
-    /** What to throw for a shard that took no rows: a {@link StaleBlockException} if they may go elsewhere. */
+    /**
+     * Returns the exception for a shard that has taken no rows. It is a {@link StaleBlockException} if routing the rows again may send them
+     * elsewhere.
+     */
     RetriableException explain(ShardAwayException e) {
         return shards.router().noteAway(e.shard(), routes.getOrDefault(e.shard(), List.of()))
                 ? new StaleBlockException(String.valueOf(e.getMessage()))

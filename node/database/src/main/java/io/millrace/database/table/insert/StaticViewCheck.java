@@ -13,7 +13,7 @@ import java.util.Objects;
  * same in all rows: constants, and the defaults of columns that a view leaves out. So what fails here fails on every row. Pure.
  */
 final class StaticViewCheck {
-    /** One row, of which no column is known. */
+    /** A row without columns, which stands for a source of which no value is known. */
     static final Block NOTHING_KNOWN = SmallRows.ONE_ROW;
 
     private StaticViewCheck() {}
@@ -27,16 +27,17 @@ final class StaticViewCheck {
                 stops(view, isStopping));
     }
 
-    /** @param known one row with those of the given columns that are the same in all rows */
+    /**
+     * Checks what a view's rows would meet in a table, and in the views behind that table.
+     *
+     * @param known one row with those of the given columns that have the same value in all rows
+     */
     static void checkTarget(InsertPlan target, Schema given, Block known, boolean isStopping) {
         TargetColumns columns = Objects.requireNonNull(target.columns());
         Block stored = columns.constants(given, known);
         Objects.requireNonNull(target.constraints()).checkConstants(stored);
         target.table().checkConstants(stored);
         for (InsertPlan.View next : target.views()) {
-            if (next.former().isPresent()) {
-                continue; // a former table fails no insert
-            }
             boolean isNextStopping = stops(next, isStopping);
             // A view that skips what it fails on may be meant to fail on the rows of this one.
             try {

@@ -18,7 +18,6 @@ import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.table.distributed.Route;
 import io.millrace.database.table.distributed.ShardChoice;
-import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.mergetree.InsertLimits;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.formats.input.OmittedMask;
@@ -33,7 +32,6 @@ import io.millrace.values.type.Block;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -48,8 +46,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The blocks of one INSERT. Each block is committed by itself: into the table and all targets of its views, or nowhere. Owned by
- * the inserting thread.
+ * Writes the blocks of one INSERT. Each block is committed by itself, either into the table and all targets of its views, or nowhere. The
+ * inserting thread owns this object.
  */
 public final class TableWriter implements InsertWriter {
     private static final Logger LOG = LoggerFactory.getLogger(TableWriter.class);
@@ -57,20 +55,26 @@ public final class TableWriter implements InsertWriter {
     private static final Duration LAST_PAUSE = Duration.ofSeconds(2);
 
     private final Replanning plans;
-    /** Other threads read it, and the thread of a batch may replace it. */
+    /**
+     * The plan is volatile because other threads read it, and because the thread that commits a batch of asynchronous inserts may replace
+     * it.
+     */
     private volatile InsertPlan plan;
     private final TableDefinition definition;
     private final ShardWrites shards;
     private final Options options;
     private final Ticker ticker;
     private long blockNumber;
-    /** Other threads read these two. */
+    /** Other threads read the counts of rows and bytes, to show the progress of the statement. */
     private final AtomicLong rows = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
     private long repeatedRows;
     private boolean wasRepeated;
     private String tokenEnding = "";
-    /** Ends the token of a commit that has a deduplication token and no place, so that a repeat can tell whether it has the same rows. */
+    /**
+     * If the block has a deduplication token and no place, the token of its commit ends with this hash of its content. A repeat can then
+     * tell whether it has the same rows.
+     */
     private String contentEnding = "";
     private boolean hasMetOtherRows;
     private boolean isKeeperMapStrict;
@@ -97,16 +101,12 @@ public final class TableWriter implements InsertWriter {
         }
     }
 
-    /** Gives an INSERT a newer plan, after a job has filled a view or has swapped a table. */
+    /** Gives a running INSERT a newer plan, after one of its tables has got a populated view or was replaced by another table. */
     public interface Replanning {
         InsertPlan newest();
 
-        /**
-         * Whether a job may be why the plan has failed.
-         *
-         * @param isTableGone one of its tables is dropped, perhaps before this node knows that
-         */
-        boolean isOutdated(InsertPlan plan, boolean isTableGone);
+        /** Whether such a change may be the reason for a failure, so that the block should be tried again with the newest plan. */
+        boolean explains(RuntimeException failure, InsertPlan plan);
     }
 
     public TableWriter(Replanning plans, ShardWrites shards, Options options, Ticker ticker) {
@@ -130,7 +130,12 @@ public final class TableWriter implements InsertWriter {
         write(block, omitted, null);
     }
 
-    /** @param later if the block can share parts, this gets it instead of the table, and must commit it */
+    /**
+     * Inserts a block, or prepares it for a batch of asynchronous inserts.
+     *
+     * @param later if the block can share its parts with other small inserts, this consumer gets it instead of the table, and must commit
+     *     it
+     */
     public void write(Block block, @Nullable OmittedMask omitted, @Nullable Consumer<SmallInsert> later) {
         if (block.rowCount() == 0) {
             return;
@@ -160,7 +165,10 @@ public final class TableWriter implements InsertWriter {
         bytes.addAndGet(block.sizeBytes());
     }
 
-    /** Keys are computed late, and perhaps on another shard. So they are computed again, to find whose rows have failed. */
+    /**
+     * Returns the error with the view whose rows have caused it. Keys are computed after all views have run, and perhaps on another shard,
+     * so this method computes them again for each target to find the one that fails.
+     */
     private UserException traced(UserException e, List<InsertPlan.Routed> routed) {
         for (InsertPlan.Routed each : routed) {
             try {
@@ -173,7 +181,7 @@ public final class TableWriter implements InsertWriter {
         return e;
     }
 
-    /** Runs the defaults and views. */
+    /** Runs the defaults and the views on a block, and returns the rows for each target. Nothing is written. */
     List<InsertPlan.Routed> route(Block block, @Nullable OmittedMask omitted,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
         RepeatedBlocks repeats = new RepeatedBlocks(shards, hashes);
@@ -219,7 +227,11 @@ public final class TableWriter implements InsertWriter {
         return routed;
     }
 
-    /** @param again routes the rows anew, if their shards have changed meanwhile */
+    /**
+     * Commits a block in a transaction of its own.
+     *
+     * @param again routes the rows anew, if their shards or views have changed meanwhile
+     */
     void commitAlone(List<InsertPlan.Routed> routed, BiFunction<String, Boolean, Optional<BlockHash>> hashes,
             boolean optimize, Supplier<List<InsertPlan.Routed>> again) {
         Deadline deadline = Deadline.after(ticker, options.timeout());
@@ -256,7 +268,7 @@ public final class TableWriter implements InsertWriter {
                 "The rows were not inserted, they may be sent again: " + e.getMessage(), e);
     }
 
-    /** Returns why the rows must be routed again; then none of them is stored. */
+    /** Tries to commit the rows. A result that is present says why they must be routed again, and then none of them is stored. */
     private Optional<StaleBlockException> tryCommit(List<InsertPlan.Routed> routed,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
         boolean isCommitted = false;
@@ -287,14 +299,14 @@ public final class TableWriter implements InsertWriter {
             return Optional.empty();
         } catch (StaleBlockException e) {
             if (isCommitted) {
-                throw e; // tables without deduplication have their rows
+                throw e; // a new try would repeat the rows of tables without deduplication
             }
             return Optional.of(e);
         } catch (UserException e) {
-            if (isCommitted || !isOfReplacedTable(e)) {
+            if (isCommitted) {
                 throw e;
             }
-            return Optional.of(new StaleViewsException(String.valueOf(e.getMessage())));
+            return Optional.of(asStalePlan(e).orElseThrow(() -> e));
         } catch (RequestTooLargeException e) {
             throw new UserException(ErrorCode.LIMIT_EXCEEDED,
                     "The block has too many parts for one ZooKeeper transaction: one for"
@@ -309,8 +321,11 @@ public final class TableWriter implements InsertWriter {
         notices.accept(text);
     }
 
-    private boolean isOfReplacedTable(UserException e) {
-        return e.code() == ErrorCode.UNKNOWN_TABLE && plans.isOutdated(plan, true);
+    /** If an outdated plan may have caused a failure, returns the exception that makes this writer plan the block again. */
+    private Optional<StaleViewsException> asStalePlan(RuntimeException failure) {
+        return plans.explains(failure, plan)
+                ? Optional.of(new StaleViewsException(String.valueOf(failure.getMessage())))
+                : Optional.empty();
     }
 
     private static boolean isRepeat(CommitOutcome outcome, boolean staysDropped) {
@@ -332,12 +347,15 @@ public final class TableWriter implements InsertWriter {
         return hasMetOtherRows;
     }
 
-    /** Of the written rows, those in blocks that the table has dropped, because it had all of them before. */
+    /** Returns how many of the written rows were in blocks that the table has dropped, because it had all of their rows before. */
     public long repeatedRows() {
         return repeatedRows;
     }
 
-    /** Inserts the rows of one table partition again, with a hash of their own. */
+    /**
+     * Inserts the rows that a repeated block has for a table partition which was dropped since the first insert. They get a block hash of
+     * their own.
+     */
     private void commitDropped(Stream<InsertPlan.Routed> routed, String partition,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
         try (PreparedWrites insert = prepare(shards.storage().context().newUuid().toString(),
@@ -362,12 +380,11 @@ public final class TableWriter implements InsertWriter {
     }
 
     private Optional<BlockHash> hash(String viewPath, boolean isDeduplicating, String source, long number) {
-        // A former table must drop exactly the blocks that its table drops.
-        Optional<Map.Entry<String, TableEngine>> copied = plan.copiedAt(viewPath);
-        if (copied.isPresent()) {
-            return hash(copied.get().getKey(),
-                    ((MergeTreeSource) copied.get().getValue().rows()).meaning().isDeduplicating(), source, number)
-                    .map(_ -> BlockHashes.ofInsert(source, number, viewPath));
+        // A hidden copy must drop exactly the blocks that its original drops.
+        InsertPlan.Original original = plan.originalOf(viewPath).orElse(null);
+        if (original != null) {
+            return hash(original.viewPath(), ((MergeTreeSource) original.table().rows()).meaning().isDeduplicating(),
+                    source, number).map(_ -> BlockHashes.ofInsert(source, number, viewPath));
         }
         boolean isWanted = options.deduplicate() && (viewPath.isEmpty() || options.deduplicateInViews())
                 && (isDeduplicating || !options.token().isEmpty());
@@ -389,15 +406,16 @@ public final class TableWriter implements InsertWriter {
                 return outcome;
             } catch (HashTakenException | StaleBlockException e) {
                 throw e; // the same parts would fail again
-            } catch (RetriableException e) {
-                if (plans.isOutdated(plan, false)) { // a replaced table may be closed for good
-                    throw new StaleViewsException(String.valueOf(e.getMessage()));
+            } catch (RetriableException | UserException e) {
+                asStalePlan(e).ifPresent(stale -> {
+                    throw stale;
+                });
+                if (e instanceof UserException) {
+                    throw e;
                 }
                 failure = e;
             } catch (UnknownOutcomeException e) {
                 failure = e;
-            } catch (UserException e) {
-                throw isOfReplacedTable(e) ? new StaleViewsException(String.valueOf(e.getMessage())) : e;
             } catch (SupersededException e) {
                 throw new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
                         "It is not known whether the rows were inserted, and this node is"
@@ -444,7 +462,7 @@ public final class TableWriter implements InsertWriter {
                 + failure.getMessage(), failure);
     }
 
-    /** The table as it was when the INSERT began. All its blocks are given so, even after an ALTER. */
+    /** Returns the table as it was when the INSERT began. All blocks of the INSERT have these columns, even after an ALTER. */
     @Override
     public TableDefinition definition() {
         return definition;
@@ -460,12 +478,12 @@ public final class TableWriter implements InsertWriter {
         ignoresViewErrors = ignores;
     }
 
-    /** Without this, the errors of all views are thrown as they are. */
+    /** Sets how the errors of views are shown to the user. Without this call, they are thrown as they are. */
     public void setViewErrors(ViewErrors errors) {
         shown = errors::shown;
     }
 
-    /** Without this, only the log has them. */
+    /** Sets who gets the notices about repeated blocks. Without this call, they only go to the log. */
     public void setNotices(Consumer<String> reader) {
         notices = reader;
     }
@@ -474,7 +492,7 @@ public final class TableWriter implements InsertWriter {
         shardChoice = choice;
     }
 
-    /** The action gets the tables that a block reaches, before {@link #write} commits it. */
+    /** Sets an action that gets the ids of the tables which a block reaches, before {@link #write} commits that block. */
     public void setBeforeCommit(Consumer<List<UUID>> action) {
         beforeCommit = action;
     }

@@ -163,7 +163,8 @@ public final class ViewSink implements BlockSink {
         return new FlushDelay(PERIOD_FOR_EACH_WRITER.multipliedBy(count), count + " nodes write to its tables");
     }
 
-    private PreparedWrites prepare(InsertPlan plan, Splitter splitter, SourceBlock source, List<InsertPlan.Routed> sideRows,
+    private PreparedWrites prepare(InsertPlan plan, Splitter splitter, SourceBlock source,
+            List<InsertPlan.Routed> sideRows,
             Instant now) {
         List<InsertPlan.Routed> routed = new ArrayList<>();
         List<Rejection> rejections = List.of();

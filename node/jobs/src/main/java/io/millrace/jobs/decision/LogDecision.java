@@ -1,0 +1,87 @@
+package io.millrace.jobs.decision;
+
+import io.millrace.coordination.table.CursorPhase;
+import io.millrace.coordination.table.JobCursor;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.database.round.HeadAndEnd;
+import io.millrace.jobs.state.Job;
+import io.millrace.jobs.state.JobHeads;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Decides the next step of a POPULATE or a rebuild whose source is a MergeTree table.
+ *
+ * @param own the source's log in this node's shard
+ * @param sourceLogs the source's logs in all shards that the cluster has now
+ * @param heads of those logs, and of any other log in which the job has a cursor
+ */
+public record LogDecision(Job job, HeadAndEnd own, List<TablePath> sourceLogs, JobHeads heads, Timeouts timeouts) {
+    /** @throws UserException INCORRECT_DATA (117) if the log has lost the job's cursor, so that the job cannot know what it has read */
+    public JobStep next() {
+        JobCursor cursor = own.marks().cursorOf(job.mark()).orElse(null);
+        if (cursor == null) {
+            if (job.logs().contains(own.log())) {
+                throw new UserException(ErrorCode.INCORRECT_DATA,
+                        "The log " + own.log() + " has lost the progress of the job");
+            }
+            return new JobStep.StartInLog(own);
+        }
+        return switch (cursor.phase()) {
+            case CursorPhase.Opening _ -> new JobStep.BoundRound(own, cursor);
+            case CursorPhase.Reading _ -> new JobStep.CopyParts(cursor);
+            case CursorPhase.BetweenRounds last -> betweenRounds(cursor, last);
+            // The cutover has come since the job was read.
+            case CursorPhase.Sealed _,CursorPhase.DualWrite _,CursorPhase.RollbackLost _ -> new JobStep.Wait();
+        };
+    }
+
+    private JobStep betweenRounds(JobCursor cursor, CursorPhase.BetweenRounds last) {
+        if (cursor.isNearEnd() && awaitsComparison(own.log())) {
+            return new JobStep.CompareRebuild(own, cursor);
+        }
+        String freeze = own.marks().freezeOf(job.mark());
+        boolean needsRound = freeze.isEmpty() ? !cursor.isNearEnd() : !freeze.equals(last.freeze());
+        if (needsRound) {
+            return new JobStep.OpenRound(own, cursor);
+        }
+        Optional<JobStep> ofAllLogs = heads.hasAll(sourceLogs) ? stepOfAllLogs() : Optional.empty();
+        if (ofAllLogs.isPresent()) {
+            return ofAllLogs.get();
+        }
+        if (freeze.isEmpty()) {
+            return timeouts.isRoundDue() ? new JobStep.OpenRound(own, cursor) : new JobStep.Wait();
+        }
+        return timeouts.isFreezeOverdue() ? new JobStep.Thaw(heads) : new JobStep.Wait();
+    }
+
+    /** Returns the step that concerns all logs at once, if they are ready for one. The node that finishes last takes it for all shards. */
+    private Optional<JobStep> stepOfAllLogs() {
+        Set<String> freezes = heads.marks().map(marks -> marks.freezeOf(job.mark())).collect(Collectors.toSet());
+        if (freezes.size() > 1) {
+            return Optional.of(new JobStep.Thaw(heads)); // a writer has ended the freeze of one log, or a shard was added
+        }
+        if (sourceLogs.stream().anyMatch(this::awaitsComparison)) {
+            return Optional.empty();
+        }
+        if (heads.marks().allMatch(marks -> marks.isReadWhole(job.mark()))) {
+            return Optional.of(new JobStep.CutOverLogs(heads));
+        }
+        return mayFreeze(heads) ? Optional.of(new JobStep.Freeze(heads)) : Optional.empty();
+    }
+
+    /** Whether the job has had a short round in each of these logs, and no job has frozen any of them. */
+    public static boolean mayFreeze(JobHeads logs) {
+        return logs.marks()
+                .allMatch(marks -> !marks.isFrozen()
+                        && marks.cursorOf(logs.job()).filter(JobCursor::isNearEnd).isPresent());
+    }
+
+    private boolean awaitsComparison(TablePath log) {
+        return job.kind() == Job.Kind.REBUILD && !job.progress().totals().containsKey(log.path());
+    }
+}

@@ -1,0 +1,41 @@
+package io.millrace.jobs.runner;
+
+import io.millrace.coordination.table.JobMarks;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.jobs.decision.Timeouts;
+import java.time.Duration;
+
+/** The timers that a runner's decisions depend on. The job's thread owns this object. */
+final class RoundTimers {
+    private final JobServices services;
+    private Deadline nextRound;
+    private Deadline freezeEnd;
+    private String lastFreeze = "";
+
+    RoundTimers(JobServices services) {
+        this.services = services;
+        this.nextRound = services.deadline(Duration.ZERO);
+        this.freezeEnd = nextRound;
+    }
+
+    void roundOpened() {
+        nextRound = services.deadline(JobRunner.INTERVAL);
+    }
+
+    /**
+     * Returns when this node gives up on a freeze or a hold. The time counts from when the node first saw it.
+     *
+     * @param freeze the token of the present freeze or hold; empty if there is none
+     */
+    Deadline endOf(String freeze) {
+        if (!freeze.equals(lastFreeze)) {
+            lastFreeze = freeze;
+            freezeEnd = services.deadline(JobMarks.LONGEST_FREEZE);
+        }
+        return freezeEnd;
+    }
+
+    Timeouts timeouts(String freeze) {
+        return new Timeouts(nextRound.isPassed(), endOf(freeze).isPassed());
+    }
+}

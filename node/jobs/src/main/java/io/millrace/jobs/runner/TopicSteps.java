@@ -1,0 +1,156 @@
+package io.millrace.jobs.runner;
+
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.coordination.ledger.Ledgers;
+import io.millrace.coordination.table.JobMarks;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.znode.Versioned;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.database.table.distributed.KeyedTables;
+import io.millrace.database.table.distributed.ShardNeeds;
+import io.millrace.ingest.seek.TableSeek;
+import io.millrace.jobs.decision.TopicDecision;
+import io.millrace.jobs.state.Job;
+import io.millrace.jobs.state.JobPhase;
+import io.millrace.jobs.state.RunningJob;
+import io.millrace.jobs.state.TopicShare;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** Carries out steps 2, 4 and 5 of a POPULATE from a Kafka table. The job's thread owns this object. */
+final class TopicSteps {
+    /** The pause between two looks at the ledgers while the held consumers commit their last blocks. */
+    private static final Duration HELD_INTERVAL = Duration.ofMillis(10);
+    /** How long consumers without a live view are held. The hold is renewed only between two steps, so it must outlast the longest one. */
+    private static final Duration HOLD_WITHOUT_VIEW = Batches.QUIET_STEP_TIME.plus(JobMarks.LONGEST_FREEZE);
+
+    private final JobServices services;
+    private final Batches batches;
+    private final TopicBatches topics;
+    private final RoundTimers timers;
+    private final Cutover cutover;
+    /** The Kafka table whose consumers this object has held on this node. */
+    private Optional<UUID> heldTable = Optional.empty();
+
+    TopicSteps(JobServices services, Batches batches, TopicBatches topics, RoundTimers timers, Cutover cutover) {
+        this.services = services;
+        this.batches = batches;
+        this.topics = topics;
+        this.timers = timers;
+        this.cutover = cutover;
+    }
+
+    /** Reads what the next step of the POPULATE depends on. */
+    TopicDecision look(Job job) {
+        String shard = services.ownShard();
+        return new TopicDecision(job, shard, services.storage().topologies().current().names(),
+                TopicDecision.needsLedgers(job, shard) ? topics.ledgersOf(job.progress().shares().values().stream())
+                        : Map.of(),
+                timers.timeouts(job.progress().hold()));
+    }
+
+    /**
+     * Holds this node's consumers of the source for as long as the job asks for that. The hold only gives the cutover a chance to succeed.
+     * Its safety rests on the versions of the ledgers.
+     */
+    void followHold(RunningJob running) {
+        String hold = running.job().progress().hold();
+        Deadline holdEnd = timers.endOf(hold);
+        // If the table has no live view, its consumers would read blocks that they cannot commit.
+        boolean lacksLiveView = running.catalog().viewsOf(running.source().name()).allMatch(TableEntry::isFilling);
+        if (lacksLiveView || !hold.isEmpty()) {
+            heldTable = Optional.of(running.source().uuid());
+            services.tables()
+                    .consumption()
+                    .hold(heldTable.get(), Optional.of(lacksLiveView ? services.deadline(HOLD_WITHOUT_VIEW) : holdEnd));
+        } else {
+            releaseConsumers();
+        }
+    }
+
+    void releaseConsumers() {
+        heldTable.ifPresent(table -> services.tables().consumption().hold(table, Optional.empty()));
+        heldTable = Optional.empty();
+    }
+
+    /** Begins a round up to where the consumers are. Returns how long the runner should pause afterwards. */
+    Duration openRound(RunningJob running) {
+        TopicShare share = running.job().shareOf(services.ownShard());
+        boolean isHeld = running.job().phase() == JobPhase.HOLDING;
+        timers.roundOpened();
+        batches.beginRound();
+        TopicShare claimed = isHeld ? share : topics.claimed(running);
+        TopicShare round = claimed.roundUpTo(topics.ledgersOf(Stream.of(claimed)));
+        topics.write(running, round.isBetweenRounds() && !isHeld ? round.withNearEnd(true) : round);
+        return round.equals(share) && isHeld ? HELD_INTERVAL : Duration.ZERO;
+    }
+
+    /** Asks all nodes to hold their consumers. If the hold does not lead to the cutover, each shard needs another short round before the next. */
+    void hold(RunningJob running) {
+        Map<String, TopicShare> shares = new TreeMap<>(running.job().progress().shares());
+        shares.replaceAll((_, share) -> share.withNearEnd(false));
+        services.znodes()
+                .tryReplace(running.stored(), running.job().withShares(shares, services.node().newUuid().toString()));
+        services.reach(JobFailpoints.AFTER_FREEZE);
+    }
+
+    void endHold(RunningJob running) {
+        Job job = running.job();
+        services.znodes().tryReplace(running.stored(), job.withShares(job.progress().shares(), ""));
+    }
+
+    /**
+     * Makes the cutover, unless a ledger has moved since it was read. The transaction takes every ledger away from its consumer, which gets
+     * the ledger back only once its node has the new view.
+     */
+    void cutOver(RunningJob running, Map<String, Versioned<LedgerState>> ledgers) {
+        if (!topics.isStillComplete(running)) {
+            return;
+        }
+        RunningJob now = new RunningJob(running.stored(), services.catalog().require());
+        if (!RunningJob.isAtWorkIn(now.catalog(), now.job().id())) {
+            return;
+        }
+        Ledgers all = services.tableServices().kafka().ledgers();
+        List<ZnodeOp> ops = new ArrayList<>();
+        boolean isPinned = services.shardsFor(ops).size() > 1
+                && ShardNeeds.of(now.source(), new KeyedTables(now.catalog())).pinnedBy().isPresent();
+        Set<String> groups = new TreeSet<>();
+        now.job().progress().shares().forEach((shard, share) -> share.cursors().forEach(cursor -> {
+            Versioned<LedgerState> ledger = cursor.ledgerIn(ledgers);
+            LedgerState next = ledger.value().takenBy(TableSeek.OWNER, all.newToken());
+            ops.add(new ZnodeOp.SetData(cursor.ledger(),
+                    (isPinned && cursor.next() > cursor.first() ? pinned(next, shard, cursor) : next).encode(),
+                    ledger.version()));
+            groups.add(cursor.key().group());
+        }));
+        groups.forEach(group -> ops.addAll(all.restores().announce(group)));
+        cutover.finishView(now, services.znodes().reportOf(now.job()), ops);
+    }
+
+    /**
+     * Pins a topic partition to the shard into which the job has written its older rows, so that newer versions of a key meet the older
+     * ones.
+     */
+    private static LedgerState pinned(LedgerState ledger, String shard, TopicShare.Cursor cursor) {
+        if (!ledger.shard().isEmpty() && !ledger.shard().equals(shard)) {
+            throw new UserException(ErrorCode.INCORRECT_DATA,
+                    "The history of " + cursor.key().topic() + "-" + cursor.key().topicPartition() + " is in shard "
+                            + shard
+                            + ", and its consumer has moved to shard " + ledger.shard()
+                            + " meanwhile. Send the statement again");
+        }
+        return ledger.withShard(shard);
+    }
+}
