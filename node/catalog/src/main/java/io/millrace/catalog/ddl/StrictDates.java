@@ -11,6 +11,8 @@ import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.time.TimeType;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
@@ -54,9 +56,8 @@ final class StrictDates {
         return needsMark ? Optional.of(withMark(statement)) : Optional.empty();
     }
 
-    /** By the type's text, which also shows the members of a Variant and the typed paths of JSON. */
     private static boolean hasDates(TableEntry table) {
-        return table.columns().stream().anyMatch(column -> column.type().text().contains("Date"));
+        return table.columns().stream().anyMatch(column -> TypeTraits.mentions(column.type(), TimeType::isTime));
     }
 
     private static Optional<String> behaviorOf(TableEntry table, Map<String, NamedCollection> collections) {

@@ -41,6 +41,19 @@ final class StrictDatesTest {
     }
 
     @Test
+    void onlyTypesCountAsDatesAndNotTheNamesInsideAType() {
+        node.run("CREATE TABLE named (e Enum8('Date' = 1), t Tuple(DueDate String)) ENGINE = Kafka");
+        node.run("CREATE TABLE variant (v Array(Variant(String, Date32))) ENGINE = Kafka");
+        node.run("CREATE TABLE state (s AggregateFunction(max, DateTime)) ENGINE = Kafka");
+        assertThat(behaviorOf("named")).isEmpty();
+        assertThat(behaviorOf("variant")).containsExactly("throw");
+        assertThat(behaviorOf("state")).containsExactly("throw");
+
+        node.run("ALTER TABLE named ADD COLUMN d Date");
+        assertThat(behaviorOf("named")).containsExactly("throw");
+    }
+
+    @Test
     void aGivenValueIsCheckedAndKept() {
         node.run("CREATE TABLE own (d Date) ENGINE = Kafka SETTINGS date_time_overflow_behavior = 'saturate'");
         node.run("CREATE TABLE argument (d Date) ENGINE = Kafka(c, date_time_overflow_behavior = 'ignore')");

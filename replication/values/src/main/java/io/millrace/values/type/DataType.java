@@ -71,6 +71,14 @@ public interface DataType {
         return List.of();
     }
 
+    /**
+     * Returns the types that are arguments of this type. These are the {@link #innerTypes()}, and also types that have no column of their
+     * own: the members of a Variant, the typed paths of JSON, and the arguments of an aggregate function.
+     */
+    default List<DataType> argumentTypes() {
+        return innerTypes();
+    }
+
     /** The same type with each of {@link #innerTypes()} replaced. */
     default DataType mapInnerTypes(UnaryOperator<DataType> replace) {
         return this;

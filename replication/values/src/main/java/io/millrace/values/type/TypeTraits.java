@@ -51,6 +51,11 @@ public final class TypeTraits {
         return false;
     }
 
+    /** Whether the type, or one of its {@linkplain DataType#argumentTypes() argument types} at any depth, passes {@code test}. */
+    public static boolean mentions(DataType type, Predicate<DataType> test) {
+        return test.test(type) || type.argumentTypes().stream().anyMatch(argument -> mentions(argument, test));
+    }
+
     /** Types kept as integers of at most 8 bytes: what {@link LongInput} can read. */
     public static boolean isLongBacked(DataType type) {
         return type.shape() instanceof Shape.OfInteger;

@@ -8,6 +8,8 @@ import io.millrace.values.column.Column;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -51,7 +53,7 @@ final class WantedShards {
         for (int i = 0; i < columns.size(); i++) {
             Optional<Column> required = filter.requiredValues(columns.field(i).name());
             // 0 and -0 are equal, and their hashes are not.
-            if (required.isEmpty() || columns.field(i).type().text().contains("Float")) {
+            if (required.isEmpty() || TypeTraits.mentions(columns.field(i).type(), NumberRules::isFloating)) {
                 return Optional.empty();
             }
             values.add(required.get());

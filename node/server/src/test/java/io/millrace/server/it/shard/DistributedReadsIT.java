@@ -198,6 +198,20 @@ final class DistributedReadsIT {
     }
 
     @Test
+    void onlyAKeyOfFloatsKeepsShardsFromBeingSkipped() throws Exception {
+        String forced = "optimize_skip_unused_shards=1&force_optimize_skip_unused_shards=1";
+        first().run("CREATE TABLE kinds (k Enum8('Float' = 1, 'Text' = 2)) ENGINE = MergeTree ORDER BY k",
+                "CREATE TABLE by_kind AS kinds ENGINE = Distributed(default, default, kinds, cityHash64(k))",
+                "INSERT INTO by_kind VALUES ('Float'), ('Text')",
+                "CREATE TABLE floats (f Float64) ENGINE = MergeTree ORDER BY f",
+                "CREATE TABLE by_float AS floats ENGINE = Distributed(default, default, floats, cityHash64(f))",
+                "INSERT INTO by_float VALUES (0)");
+
+        assertThat(first().ask(forced, "SELECT count() FROM by_kind WHERE k = 'Text'")).isEqualTo("1");
+        assertThat(first().ask(forced, "SELECT count() FROM by_float WHERE f = 0")).contains("Code: 507");
+    }
+
+    @Test
     void eachRowIsSeenOnceWhileRowsMove() throws Exception {
         first().run("CREATE TABLE moving (n UInt32) ENGINE = MergeTree ORDER BY n",
                 "INSERT INTO moving SELECT number FROM numbers(1000)",

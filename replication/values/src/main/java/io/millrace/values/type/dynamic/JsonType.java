@@ -170,6 +170,11 @@ public final class JsonType implements SchemalessType {
     }
 
     @Override
+    public List<DataType> argumentTypes() {
+        return typedPaths.stream().map(TypedPath::type).toList();
+    }
+
+    @Override
     public String text() {
         StringJoiner text = new StringJoiner(", ", "JSON(", ")").setEmptyValue("JSON");
         if (!dynamic.equals(DynamicType.DYNAMIC)) {

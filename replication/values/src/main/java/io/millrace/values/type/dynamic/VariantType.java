@@ -103,6 +103,11 @@ public record VariantType(List<DataType> members) implements MixedType {
     }
 
     @Override
+    public List<DataType> argumentTypes() {
+        return members;
+    }
+
+    @Override
     public String text() {
         return equals(GEOMETRY) ? "Geometry"
                 : members.stream().map(DataType::text).collect(Collectors.joining(", ", "Variant(", ")"));

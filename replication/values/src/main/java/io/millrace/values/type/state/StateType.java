@@ -43,6 +43,11 @@ public record StateType(AggregateName function, List<DataType> arguments, StateF
     }
 
     @Override
+    public List<DataType> argumentTypes() {
+        return arguments;
+    }
+
+    @Override
     public String text() {
         return "AggregateFunction(" + (format.version() == 0 ? "" : format.version() + ", ") + function.text()
                 + arguments.stream().map(t -> ", " + t.text()).collect(Collectors.joining()) + ")";
