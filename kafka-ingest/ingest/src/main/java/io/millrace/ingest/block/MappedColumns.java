@@ -3,10 +3,11 @@ package io.millrace.ingest.block;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.number.BoolType;
+import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTimeType;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -34,7 +35,7 @@ public record MappedColumns(int key, int timestamp, int headerNames, int headerV
         int values = find(schema, "_headers.value", isStrings);
         int names = values == NONE ? NONE : find(schema, "_headers.name", isStrings);
         values = names == NONE ? NONE : values;
-        int tombstone = find(schema, "_tombstone", type -> Set.of("UInt8", "Bool").contains(type.text()));
+        int tombstone = find(schema, "_tombstone", type -> type == NumberType.UINT8 || type == BoolType.BOOL);
         return new MappedColumns(key, timestamp, names, values, tombstone,
                 allBut(schema, List.of(key, timestamp, names, values, tombstone)));
     }

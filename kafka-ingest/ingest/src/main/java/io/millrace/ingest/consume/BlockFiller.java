@@ -428,8 +428,7 @@ final class BlockFiller {
             String why = e instanceof PoisonException ? String.valueOf(e.getMessage())
                     : kept + " waits and will be tried again: " + e.getMessage();
             log.broken();
-            log.record(why);
-            waitAtBroken(partition, why);
+            waitAtBroken(partition, message, why, why);
             return false;
         }
     }
@@ -479,12 +478,13 @@ final class BlockFiller {
             log.record("skipped: " + named.describe());
             return true;
         }
-        log.record(named.describe());
-        waitAtBroken(partition, "offset " + message.offset() + ": " + e.getMessage());
+        waitAtBroken(partition, message, named.describe(), "offset " + message.offset() + ": " + e.getMessage());
         return false;
     }
 
-    private void waitAtBroken(OwnedPartition partition, String why) {
+    private void waitAtBroken(OwnedPartition partition, Message message, String error, String why) {
+        log.recordBlocking(error, new ConsumerStatus.MessagePlace(partition.topicPartition().topic(),
+                partition.topicPartition().partition(), message.offset()));
         partition.become(PartitionPhase.BROKEN_MESSAGE, why);
         partition.sleepUntil(timing.inNs(partition.backoff().nextPause()));
     }

@@ -4,6 +4,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.ingest.consume.ConsumerStatus.Assignment;
 import io.millrace.ingest.consume.ConsumerStatus.Counts;
 import io.millrace.ingest.consume.ConsumerStatus.ExceptionEntry;
+import io.millrace.ingest.consume.ConsumerStatus.MessagePlace;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,6 +12,7 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +37,7 @@ final class ConsumerLog {
     private List<Assignment> assignments = List.of();
     private ConsumerState state = ConsumerState.CONNECTING;
     private String stateReason = "";
+    private boolean isRefused;
     /** Why the last client could not join the group; empty once another one has. */
     private String exclusion = "";
     private @Nullable Instant lastPoll;
@@ -96,12 +99,21 @@ final class ConsumerLog {
     }
 
     /** Keeps an exception under its own text. */
-    synchronized void record(String text) {
+    void record(String text) {
+        keep(text, Optional.empty());
+    }
+
+    /** Keeps the exception of a broken message at which its topic partition waits. */
+    void recordBlocking(String text, MessagePlace message) {
+        keep(text, Optional.of(message));
+    }
+
+    private synchronized void keep(String text, Optional<MessagePlace> broken) {
         ExceptionEntry last = exceptions.peekLast();
         if (last != null && last.text().equals(text)) {
             exceptions.removeLast(); // a repeated failure must not push out the others
         }
-        exceptions.addLast(new ExceptionEntry(clock.instant(), text));
+        exceptions.addLast(new ExceptionEntry(clock.instant(), text, broken));
         if (exceptions.size() > KEPT_EXCEPTIONS) {
             exceptions.removeFirst();
         }
@@ -112,8 +124,15 @@ final class ConsumerLog {
             LOG.debug("{}: {} -> {} {}", name(), state, to, reason);
         }
         state = to;
+        isRefused = false;
         stateReason = reason.isEmpty() && (to == ConsumerState.CONNECTING || to == ConsumerState.UNASSIGNED) ? exclusion
                 : reason;
+    }
+
+    /** The brokers answer, but refuse the consumer's authentication or authorization. */
+    synchronized void becomeRefused(String reason) {
+        become(ConsumerState.BROKER_UNREACHABLE, reason);
+        isRefused = true;
     }
 
     /** The reason stays while new clients try to join. */
@@ -223,7 +242,7 @@ final class ConsumerLog {
     }
 
     synchronized ConsumerStatus status() {
-        return new ConsumerStatus(database, table, index, consumerId, state, stateReason, assignments,
+        return new ConsumerStatus(database, table, index, consumerId, state, stateReason, isRefused, assignments,
                 List.copyOf(exceptions), lastPoll, lastCommit, lastRebalance, lastUsed,
                 new Counts(messagesRead, rowsRead, bytesRead, blocksCommitted, rowsCommitted,
                         messagesSkipped,

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * attached; times are null until it happened for the first time.
  *
  * @param consumerId the client id that the broker knows it by
+ * @param isRefused  whether the brokers answer, but refuse the consumer's authentication or authorization
  * @param exceptions the latest 10, oldest first
  * @param stalled    empty unless a topic partition stands still
  */
 public record ConsumerStatus(String database, String table, int index, String consumerId, ConsumerState state,
-        String stateReason, List<Assignment> assignments, List<ExceptionEntry> exceptions,
+        String stateReason, boolean isRefused, List<Assignment> assignments, List<ExceptionEntry> exceptions,
         @Nullable Instant lastPollTime, @Nullable Instant lastCommitTime, @Nullable Instant lastRebalanceTime,
         @Nullable Instant lastUsed, Counts counts, Optional<Stalled> stalled) {
-    static final String REFUSED = "refused by the brokers: ";
 
     /** Begins the reason of a consumer that flushes less often than it would like to. */
     public static final String HELD_BACK = "flushes only every ";
@@ -34,27 +34,23 @@ public record ConsumerStatus(String database, String table, int index, String co
 
     /** As the consumer sees itself. */
     public ConsumerStatus(String database, String table, int index, String consumerId, ConsumerState state,
-            String stateReason, List<Assignment> assignments, List<ExceptionEntry> exceptions,
+            String stateReason, boolean isRefused, List<Assignment> assignments, List<ExceptionEntry> exceptions,
             @Nullable Instant lastPollTime, @Nullable Instant lastCommitTime, @Nullable Instant lastRebalanceTime,
             @Nullable Instant lastUsed, Counts counts) {
-        this(database, table, index, consumerId, state, stateReason, assignments, exceptions, lastPollTime,
+        this(database, table, index, consumerId, state, stateReason, isRefused, assignments, exceptions, lastPollTime,
                 lastCommitTime,
                 lastRebalanceTime, lastUsed, counts, Optional.empty());
     }
 
     ConsumerStatus withAssignments(List<Assignment> others) {
-        return new ConsumerStatus(database, table, index, consumerId, state, stateReason, others, exceptions,
+        return new ConsumerStatus(database, table, index, consumerId, state, stateReason, isRefused, others, exceptions,
                 lastPollTime, lastCommitTime, lastRebalanceTime, lastUsed, counts, stalled);
     }
 
     ConsumerStatus stalled(ConsumerState shownState, String reason, Stalled how) {
-        return new ConsumerStatus(database, table, index, consumerId, shownState, reason, assignments, exceptions,
+        return new ConsumerStatus(database, table, index, consumerId, shownState, reason,
+                isRefused && shownState == state, assignments, exceptions,
                 lastPollTime, lastCommitTime, lastRebalanceTime, lastUsed, counts, Optional.of(how));
-    }
-
-    /** Whether the brokers answer, but refuse the consumer's authentication or authorization. */
-    public boolean isRefused() {
-        return state == ConsumerState.BROKER_UNREACHABLE && stateReason.startsWith(REFUSED);
     }
 
     /** The topic partitions whose lag this consumer shows. */
@@ -131,8 +127,20 @@ public record ConsumerStatus(String database, String table, int index, String co
         }
     }
 
-    /** An exception and when it happened. */
-    public record ExceptionEntry(Instant time, String text) {}
+    /**
+     * An exception and when it happened.
+     *
+     * @param broken the message that caused the exception, if its topic partition then waited at that message
+     */
+    public record ExceptionEntry(Instant time, String text, Optional<MessagePlace> broken) {
+        /** Whether this exception is about the message at which a topic partition stands. */
+        public boolean blocks(Assignment partition) {
+            return broken.equals(Optional
+                    .of(new MessagePlace(partition.topic(), partition.topicPartition(), partition.nextOffset())));
+        }
+    }
+
+    public record MessagePlace(String topic, int topicPartition, long offset) {}
 
     /** Sums since the table was attached. What is read again after a block was dropped counts as read again, but is committed once. */
     public record Counts(long messagesRead, long rowsRead, long bytesRead, long blocksCommitted, long rowsCommitted,

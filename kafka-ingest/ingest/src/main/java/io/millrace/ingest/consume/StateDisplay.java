@@ -53,10 +53,12 @@ final class StateDisplay {
                 log.record("no broker can be reached; consumption resumes when one is available");
             }
             isUnreachable = true;
-            log.become(ConsumerState.BROKER_UNREACHABLE,
-                    refused.orElse(refusal.isEmpty()
-                            ? "no connection to a broker; check kafka_broker_list and security_protocol"
-                            : refusal));
+            if (refused.isEmpty() && !refusal.isEmpty()) {
+                log.becomeRefused(refusal);
+            } else {
+                log.become(ConsumerState.BROKER_UNREACHABLE,
+                        refused.orElse("no connection to a broker; check kafka_broker_list and security_protocol"));
+            }
             return;
         }
         isUnreachable = false;
@@ -68,7 +70,7 @@ final class StateDisplay {
         } else if (isBackingOff) {
             log.become(ConsumerState.BACKING_OFF, "a block failed; it is read again soon");
         } else if (!refusal.isEmpty()) {
-            log.become(ConsumerState.BROKER_UNREACHABLE, refusal);
+            log.becomeRefused(refusal);
         } else if (assignment.all().stream().noneMatch(each -> each.parkedFor().isEmpty())) {
             log.become(ConsumerState.UNASSIGNED, refused.orElseGet(this::whatWaits));
         } else if (!noMemory.isEmpty()) {
@@ -89,7 +91,7 @@ final class StateDisplay {
 
     /** The brokers refused authentication or authorization. */
     void refused(RuntimeException e) {
-        refusal = ConsumerStatus.REFUSED + e.getMessage();
-        log.become(ConsumerState.BROKER_UNREACHABLE, refusal);
+        refusal = "refused by the brokers: " + e.getMessage();
+        log.becomeRefused(refusal);
     }
 }

@@ -22,12 +22,15 @@ public record ViewErrors(Principal writer, Catalog catalog) {
     private static final class InViews extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
+        private final String viewPath;
+
         InViews(String viewPath, UserException cause) {
             super(viewPath, cause, false, false);
+            this.viewPath = viewPath;
         }
 
         Stream<String> ids() {
-            return Stream.of(String.valueOf(getMessage()).split("/", -1));
+            return Stream.of(viewPath.split("/", -1));
         }
     }
 

@@ -5,11 +5,13 @@ import io.millrace.values.type.NullableType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateType;
 import io.millrace.values.type.time.TimeOfDayType;
+import io.millrace.values.type.uuid.UuidType;
 import java.math.BigInteger;
 
 /** Which types of a mirror's columns can hold which. Pure. */
@@ -24,7 +26,7 @@ final class MirrorTypes {
     }
 
     private static boolean isUnknown(DataType type) {
-        return type.text().equals("Nothing");
+        return type == NothingType.NOTHING;
     }
 
     /** A wider integer in a key would need a rebuild, and sources widen their keys. */
@@ -64,7 +66,7 @@ final class MirrorTypes {
             case DateTime64Type time -> (inner instanceof DateType && time.precision() <= 6)
                     || (inner instanceof DateTime64Type other && other.precision() <= time.precision());
             case TimeOfDayType time -> inner instanceof TimeOfDayType other && other.scale() <= time.scale();
-            case StringType _ -> isInteger(inner) || inner.text().equals("UUID");
+            case StringType _ -> isInteger(inner) || inner instanceof UuidType;
             case NumberType number when number == NumberType.FLOAT64 ->
                 inner == NumberType.FLOAT32 || (isInteger(inner) && TypeTraits.widthBytes(inner) <= Integer.BYTES);
             default -> isInteger(outer) && isInteger(inner) && TypeTraits.isSigned(outer)

@@ -13,9 +13,15 @@ import java.util.function.UnaryOperator;
  * @param readType   what the Kafka table declares for the field
  * @param conversion from the field's name in SQL to the expression that the view selects
  * @param usualDay   the day around which its times lie, if they are those of events
+ * @param isGiven    whether the user has asked for this type in place of the proposed one
  */
 record ColumnChoice(String name, DataType type, DataType readType, UnaryOperator<String> conversion, String reason,
-        Optional<LocalDate> usualDay) {
+        Optional<LocalDate> usualDay, boolean isGiven) {
+    ColumnChoice(String name, DataType type, DataType readType, UnaryOperator<String> conversion, String reason,
+            Optional<LocalDate> usualDay) {
+        this(name, type, readType, conversion, reason, usualDay, false);
+    }
+
 
     /** One that the Kafka table reads as it is stored, so that a value which does not fit makes a dead letter. */
     static ColumnChoice plain(String name, DataType type, String reason) {
@@ -32,7 +38,11 @@ record ColumnChoice(String name, DataType type, DataType readType, UnaryOperator
     }
 
     ColumnChoice around(Optional<LocalDate> day) {
-        return new ColumnChoice(name, type, readType, conversion, reason, day);
+        return new ColumnChoice(name, type, readType, conversion, reason, day, isGiven);
+    }
+
+    ColumnChoice asGiven() {
+        return new ColumnChoice(name, type, readType, conversion, "As given", usualDay, true);
     }
 
     ColumnChoice nullable(String why) {

@@ -36,7 +36,6 @@ import java.util.stream.Stream;
  */
 record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, boolean keepsText,
         Map<String, ConnectField> declared) {
-    private static final String GIVEN = "As given";
     private static final Pattern UUID_TEXT = Pattern.compile("[\\da-f]{8}(-[\\da-f]{4}){3}-[\\da-f]{12}");
     private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z_]\\w*");
     /** With fewer values the sample is too small to show their kind. */
@@ -79,7 +78,7 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, boolean 
             Optional<ColumnChoice> time = TypeTraits.plain(proposed.type()) instanceof TimeType ? Optional.of(proposed)
                     : TimeFields.ofNumbers(field);
             return time.filter(ColumnChoice::isConverted)
-                    .map(converted -> converted.storedAs(wanted, GIVEN))
+                    .map(converted -> converted.storedAs(wanted, "").asGiven())
                     .orElseGet(() -> given(new Field(field.name(), wanted)).around(TimeFields.usualDay(field)));
         }
         if (hasSchema && TypeTraits.plain(proposed.type()) instanceof DecimalType) {
@@ -87,7 +86,7 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, boolean 
         }
         boolean staysDecimal = TypeTraits.plain(proposed.type()) instanceof DecimalType
                 && NumberRules.isAnyNumber(plain);
-        return staysDecimal && proposed.isConverted() ? proposed.storedAs(wanted, GIVEN)
+        return staysDecimal && proposed.isConverted() ? proposed.storedAs(wanted, "").asGiven()
                 : given(new Field(field.name(), wanted));
     }
 
@@ -103,7 +102,7 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, boolean 
                 column.isNullable() ? TypeTraits.asNullable(finer) : finer,
                 number -> number + " + throwIf(" + number + " != round(" + number + ", " + scale + "), "
                         + SqlText.string(column.name() + " has more than " + scale + " digits after the point") + ")",
-                column.reason(), column.usualDay());
+                column.reason(), column.usualDay(), column.isGiven());
     }
 
     /** What Kafka Connect declares of those columns whose values mean nothing without it. */
@@ -119,11 +118,7 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, boolean 
     }
 
     static ColumnChoice given(Field column) {
-        return ColumnChoice.plain(column.name(), column.type(), GIVEN);
-    }
-
-    static boolean isGiven(ColumnChoice column) {
-        return column.reason().equals(GIVEN);
+        return ColumnChoice.plain(column.name(), column.type(), "").asGiven();
     }
 
     private static ColumnChoice ofSchema(FieldSample field, DataType type) {

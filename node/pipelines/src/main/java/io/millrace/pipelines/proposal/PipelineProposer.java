@@ -130,7 +130,7 @@ public record PipelineProposer(TopicSample sample, SampleParser parser, Pipeline
     /** Whether the user has given a type that takes the sample only by converting it, such as UInt8 for "007". */
     private boolean needsConversions(TargetDesign design, Schema queue) {
         ToIntFunction<SampleParser> rejected = each -> each.parse(withValues(), queue, "").rejected().size();
-        return design.read().stream().anyMatch(ColumnChooser::isGiven)
+        return design.read().stream().anyMatch(ColumnChoice::isGiven)
                 && rejected.applyAsInt(parser.with(EXACT)) > rejected.applyAsInt(parser);
     }
 

@@ -2,6 +2,7 @@ package io.millrace.pipelines.state;
 
 import io.millrace.ingest.consume.ConsumerState;
 import io.millrace.ingest.consume.ConsumerStatus;
+import io.millrace.ingest.consume.ConsumerStatus.ExceptionEntry;
 import io.millrace.ingest.consume.PartitionPhase;
 import io.millrace.storage.part.ByteReader;
 import io.millrace.storage.part.ByteWriter;
@@ -25,22 +26,24 @@ record ConsumerShare(String node, ConsumerState state, boolean isRefused, String
                 isWell ? "" : cut(cause(status)));
     }
 
-    /** Whether it flushes less often than it would like to. */
+    /**
+     * Whether the consumer flushes less often than it would like to. The reason's text decides, because a node of release 0.4 sends nothing
+     * else about it.
+     */
     boolean isHeldBack() {
         return reason.startsWith(ConsumerStatus.HELD_BACK);
     }
 
     /** Failures of other topic partitions may have come after that of a message which blocks its own. */
     private static String cause(ConsumerStatus status) {
-        List<String> texts = status.exceptions().reversed().stream().map(ConsumerStatus.ExceptionEntry::text).toList();
-        Stream<String> ofBlockingMessages = status.assignments()
+        List<ExceptionEntry> latestFirst = status.exceptions().reversed();
+        Stream<ExceptionEntry> ofBlockingMessages = status.assignments()
                 .stream()
                 .filter(each -> each.phase() == PartitionPhase.BROKEN_MESSAGE)
                 .sorted(Comparator.comparing(ConsumerStatus.Assignment::topic)
                         .thenComparingInt(ConsumerStatus.Assignment::topicPartition))
-                .map(each -> PartitionShare.place(each.topicPartition(), each.nextOffset()))
-                .flatMap(place -> texts.stream().filter(text -> text.contains(place)));
-        return Stream.concat(ofBlockingMessages, texts.stream()).findFirst().orElse("");
+                .flatMap(partition -> latestFirst.stream().filter(exception -> exception.blocks(partition)));
+        return Stream.concat(ofBlockingMessages, latestFirst.stream()).findFirst().map(ExceptionEntry::text).orElse("");
     }
 
     private static String cut(String text) {

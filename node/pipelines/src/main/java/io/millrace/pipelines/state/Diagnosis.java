@@ -314,7 +314,7 @@ final class Diagnosis {
                 .map(ConsumerShare::lastError)
                 .toList();
         return errors.stream()
-                .filter(text -> text.contains(partition.place()))
+                .filter(partition::isNamedIn)
                 .findFirst()
                 .or(errors.stream()::findFirst)
                 .orElse("");

@@ -52,13 +52,9 @@ record PartitionShare(String node, String topic, int id, PartitionPhase phase, b
         return "partition " + id + " of topic " + topic;
     }
 
-    /** As errors name the message that is to be read next. */
-    String place() {
-        return place(id, readOffset);
-    }
-
-    static String place(int id, long offset) {
-        return "partition: " + id + ", offset: " + offset + ")";
+    /** Whether an error names the message that is to be read next. A node of release 0.4 sends only the text of an error. */
+    boolean isNamedIn(String error) {
+        return error.contains("partition: " + id + ", offset: " + readOffset + ")");
     }
 
     void write(ByteWriter out) {

@@ -118,8 +118,9 @@ public final class FakeAdminSource implements AdminSource {
                 .toList();
         ConsumerStatus status = new ConsumerStatus("default", "queue", 0, "millrace-" + node + "-default-queue",
                 assignments.isEmpty() ? ConsumerState.UNASSIGNED : ConsumerState.CONSUMING,
-                assignments.isEmpty() ? "more consumers than topic partitions" : "", assignments,
-                List.of(new ConsumerStatus.ExceptionEntry(STARTED, "Code: 117. first line\nsecond line\u001B[31m")),
+                assignments.isEmpty() ? "more consumers than topic partitions" : "", false, assignments,
+                List.of(new ConsumerStatus.ExceptionEntry(STARTED, "Code: 117. first line\nsecond line\u001B[31m",
+                        Optional.empty())),
                 STARTED, null, STARTED, null, new ConsumerStatus.Counts(11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22,
                         23, 24, 25));
         return List.of(Answers.consumer(status, "group1", partition -> partition.topicPartition() == 3

@@ -186,7 +186,7 @@ final class FilterDescent {
         for (int i = 0; i < keys.size(); i++) {
             Bound key = keys.get(i);
             if (Keys.isExact(key.type()) && !(key instanceof Bound.Constant)
-                    && key.type().text().equals(otherKeys.get(i).type().text())) {
+                    && key.type().equals(otherKeys.get(i).type())) {
                 twins.put(key, otherKeys.get(i));
                 if (firstJoined + i < node.layout().size()) {
                     joined.put(node.layout().slots().get(firstJoined + i), key);

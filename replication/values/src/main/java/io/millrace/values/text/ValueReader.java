@@ -118,6 +118,11 @@ public abstract class ValueReader {
     /** As RowBinary. */
     public abstract int binary(byte[] b, int p, int end);
 
+    /** Whether the type is String, for which an empty field is a value like any other. */
+    public boolean isOfString() {
+        return false;
+    }
+
     /** The type's name for errors. */
     public final String typeName() {
         return typeName.get();

@@ -32,9 +32,9 @@ public final class NullableReader extends ValueReader {
         this.csvNull = ByteText.encode(s.text(FormatSetting.FORMAT_CSV_NULL_REPRESENTATION));
         this.emptyCsvIsNull = s.isOn(FormatSetting.INPUT_FORMAT_CSV_EMPTY_AS_DEFAULT);
         this.emptyCsvIsText = s.isOn(FormatSetting.INPUT_FORMAT_CSV_MISSING_NULLABLE_AS_EMPTY_STRING)
-                && csvNull.length > 0 && inner.typeName().equals("String");
+                && csvNull.length > 0 && inner.isOfString();
         this.emptyTsvIsNull = s.isOn(FormatSetting.INPUT_FORMAT_TSV_EMPTY_AS_DEFAULT)
-                || context.isExact && !inner.typeName().equals("String");
+                || context.isExact && !inner.isOfString();
     }
 
     static ColumnBuilder innerOf(ColumnBuilder to) {

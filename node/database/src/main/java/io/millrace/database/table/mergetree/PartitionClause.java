@@ -111,7 +111,7 @@ public final class PartitionClause {
         boolean isExact;
         if (from instanceof StringType) {
             String text = text(VALUE, value);
-            boolean isWhole = type.text().matches("U?Int\\d+");
+            boolean isWhole = type.isWholeNumber();
             if (isWhole ? !WHOLE.matcher(text).matches() : isDate && text.length() > DATE_LENGTH) {
                 throw misfit(ErrorCode.TYPE_MISMATCH, written, type);
             }

@@ -10,6 +10,11 @@ import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.values.column.Column;
 import io.millrace.values.type.Columns;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.time.DateTimeType;
+import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeType;
 import java.time.LocalDate;
 import java.time.Period;
 import java.time.format.DateTimeFormatter;
@@ -17,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Skips a part by its partition id alone, where its manifest is not at hand. It understands {@code _partition_id}, and keys that are an
@@ -82,22 +88,24 @@ final class PartitionPruner {
         if (element instanceof Expression.FunctionCall call && call.arguments().size() == 1) {
             Unit unit = UNITS.get(call.name());
             if (unit != null) {
-                columnOf(call.arguments().getFirst(), unit.isDate() ? "Date|DateTime(\\(.*)?" : "Date.*")
+                columnOf(call.arguments().getFirst(),
+                        type -> unit.isDate() ? type == DateType.DATE || type instanceof DateTimeType
+                                : type instanceof TimeType)
                         .ifPresent(column -> addRange(column, unit, piece, ranges));
             }
         } else {
-            columnOf(element, "Date").ifPresent(column -> addRange(column, DAY, piece, ranges));
-            columnOf(element, "U?Int(8|16|32|64)").filter(_ -> piece.matches("\\d{1,20}")).ifPresent(column -> {
+            columnOf(element, DateType.DATE::equals).ifPresent(column -> addRange(column, DAY, piece, ranges));
+            columnOf(element, type -> type instanceof NumberType && type.isWholeNumber()).filter(_ -> piece.matches("\\d{1,20}")).ifPresent(column -> {
                 Column value = valueOf(column, piece);
                 ranges.put(column.name(), new ScanPredicate.Ranges(value, value));
             });
         }
     }
 
-    private Optional<TableColumn> columnOf(Expression expression, String types) {
+    private Optional<TableColumn> columnOf(Expression expression, Predicate<DataType> hasType) {
         return Optional
                 .ofNullable(expression instanceof Expression.Identifier name ? layout.column(name.joined()) : null)
-                .filter(column -> column.type().text().matches(types));
+                .filter(column -> hasType.test(column.type()));
     }
 
     private void addRange(TableColumn column, Unit unit, String piece, Map<String, ScanPredicate.Ranges> ranges) {
@@ -105,7 +113,7 @@ final class PartitionPruner {
         if (digits.matches("\\d{8}")) {
             LocalDate first = LocalDate.parse(digits, DateTimeFormatter.BASIC_ISO_DATE);
             if (first.getYear() >= FIRST_YEAR && first.getYear() <= LAST_YEAR) {
-                boolean hasZone = column.type().text().startsWith("DateTime");
+                boolean hasZone = !(column.type() instanceof DateType);
                 LocalDate next = first.plus(unit.length());
                 ranges.put(column.name(), new ScanPredicate.Ranges(
                         valueOf(column, first.minusDays(hasZone ? MARGIN_DAYS : 0).toString()),

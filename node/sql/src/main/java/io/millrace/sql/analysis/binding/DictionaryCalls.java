@@ -12,9 +12,14 @@ import io.millrace.sql.table.TableDefinition;
 import io.millrace.values.column.Shape;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.nothing.NothingType;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.FixedStringType;
+import io.millrace.values.type.time.TimeType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class DictionaryCalls {
     private static final List<String> TYPES = List.of("UInt8", "UInt16", "UInt32", "UInt64", "Int8", "Int16", "Int32",
             "Int64", "Float32", "Float64", "Date", "DateTime", "UUID", "IPv4", "IPv6", "String");
-    private static final List<String> ADDRESS_TYPES = List.of("IPv4", "IPv6", "UInt32", "FixedString(16)");
+    private static final List<DataType> ADDRESS_TYPES = List.of(IpType.IPV4, IpType.IPV6, NumberType.UINT32,
+            new FixedStringType(16));
     private static final Pattern NAME = Pattern.compile(
             "dictHas|dictGetOrNull|dictGet(" + String.join("|", TYPES) + ")?(OrDefault)?");
 
@@ -116,10 +122,10 @@ public final class DictionaryCalls {
 
     private Bound address(Bound key) {
         Bound address = members(key, 1).getFirst();
-        if (!ADDRESS_TYPES.contains(TypeTraits.plain(address.type()).text())) {
+        if (!ADDRESS_TYPES.contains(TypeTraits.plain(address.type()))) {
             throw new UserException(ErrorCode.TYPE_MISMATCH,
                     "The key of dictionary " + definition.fullName() + " must be one of "
-                            + ADDRESS_TYPES + ", but " + call.name() + " got " + address.type().text());
+                            + ADDRESS_TYPES.stream().map(DataType::text).toList() + ", but " + call.name() + " got " + address.type().text());
         }
         return address;
     }
@@ -151,7 +157,7 @@ public final class DictionaryCalls {
                 .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS,
                         "Dictionary " + definition.fullName() + " has no attribute " + name));
         String expected = call.name().replaceAll("dictGet|OrDefault|OrNull", "");
-        if (!expected.isEmpty() && !column.type().text().replaceFirst("\\(.*", "").equals(expected)) {
+        if (!expected.isEmpty() && !TimeType.areAlike(column.type(), DataTypes.parse(expected))) {
             throw new UserException(ErrorCode.TYPE_MISMATCH,
                     "Attribute " + name + " is " + column.type().text() + ", so " + call.name() + " cannot read it");
         }

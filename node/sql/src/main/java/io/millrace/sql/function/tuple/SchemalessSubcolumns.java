@@ -10,6 +10,7 @@ import io.millrace.values.type.CastContext;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.dynamic.DynamicCasts;
 import io.millrace.values.type.dynamic.DynamicType;
 import io.millrace.values.type.dynamic.JsonType;
@@ -116,8 +117,15 @@ public final class SchemalessSubcolumns {
             return isTyped ? chain(value, chosen)
                     : new Subcolumn(chosen.type(), PathRead.ofType(path, type, chosen.type(), CASTS));
         }
-        boolean fits = value.type().equals(type) || isObjects && value.type().text().startsWith(hint.replace(")", ""));
+        boolean fits = value.type().equals(type) || isObjects && areObjectsAtSameDepth(value.type(), type);
         return fits ? value : null;
+    }
+
+    /** Whether both types are JSON inside equally many arrays. The parameters of the JSON types may differ. */
+    private static boolean areObjectsAtSameDepth(DataType one, DataType other) {
+        return one instanceof ArrayType first && other instanceof ArrayType second
+                ? areObjectsAtSameDepth(first.element(), second.element())
+                : one instanceof JsonType && other instanceof JsonType;
     }
 
     private static Subcolumn at(JsonType json, String path) {

@@ -39,6 +39,11 @@ final class StringReader extends ValueReader {
         this.maxBinaryBytes = s.limit(FormatSetting.FORMAT_BINARY_MAX_STRING_SIZE);
     }
 
+    @Override
+    public boolean isOfString() {
+        return width == 0;
+    }
+
     private void append(byte[] b, int from, int length, int p) {
         if (width == 0) {
             Append.bytes(to, b, from, length);
