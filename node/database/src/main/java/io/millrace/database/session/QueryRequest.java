@@ -1,5 +1,6 @@
 package io.millrace.database.session;
 
+import io.millrace.catalog.ddl.DdlGuard;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.TableSource;
@@ -17,10 +18,16 @@ import java.util.Map;
  * @param settings settings of this request alone; they win over the session's
  * @param parameters values for {@code {name:Type}}, as text; the session's are added where these have none
  * @param link external tables and blocks of the client
+ * @param guard a further condition on the catalog under which the statement may enter the DDL log; only the node's own senders have one
  */
 public record QueryRequest(String queryId, Session session, Principal principal, InputStream text,
         SettingValues settings,
-        Map<String, String> parameters, ClientLink link) {
+        Map<String, String> parameters, ClientLink link, DdlGuard guard) {
+    public QueryRequest(String queryId, Session session, Principal principal, InputStream text, SettingValues settings,
+            Map<String, String> parameters, ClientLink link) {
+        this(queryId, session, principal, text, settings, parameters, link, DdlGuard.NONE);
+    }
+
     /** Of a client that sends only the text. */
     public QueryRequest(String queryId, Session session, Principal principal, InputStream text, SettingValues settings,
             Map<String, String> parameters) {

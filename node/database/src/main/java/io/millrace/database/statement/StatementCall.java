@@ -1,5 +1,6 @@
 package io.millrace.database.statement;
 
+import io.millrace.catalog.ddl.DdlGuard;
 import io.millrace.database.session.ClientLink;
 import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryResult;
@@ -14,8 +15,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** What a {@link StatementTask} gets beside its statement, and how it answers. Owned by the statement's thread. */
-public record StatementCall(QueryContext context, Session session, ClientLink client, SentStatement text) {
+/**
+ * What a {@link StatementTask} gets beside its statement, and how it answers. Owned by the statement's thread.
+ *
+ * @param guard the sender's condition on the catalog, for a statement that enters the DDL log
+ */
+public record StatementCall(QueryContext context, Session session, ClientLink client, SentStatement text,
+        DdlGuard guard) {
     /** With the session's database, if none was written. */
     public QualifiedName fullName(QualifiedName written) {
         return written.inDatabase(context.currentDatabase());

@@ -19,7 +19,6 @@ public final class PipelinesFeature implements Feature {
         Mirrors mirrors = new Mirrors(node.catalog(), node.tables(), node.services());
         ClusterPipelines pipelines = new ClusterPipelines(node.facts(), node.tables(), node.services(), mirrors);
         registry.addSystemTables(pipelines.systemTables());
-        registry.addDdlHook(Mirrors.ddlHook());
         registry.whenOpen(open -> {
             registry.keep(pipelines.start());
             open.statements().add(MirrorCommands.ACTIONS, new MirrorCommands(mirrors));

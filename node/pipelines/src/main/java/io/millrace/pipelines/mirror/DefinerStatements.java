@@ -1,17 +1,14 @@
 package io.millrace.pipelines.mirror;
 
+import io.millrace.catalog.ddl.DdlGuard;
 import io.millrace.catalog.definition.Catalog;
-import io.millrace.catalog.definition.CatalogStep;
-import io.millrace.catalog.definition.TableEntry;
+import io.millrace.database.session.ClientLink;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;
 import io.millrace.database.session.Session;
-import io.millrace.database.statement.define.DdlHook;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.SettingValues;
-import io.millrace.sql.syntax.DdlStatement;
-import io.millrace.sql.table.QueryContext;
 import io.millrace.values.column.ByteText;
 import io.millrace.values.column.Cells;
 import io.millrace.values.error.ErrorCode;
@@ -22,70 +19,39 @@ import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
 
 /** Runs the statements of mirrors like any others, so that they are checked and audited. Any thread. */
 record DefinerStatements(QueryService service, Principal author, String database) {
-    /** What must hold of the catalog right before the present thread's statement. */
-    private static final ScopedValue<Predicate<Catalog>> EXPECTED = ScopedValue.newInstance();
-
-    /** Refuses a statement whose author has seen other tables than the DDL log has. */
-    static final DdlHook FENCE = new DdlHook() {
-        @Override
-        public DdlStatement complete(DdlStatement statement, String database) {
-            return statement;
-        }
-
-        @Override
-        public void checkDrop(TableEntry table, Catalog catalog, QueryContext context) {
-            // any table may go
-        }
-
-        @Override
-        public Guard guard(DdlStatement statement, QueryContext context) {
-            return new Fence(EXPECTED.isBound() ? Optional.of(EXPECTED.get()) : Optional.empty());
-        }
-    };
-
-    private record Fence(Optional<Predicate<Catalog>> expected) implements DdlHook.Guard {
-        @Override
-        public void check(Catalog before, CatalogStep step) {
-            if (expected.filter(holds -> !holds.test(before)).isPresent()) {
+    /**
+     * Runs a statement under a condition. If the statement changes a definition, it enters the DDL log only directly after a catalog that
+     * fulfils the condition. Other statements, such as an INSERT, run in any case.
+     *
+     * @throws UserException ABORTED (236) if the catalog does not fulfil the condition
+     */
+    void runIf(Predicate<Catalog> condition, String sql) {
+        var _ = execute(sql, new DdlGuard((before, _) -> {
+            if (!condition.test(before)) {
                 throw new UserException(ErrorCode.ABORTED, "The mirror was changed by another statement meanwhile");
             }
-        }
-
-        @Override
-        public boolean needsInPlace() {
-            return expected.isPresent();
-        }
-
-        @Override
-        public void finish() {
-            // nothing is held
-        }
-    }
-
-    /** @throws UserException ABORTED (236) if the statement changes a definition, and the catalog is not as expected */
-    void runIf(Predicate<Catalog> expected, String sql) {
-        ScopedValue.where(EXPECTED, expected).run(() -> run(sql));
+        }, _ -> true));
     }
 
     void run(String sql) {
-        var _ = answer(sql);
+        var _ = execute(sql, DdlGuard.NONE);
     }
 
     long count(String select) {
-        return Cells.integer(Columns.full(answer(select).getFirst().column(0)), 0, false);
+        return Cells.integer(Columns.full(execute(select, DdlGuard.NONE).getFirst().column(0)), 0, false);
     }
 
-    private List<Block> answer(String sql) {
+    private List<Block> execute(String sql, DdlGuard guard) {
         List<Block> blocks = new ArrayList<>();
         try (QueryResult result = service
                 .execute(new QueryRequest(UUID.randomUUID().toString(), new Session(database), author,
-                        new ByteArrayInputStream(ByteText.encode(sql)), SettingValues.DEFAULTS, Map.of()))) {
+                        new ByteArrayInputStream(ByteText.encode(sql)), SettingValues.DEFAULTS, Map.of(),
+                        ClientLink.NONE, guard))) {
             if (result instanceof QueryResult.Rows rows) {
                 for (Block block = rows.next(); block != null; block = rows.next()) {
                     blocks.add(block);

@@ -2,19 +2,17 @@ package io.millrace.pipelines.mirror;
 
 import io.millrace.catalog.ddl.CurrentCatalog;
 import io.millrace.catalog.definition.Catalog;
-import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.database.table.mirror.MirrorTables;
 import io.millrace.formats.debezium.ChangePosition;
 import io.millrace.formats.debezium.SourceEvent;
+import io.millrace.pipelines.mirror.MirrorStep.WhileUnchanged;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -127,8 +125,8 @@ final class Follower {
 
     /** Steps 3 and 5. */
     void store(MirrorSettings next) {
-        runIfAsSeen("ALTER TABLE " + SqlText.name(mirror.queue().name()) + " MODIFY SETTING "
-                + MirrorDesign.assignments(next.values(), ", "), next, _ -> true);
+        runGuarded(new WhileUnchanged("ALTER TABLE " + SqlText.name(mirror.queue().name()) + " MODIFY SETTING "
+                + MirrorDesign.assignments(next.values(), ", ")), next);
         Question question = next.state().question();
         if (question != null) {
             LOG.warn("Mirror {} waits for an answer: {} See system.mirrors", mirror.target().name(), question.text());
@@ -148,11 +146,11 @@ final class Follower {
             }
             String view = SqlText.name(mirror.view().name());
             if (!mirror.view().isDetached()) {
-                run("DETACH TABLE " + view, now);
+                run(new WhileUnchanged("DETACH TABLE " + view), now);
             }
             changeTable(statements, now);
             run(statements.get().alterQueue(), now);
-            run("ATTACH TABLE " + view, now);
+            run(new WhileUnchanged("ATTACH TABLE " + view), now);
         }
         LOG.info("Mirror {} has followed its source: {}", mirror.target().name(), now.state().log().getLast().text());
     }
@@ -166,39 +164,31 @@ final class Follower {
                 run(statements.get().alterTable(), now);
             }
         }
-        statements.get().rebuild().forEach(sql -> run(sql, now));
+        statements.get().rebuild().forEach(step -> run(step, now));
         // The old table has the name of the copy until the Distributed table has the new sharding key.
         boolean isCopied = node.catalog().get().entry(statements.get().spares().getLast()).isPresent();
-        statements.get().replaceDistributed(isCopied).ifPresent(sql -> run(sql, now));
+        statements.get().replaceDistributed(isCopied).ifPresent(step -> run(step, now));
         if (isCopied) {
-            statements.get().dropSpares().forEach(sql -> run(sql, now));
+            statements.get().dropSpares().forEach(step -> run(step, now));
         }
     }
 
-    /** A node that has taken over the lease meanwhile has begun another copy under the same name. */
     private void replaceByCopy(PlanStatements statements, MirrorSettings now) {
         UUID own = node.context().newUuid();
-        statements.copy(own).forEach(sql -> run(sql, now));
-        runIfAsSeen(statements.exchange(), now,
-                catalog -> catalog.entry(statements.spares().getLast()).map(TableEntry::uuid).equals(Optional.of(own)));
-        reach(MirrorFailpoints.AFTER_STATEMENT);
+        statements.copy(own).forEach(step -> run(step, now));
+        run(statements.exchange(own), now);
     }
 
-    private void run(String sql, MirrorSettings now) {
-        runIfAsSeen(sql, now, _ -> true);
+    private void run(MirrorStep step, MirrorSettings now) {
+        runGuarded(step, now);
         reach(MirrorFailpoints.AFTER_STATEMENT);
     }
 
     /** @param expected the settings that the Kafka table has afterwards */
-    private void runIfAsSeen(String sql, MirrorSettings expected, Predicate<Catalog> alsoHolds) {
+    private void runGuarded(MirrorStep step, MirrorSettings expected) {
         MirrorTables seen = mirror;
-        // A job changes the catalog several times by itself, and running it twice does no harm.
-        Predicate<Catalog> isAsSeen = catalog -> sql.startsWith("REBUILD") || Stream.of(seen.queue(), seen.local())
-                .allMatch(table -> catalog.entry(table.name())
-                        .filter(now -> now.create().equals(table.create()))
-                        .isPresent());
         CurrentCatalog.onBehalfOf(seen.queue(),
-                () -> node.asDefinerOf(seen.view()).runIf(isAsSeen.and(alsoHolds), sql));
+                () -> node.asDefinerOf(seen.view()).runIf(before -> step.isAllowedAfter(before, seen), step.sql()));
         Catalog catalog = node.catalog().get();
         mirror = MirrorTables.require(catalog.require(seen.queue().name()), catalog);
         if (!mirror.queue().uuid().equals(seen.queue().uuid()) || !MirrorSettings.of(mirror).equals(expected)) {

@@ -9,7 +9,6 @@ import io.millrace.coordination.loop.OnFailure;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.session.QueryService;
-import io.millrace.database.statement.define.DdlHook;
 import io.millrace.database.table.Consumption;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.TableServices;
@@ -67,10 +66,6 @@ public final class Mirrors {
         this.catalog = catalog;
         this.tables = tables;
         this.services = services;
-    }
-
-    public static DdlHook ddlHook() {
-        return DefinerStatements.FENCE;
     }
 
     public Loop start(QueryService statements) {

@@ -3,6 +3,7 @@ package io.millrace.pipelines.mirror;
 import io.millrace.catalog.definition.CatalogColumn;
 import io.millrace.database.table.mirror.MirrorTables;
 import io.millrace.formats.debezium.ChangeColumns;
+import io.millrace.pipelines.mirror.MirrorStep.WhileUnchanged;
 import io.millrace.pipelines.mirror.TablePlan.PlannedColumn;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
@@ -29,9 +30,9 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
         return SqlText.name(mirror.local().name());
     }
 
-    String deletion() {
-        return "ALTER TABLE " + local() + " ON CLUSTER default DELETE WHERE " + plan.deletion()
-                + " SETTINGS mutations_sync = 1";
+    MirrorStep deletion() {
+        return new WhileUnchanged("ALTER TABLE " + local() + " ON CLUSTER default DELETE WHERE " + plan.deletion()
+                + " SETTINGS mutations_sync = 1");
     }
 
     private String stamp() {
@@ -93,7 +94,7 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
                 .toList();
     }
 
-    String alterTable() {
+    MirrorStep alterTable() {
         List<String> actions = new ArrayList<>();
         plan.dropped().forEach(name -> actions.add("DROP COLUMN IF EXISTS " + SqlText.identifier(name)));
         List<PlannedColumn> stored = stored();
@@ -119,7 +120,7 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
             }
         }
         actions.add("COMMENT COLUMN " + ChangeColumns.VERSION + " " + SqlText.string(stamp()));
-        return "ALTER TABLE " + local() + " " + String.join(", ", actions);
+        return new WhileUnchanged("ALTER TABLE " + local() + " " + String.join(", ", actions));
     }
 
     private static String rename(String from, String to) {
@@ -127,7 +128,7 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
     }
 
     /** None if the table has its key. Under another key, old versions and delete markers would come back as rows. */
-    List<String> rebuild() {
+    List<MirrorStep> rebuild() {
         String types = key.stream()
                 .flatMap(name -> plan.column(name).filter(PlannedColumn::isRetyped).stream())
                 .filter(column -> !mirror.local()
@@ -139,21 +140,21 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
                 .map(column -> "MODIFY COLUMN " + SqlText.identifier(column.name()) + " " + column.type())
                 .collect(Collectors.joining(", "));
         boolean hasOtherKey = !key.isEmpty() && !sortingKey().equals(key);
-        String rebuild = "REBUILD TABLE " + local() + " " + types
+        MirrorStep rebuild = new MirrorStep.Rebuild("REBUILD TABLE " + local() + " " + types
                 + (hasOtherKey ? " ORDER BY " + MirrorDesign.tuple(key) : "")
-                + " SETTINGS keep_former_table_seconds = 0";
-        return hasOtherKey ? List.of("OPTIMIZE TABLE " + local() + " ON CLUSTER default FINAL CLEANUP", rebuild)
+                + " SETTINGS keep_former_table_seconds = 0");
+        return hasOtherKey ? List.of(new WhileUnchanged("OPTIMIZE TABLE " + local() + " ON CLUSTER default FINAL CLEANUP"), rebuild)
                 : types.isEmpty() ? List.of() : List.of(rebuild);
     }
 
     /** They fill a second table, which gets this UUID. Nothing is written meanwhile. */
-    List<String> copy(UUID id) {
+    List<MirrorStep> copy(UUID id) {
         QualifiedName copy = spares().getLast();
         QualifiedName into = mirror.isSharded() ? spares().getFirst() : copy;
-        List<String> statements = new ArrayList<>(dropSpares());
-        statements.add(createCopy(copy, id));
+        List<MirrorStep> statements = new ArrayList<>(dropSpares());
+        statements.add(new WhileUnchanged(createCopy(copy, id)));
         if (mirror.isSharded()) {
-            statements.add("CREATE " + MirrorDesign.distributed(into, copy, MirrorDesign.shardingKey(key)));
+            statements.add(new WhileUnchanged("CREATE " + MirrorDesign.distributed(into, copy, MirrorDesign.shardingKey(key))));
         }
         Map<String, String> values = new LinkedHashMap<>();
         stored().stream()
@@ -162,15 +163,15 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
         others().filter(column -> column.written().defaultKind() == null
                 || column.written().defaultKind() == DdlStatement.DefaultKind.DEFAULT)
                 .forEach(column -> values.put(column.name(), SqlText.identifier(column.name())));
-        statements.add("INSERT INTO " + SqlText.name(into) + " (" + MirrorDesign.list(List.copyOf(values.keySet()))
+        statements.add(new WhileUnchanged("INSERT INTO " + SqlText.name(into) + " (" + MirrorDesign.list(List.copyOf(values.keySet()))
                 + ") SELECT "
                 + String.join(", ", values.values()) + " FROM " + SqlText.name(mirror.target().name())
-                + " FINAL" + MirrorTables.ALL_ROWS);
+                + " FINAL" + MirrorTables.ALL_ROWS));
         return statements;
     }
 
-    String exchange() {
-        return "EXCHANGE TABLES " + local() + " AND " + SqlText.name(spares().getLast());
+    MirrorStep exchange(UUID copy) {
+        return new MirrorStep.ExchangeWithCopy("EXCHANGE TABLES " + local() + " AND " + SqlText.name(spares().getLast()), copy);
     }
 
     /** The format's columns, and those that the user has added to the table. */
@@ -208,22 +209,22 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
         return mirror.spares();
     }
 
-    List<String> dropSpares() {
+    List<MirrorStep> dropSpares() {
         return spares().stream()
-                .map(name -> "DROP TABLE IF EXISTS " + SqlText.name(name) + " SYNC SETTINGS max_table_size_to_drop = 0")
+                .<MirrorStep> map(name -> new WhileUnchanged("DROP TABLE IF EXISTS " + SqlText.name(name) + " SYNC SETTINGS max_table_size_to_drop = 0"))
                 .toList();
     }
 
     /** Empty on one shard. Only copied rows lie where the new key says. */
-    Optional<String> replaceDistributed(boolean isCopied) {
+    Optional<MirrorStep> replaceDistributed(boolean isCopied) {
         return !mirror.isSharded() ? Optional.empty()
                 : Optional.of(
-                        "CREATE OR REPLACE " + MirrorDesign.distributed(mirror.target().name(), mirror.local().name(),
-                                isCopied ? MirrorDesign.shardingKey(key) : shardingKey()));
+                        new WhileUnchanged("CREATE OR REPLACE " + MirrorDesign.distributed(mirror.target().name(), mirror.local().name(),
+                                isCopied ? MirrorDesign.shardingKey(key) : shardingKey())));
     }
 
     /** A Kafka table stores nothing, so a renamed column is a new one. */
-    String alterQueue() {
+    MirrorStep alterQueue() {
         List<String> actions = new ArrayList<>();
         mirror.queue()
                 .columns()
@@ -235,6 +236,6 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
                 .reversed()
                 .forEach(column -> actions
                         .add("ADD COLUMN " + SqlText.identifier(column.name()) + " " + column.type() + " FIRST"));
-        return "ALTER TABLE " + SqlText.name(mirror.queue().name()) + " " + String.join(", ", actions);
+        return new WhileUnchanged("ALTER TABLE " + SqlText.name(mirror.queue().name()) + " " + String.join(", ", actions));
     }
 }

@@ -69,7 +69,8 @@ public record CloneTable(LoggedDdl logged, StatementTasks tasks) implements Stat
                 List.of(new AlterAction.OnPartition(
                         new PartitionCommand.AttachFrom(DdlStatement.PartitionChoice.All.ALL, source))));
         tasks.run(attach,
-                new StatementCall(context.withNodesSettings(strict), call.session(), call.client(), call.text()))
+                new StatementCall(context.withNodesSettings(strict), call.session(), call.client(), call.text(),
+                        call.guard()))
                 .close();
     }
 }

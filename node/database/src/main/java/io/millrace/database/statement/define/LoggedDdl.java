@@ -77,7 +77,7 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "ATTACH DATABASE is not supported");
         }
         Runnable execution = () -> discreetly(statement, context,
-                () -> execute(statement, toLog, further, cloning, context));
+                () -> execute(statement, toLog, call.guard().and(further), cloning, context));
         if (statement instanceof DdlStatement.AlterTable alter) {
             Catalog now = catalog.catalog();
             now.attached(alter.name().inDatabase(database))
