@@ -14,6 +14,10 @@ import java.util.OptionalLong;
  */
 public final class ClusterTask {
 
+    /**
+     * The change that this thread is making. It belongs to the whole run of that change: each transaction must carry its marks,
+     * whichever code of the storage commits it.
+     */
     private static final ScopedValue<ClusterTask> CURRENT = ScopedValue.newInstance();
 
     private final StatementClaim claim;

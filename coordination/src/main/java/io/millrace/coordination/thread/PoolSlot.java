@@ -2,6 +2,9 @@ package io.millrace.coordination.thread;
 
 /** Lets a pool that is sized for the cores start another thread while one of its own waits for the network. */
 public final class PoolSlot {
+    /**
+     * The pool that this thread belongs to. It is a property of the thread, whatever work the thread does.
+     */
     private static final ScopedValue<Pool> POOL = ScopedValue.newInstance();
 
     /** For any thread. */

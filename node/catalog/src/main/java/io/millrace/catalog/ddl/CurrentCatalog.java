@@ -14,6 +14,10 @@ import java.util.function.Supplier;
 
 /** The catalog for code that deletes rows based on it, and so must not use a stale one. Any thread. */
 public record CurrentCatalog(DdlLog log, WriterFence fence, Supplier<Catalog> applied) {
+    /**
+     * The table for which the node has sent the running statement. It belongs to the whole statement: every part of the statement that
+     * reads the current catalog must stop once that table is dropped.
+     */
     private static final ScopedValue<TableEntry> OWNER = ScopedValue.newInstance();
 
     /** Runs statements that a node sends for a table. Once that is dropped their names may mean other tables, so {@link #require} aborts them. */

@@ -8,6 +8,9 @@ import java.util.function.Supplier;
  * in errors, so a view without a definer must not be described with more rights than that user has.
  */
 public final class Invoker {
+    /**
+     * The user belongs to the whole statement. Any table that the statement opens, at any depth, may be a view that needs the user.
+     */
     private static final ScopedValue<Principal> INITIATOR = ScopedValue.newInstance();
 
     private Invoker() {}

@@ -48,4 +48,13 @@ public final class SelectExecutor {
         return context.allowance()
                 .during(() -> ResultColumns.ofTable(QueryPlanner.analyzer(context, resolver).plan(query)).schema());
     }
+
+    /** Plans a query, and tells whether it has a correlated subquery. The text of a query does not show that. */
+    public static boolean hasCorrelatedSubquery(Query query, QueryContext context, TableResolver resolver) {
+        return context.allowance().during(() -> {
+            Analyzer analyzer = QueryPlanner.analyzer(context, resolver);
+            var _ = analyzer.plan(query);
+            return analyzer.hasCorrelatedSubquery();
+        });
+    }
 }

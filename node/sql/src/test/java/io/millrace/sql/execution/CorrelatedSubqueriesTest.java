@@ -3,7 +3,6 @@ package io.millrace.sql.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.sql.access.Principal;
-import io.millrace.sql.analysis.binding.ExpressionSubquery;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement;
@@ -52,8 +51,7 @@ class CorrelatedSubqueriesTest {
     }
 
     private boolean isCorrelated(String sql) {
-        return ExpressionSubquery
-                .isCorrelatedIn(() -> SelectExecutor.describe(query(sql), context, new MemoryTables()));
+        return SelectExecutor.hasCorrelatedSubquery(query(sql), context, new MemoryTables());
     }
 
     private long count(String sql) {

@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain #nextBatch next batch} begins.
  */
 public final class Allowance implements AutoCloseable {
+    /**
+     * The limits belong to the whole statement or task that this thread runs. Functions and column builders at any depth count against
+     * them.
+     */
     private static final ScopedValue<Allowance> CURRENT = ScopedValue.newInstance();
     /** Smaller arrays are not worth a request; they are counted when they are results. */
     private static final int LARGE_BYTES = 1 << 20;

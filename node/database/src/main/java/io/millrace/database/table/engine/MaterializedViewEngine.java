@@ -28,7 +28,10 @@ record MaterializedViewEngine(TableEntry entry, ServerDefaults server, TableReso
     /** ClickHouse inserts into these. Here they are lists in memory. */
     private static final Set<String> LOGS = Set.of("metric_log", "asynchronous_metric_log",
             "asynchronous_insert_log");
-    /** Bound while the query of a view is analyzed for its names. That query may read the view itself. */
+    /**
+     * Bound while this thread analyzes the query of a view for its column names. That query may read the view itself, directly or
+     * through other views, so the flag ends the recursion. It is a property of the thread's stack, and no argument of one view.
+     */
     private static final ScopedValue<Boolean> IS_NAMING = ScopedValue.newInstance();
 
     @Override

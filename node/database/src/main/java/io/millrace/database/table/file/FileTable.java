@@ -38,7 +38,10 @@ public final class FileTable {
     private static final Set<String> OWN_SETTINGS = Set.of(QuerySettings.ENGINE_FILE_TRUNCATE_ON_INSERT.name(),
             QuerySettings.ENGINE_FILE_ALLOW_CREATE_MULTIPLE_FILES.name(),
             QuerySettings.ENGINE_FILE_EMPTY_IF_NOT_EXISTS.name(), QuerySettings.ENGINE_FILE_SKIP_EMPTY_FILES.name());
-    /** The table that the running INSERT names, and what takes its blocks. */
+    /**
+     * The File table that the running INSERT names, and the output that takes its blocks. The output belongs to the whole INSERT, which
+     * changes the file once. The blocks come here through the usual insert path, which knows nothing of files.
+     */
     private static final ScopedValue<Map.Entry<UUID, FileOutput>> INSERT = ScopedValue.newInstance();
 
     private final TableDefinition definition;

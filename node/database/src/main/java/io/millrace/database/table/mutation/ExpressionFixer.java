@@ -6,7 +6,6 @@ import io.millrace.database.table.definition.AliasColumns;
 import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.analysis.binding.DictionaryCalls;
-import io.millrace.sql.analysis.binding.ExpressionSubquery;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.function.FunctionDefinition;
@@ -235,6 +234,6 @@ record ExpressionFixer(TableEntry table, QueryContext context, TableResolver tab
     private boolean isCorrelated(Expression of) {
         Expression value = of instanceof Expression.Subquery ? Expression.FunctionCall.of("exists", of) : of;
         Query overTable = SmallRows.select(List.of(value), FromItem.Table.of(table.name()), null);
-        return ExpressionSubquery.isCorrelatedIn(() -> SelectExecutor.describe(overTable, context, tables));
+        return SelectExecutor.hasCorrelatedSubquery(overTable, context, tables);
     }
 }

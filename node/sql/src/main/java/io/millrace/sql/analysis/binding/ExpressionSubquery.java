@@ -24,15 +24,12 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.TypeTraits;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A subquery in an expression, which may read values of the query around it. If it does, it becomes a function of these values, and
  * so may stand wherever a function may. Used once.
  */
 public final class ExpressionSubquery {
-    private static final ScopedValue<AtomicBoolean> MET_CORRELATED = ScopedValue.newInstance();
-
     private final ExpressionBinder binder;
     private final Analyzer analyzer;
     private final Query query;
@@ -47,13 +44,6 @@ public final class ExpressionSubquery {
         this.outerValues = new OuterValues(analyzer, binder.identifiers()::findAnywhere);
         this.inside = binder.scope().forSubquery(outerValues);
         this.planned = analyzer.plan(query, inside);
-    }
-
-    /** Does work, and tells whether it has planned a correlated subquery. The text of a query does not show that. */
-    public static boolean isCorrelatedIn(Runnable work) {
-        AtomicBoolean isMet = new AtomicBoolean();
-        ScopedValue.where(MET_CORRELATED, isMet).run(work);
-        return isMet.get();
     }
 
     /** It can run by itself unless it {@linkplain #isCorrelated is correlated}. */
@@ -96,9 +86,7 @@ public final class ExpressionSubquery {
         if (!binder.scope().isOfSelect()) {
             throw refusal("outside a SELECT");
         }
-        if (MET_CORRELATED.isBound()) {
-            MET_CORRELATED.get().set(true);
-        }
+        analyzer.noteCorrelatedSubquery();
         Decorrelation joined = new Decorrelation(binder, plan, inside::isOuterValue, this::refusal);
         Bound.Slot number = joined.outerRows().rowNumber();
         PlanNode answers = new ProjectNode(joined.plan(), List.of(number, value),

@@ -72,6 +72,7 @@ public final class Analyzer {
     private long heldBytes;
     private boolean perQuery;
     private boolean isMaterializedView;
+    private boolean hasCorrelatedSubquery;
 
     /** Plans the clauses of a query. Expressions and FROM reach it only through the analyzer, for their subqueries. */
     public interface Planner {
@@ -114,6 +115,15 @@ public final class Analyzer {
 
     public boolean isMaterializedView() {
         return isMaterializedView;
+    }
+
+    public void noteCorrelatedSubquery() {
+        hasCorrelatedSubquery = true;
+    }
+
+    /** Whether a subquery that was planned so far reads values of the query around it. */
+    public boolean hasCorrelatedSubquery() {
+        return hasCorrelatedSubquery;
     }
 
     /** The value of a setting for the SELECT that is being planned. */
