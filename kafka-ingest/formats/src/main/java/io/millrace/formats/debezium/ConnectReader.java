@@ -87,7 +87,7 @@ final class ConnectReader {
     private boolean unwrap(byte[] b, int from, int end) {
         int payload = members.names().indexOf("payload");
         if (members.kind(1 - payload) == JsonKind.OBJECT) {
-            ConnectSchema declared = kept(byText).computeIfAbsent(members.json(1 - payload), ConnectSchema::parse);
+            ConnectSchema declared = bounded(byText).computeIfAbsent(members.json(1 - payload), ConnectSchema::parse);
             schema = declared.members().isEmpty() ? null : declared;
         }
         int start = members.start(payload);
@@ -99,7 +99,7 @@ final class ConnectReader {
         return b[start] == '{';
     }
 
-    private static <K, V> Map<K, V> kept(Map<K, V> schemas) {
+    private static <K, V> Map<K, V> bounded(Map<K, V> schemas) {
         if (schemas.size() > KEPT_SCHEMAS) {
             schemas.clear();
         }
@@ -134,7 +134,7 @@ final class ConnectReader {
     }
 
     private Registered registered(SchemaId id) {
-        return kept(byId).computeIfAbsent(id, _ -> {
+        return bounded(byId).computeIfAbsent(id, _ -> {
             ConnectAvro avro = new ConnectAvro(registry().fetch(id));
             return new Registered(avro, new ConnectSchema(avro.connectSchema()));
         });

@@ -20,13 +20,13 @@ public final class DebeziumDecoder implements RowDecoder {
     public static final String USUAL_PLACEHOLDER = "__debezium_unavailable_value";
 
     /** What is known of like messages. */
-    private static final class Known {
+    private static final class MessageShape {
         private final MessageFields fields;
         private final long hash;
         private final boolean hasPresentLayout;
         private @Nullable Binding binding;
 
-        Known(MessageFields fields, long hash, boolean hasPresentLayout) {
+        MessageShape(MessageFields fields, long hash, boolean hasPresentLayout) {
             this.fields = fields;
             this.hash = hash;
             this.hasPresentLayout = hasPresentLayout;
@@ -38,7 +38,7 @@ public final class DebeziumDecoder implements RowDecoder {
     private final ChangeReader change;
     private final ChangeRows rows;
     /** For rows, for deletes with a row, and for those without: these alternate in a topic. */
-    private final @Nullable Known[] known = new Known[3];
+    private final @Nullable MessageShape[] lastShapes = new MessageShape[3];
     private @Nullable KafkaMessage message;
     private @Nullable SourceEvent awaited;
 
@@ -101,15 +101,15 @@ public final class DebeziumDecoder implements RowDecoder {
                     : new UserException(ErrorCode.INCORRECT_DATA,
                             "The source table was truncated, which only a mirror can follow");
         }
-        Known like = likeMessages();
-        if (history != null && history.isSentAgain(change.position(), like.hasPresentLayout)) {
+        MessageShape shape = shapeOfMessage();
+        if (history != null && history.isSentAgain(change.position(), shape.hasPresentLayout)) {
             return 0;
         }
-        int changesBefore = history == null ? 0 : admit(like, history); // step 2
-        Binding binding = like.binding;
+        int changesBefore = history == null ? 0 : admit(shape, history); // step 2
+        Binding binding = shape.binding;
         if (binding == null || binding.target != target || binding.changesBefore != changesBefore) {
-            binding = new Binding(like.fields, history, changesBefore, target, settings); // step 3
-            like.binding = binding;
+            binding = new Binding(shape.fields, history, changesBefore, target, settings); // step 3
+            shape.binding = binding;
         }
         try {
             return rows.append(kafka, binding); // step 4
@@ -119,28 +119,28 @@ public final class DebeziumDecoder implements RowDecoder {
         }
     }
 
-    private Known likeMessages() {
+    private MessageShape shapeOfMessage() {
         int kind = change.operation() != Operation.DELETE ? 0 : change.row() != null ? 1 : 2;
-        Known like = known[kind];
-        if (like == null || !like.fields.isOf(change)) {
+        MessageShape shape = lastShapes[kind];
+        if (shape == null || !shape.fields.isOf(change)) {
             MessageFields fields = MessageFields.of(change);
             SourceLayout layout = new LayoutReader(change, fields, settings).layout();
-            like = new Known(fields, layout.hash(), history == null
+            shape = new MessageShape(fields, layout.hash(), history == null
                     || (fields.fields().isEmpty() ? history.layout().key().equals(layout.key())
                             : history.layout().takes(layout)));
-            known[kind] = like;
+            lastShapes[kind] = shape;
         }
-        return like;
+        return shape;
     }
 
     /** Returns how many schema changes came before the message. */
-    private int admit(Known like, SourceHistory followed) {
+    private int admit(MessageShape shape, SourceHistory followed) {
         int count = followed.changesBefore(change.position());
         if (count < followed.changes().size()) {
-            return countForOld(like, followed.changes(), count);
+            return countForOld(shape, followed.changes(), count);
         }
-        if (!like.hasPresentLayout) {
-            throw await(new LayoutReader(change, like.fields, settings).event(followed.layout()));
+        if (!shape.hasPresentLayout) {
+            throw await(new LayoutReader(change, shape.fields, settings).event(followed.layout()));
         }
         SourceEvent.SnapshotBound bound = change.snapshotBound();
         if (bound != null && followed.snapshotAt().isBefore(change.position().asBound(bound.isEnd()))) {
@@ -150,13 +150,13 @@ public final class DebeziumDecoder implements RowDecoder {
     }
 
     /** For a message that is read again. Another topic partition may have had a new layout before the one in which it was seen. */
-    private int countForOld(Known like, List<SourceHistory.SchemaChange> changes, int least) {
+    private int countForOld(MessageShape shape, List<SourceHistory.SchemaChange> changes, int least) {
         for (int count = least; count < changes.size(); count++) {
-            if (like.fields.fields().isEmpty() || changes.get(count).formerHash() == like.hash) {
+            if (shape.fields.fields().isEmpty() || changes.get(count).formerHash() == shape.hash) {
                 return count;
             }
         }
-        if (like.hasPresentLayout) {
+        if (shape.hasPresentLayout) {
             return changes.size();
         }
         throw new UserException(ErrorCode.INCORRECT_DATA,

@@ -14,20 +14,20 @@ final class DigitPattern {
     /** The example, with a zero for each digit that may differ. The last word may overlap the one before. */
     private final long[] words;
     /** Added to a byte's difference from the example, it passes 127 if that is more than 9 for such a digit, or else more than 0. */
-    private final long[] rooms;
+    private final long[] tolerances;
 
     /** @param mayDiffer is asked for the position of each digit in the example */
     DigitPattern(byte[] example, IntPredicate mayDiffer) {
         byte[] text = example.clone();
-        byte[] room = new byte[text.length];
+        byte[] tolerance = new byte[text.length];
         for (int i = 0; i < text.length; i++) {
             boolean isFree = JsonScan.isDigit(text[i]) && mayDiffer.test(i);
             text[i] = isFree ? (byte) '0' : text[i];
-            room[i] = (byte) (isFree ? 127 - 9 : 127);
+            tolerance[i] = (byte) (isFree ? 127 - 9 : 127);
         }
         this.length = text.length;
         this.words = wordsOf(text);
-        this.rooms = wordsOf(room);
+        this.tolerances = wordsOf(tolerance);
     }
 
     private static long[] wordsOf(byte[] bytes) {
@@ -44,18 +44,18 @@ final class DigitPattern {
     /** Whether the bytes begin with such a text. */
     boolean isAt(byte[] b, int from, int end) {
         int last = words.length - 1;
-        if (end - from < length || misfits(b, from + length - Long.BYTES, last) != 0) {
+        if (end - from < length || mismatches(b, from + length - Long.BYTES, last) != 0) {
             return false;
         }
         long found = 0;
         for (int i = 0; i < last; i++) {
-            found |= misfits(b, from + i * Long.BYTES, i);
+            found |= mismatches(b, from + i * Long.BYTES, i);
         }
         return found == 0;
     }
 
-    private long misfits(byte[] b, int at, int word) {
+    private long mismatches(byte[] b, int at, int word) {
         long differences = (long) JsonScan.LONGS.get(b, at) ^ words[word];
-        return ((differences + rooms[word]) | differences) & HIGH_BITS;
+        return ((differences + tolerances[word]) | differences) & HIGH_BITS;
     }
 }

@@ -92,13 +92,13 @@ final class JsonMembers {
     /** Returns the position after the object. */
     int read(byte[] b, int from, int end) {
         bytes = b;
-        Example like = example;
-        if (like != null && like.pattern().isAt(b, from, end)) {
-            for (int i = 0; i < like.starts().length; i++) {
-                starts[i] = from + like.starts()[i];
-                ends[i] = from + like.ends()[i];
+        Example earlier = example;
+        if (earlier != null && earlier.pattern().isAt(b, from, end)) {
+            for (int i = 0; i < earlier.starts().length; i++) {
+                starts[i] = from + earlier.starts()[i];
+                ends[i] = from + earlier.ends()[i];
             }
-            return from + like.pattern().length();
+            return from + earlier.pattern().length();
         }
         int after = readMembers(b, from, end);
         if (++missCount % MISSES_PER_PATTERN == 0) {

@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 record LayoutReader(ChangeReader message, MessageFields fields, FormatSettings settings) {
     private static final DataType UNKNOWN = DataTypes.parse("Nothing");
     /** What Debezium names as the default if the source computes it: 0, an empty text, 1970 or the like. */
-    private static final Pattern STAND_IN = Pattern.compile("(1970-01-01)?[0:. -]*|\\{}");
+    private static final Pattern DUMMY_DEFAULT = Pattern.compile("(1970-01-01)?[0:. -]*|\\{}");
 
     SourceLayout layout() {
         return fields.layout(field -> {
@@ -93,7 +93,7 @@ record LayoutReader(ChangeReader message, MessageFields fields, FormatSettings s
         Optional<String> own = holder == null || message.operation() == ChangeReader.Operation.DELETE ? Optional.empty()
                 : textOf(declared, holder.json(field.member()));
         return textOf(declared, declared.defaultJson()).map(text -> new SourceEvent.Default(text,
-                !STAND_IN.matcher(text).matches() || own.equals(Optional.of(text))));
+                !DUMMY_DEFAULT.matcher(text).matches() || own.equals(Optional.of(text))));
     }
 
     /** Empty for NULL, and for a value that its own type cannot hold. */

@@ -14,7 +14,7 @@ import java.util.List;
 /** Reads the changes in a sample of a topic. */
 public final class ChangeSamples {
     /** So many messages that are no changes, and none that is, tell enough. */
-    private static final int MOST_BROKEN = 20;
+    private static final int MAX_BROKEN_MESSAGES = 20;
 
     private ChangeSamples() {}
 
@@ -34,7 +34,7 @@ public final class ChangeSamples {
                 }
             } catch (UserException e) {
                 errors.add(e.withDetail(": while parsing " + message));
-                if (errors.size() >= MOST_BROKEN && sample.firstLayout().isEmpty()) {
+                if (errors.size() >= MAX_BROKEN_MESSAGES && sample.firstLayout().isEmpty()) {
                     break;
                 }
             }

@@ -108,7 +108,7 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
         for (String name : event.layout().names()) {
             int before = old.indexOf(name);
             isPushed |= before == last + 1 && old.size() - before <= newNameCount;
-            if (before >= 0 && (before < last || isPushed || mayBeItsSuccessor(before))) {
+            if (before >= 0 && (before < last || isPushed || mayBeReplacedByNext(before))) {
                 moved.add(name);
             }
             newNameCount = before < 0 ? newNameCount + 1 : 0;
@@ -118,7 +118,7 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
     }
 
     /** To drop a column and give its name to the next one looks like dropping that one. Only a type or a name can hint at it. */
-    private boolean mayBeItsSuccessor(int position) {
+    private boolean mayBeReplacedByNext(int position) {
         List<SourceColumn> old = history.layout().columns();
         if (position + 1 == old.size() || event.layout().column(old.get(position + 1).name()).isPresent()) {
             return false;

@@ -166,10 +166,10 @@ final class Follower {
         }
         statements.get().rebuild().forEach(step -> run(step, now));
         // The old table has the name of the copy until the Distributed table has the new sharding key.
-        boolean isCopied = node.catalog().get().entry(statements.get().spares().getLast()).isPresent();
+        boolean isCopied = node.catalog().get().entry(statements.get().copyNames().getLast()).isPresent();
         statements.get().replaceDistributed(isCopied).ifPresent(step -> run(step, now));
         if (isCopied) {
-            statements.get().dropSpares().forEach(step -> run(step, now));
+            statements.get().dropCopies().forEach(step -> run(step, now));
         }
     }
 

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param gapCount    the offsets that were passed over unread before the last whole snapshot
  */
 public record MirrorState(Snapshot snapshot, long missingRows, @Nullable Question question, List<Answer> answers,
-        long planCount, @Nullable TablePlan plan, List<Happening> log, long gapCount) {
+        long planCount, @Nullable TablePlan plan, List<LogLine> log, long gapCount) {
     static final MirrorState NEW = new MirrorState(Snapshot.NONE, 0, null, List.of(), 0, null, List.of(), 0);
-    private static final int KEPT_HAPPENINGS = 50;
+    private static final int KEPT_LOG_LINES = 50;
     private static final int MAX_TEXT_CHARS = 500;
 
     public enum Snapshot {
@@ -35,12 +35,12 @@ public record MirrorState(Snapshot snapshot, long missingRows, @Nullable Questio
     }
 
     /** @param timeMs when the connector saw it */
-    public record Happening(long timeMs, String text) {}
+    public record LogLine(long timeMs, String text) {}
 
     public MirrorState {
         Objects.requireNonNull(snapshot);
         answers = List.copyOf(answers);
-        log = List.copyOf(log.subList(Math.max(0, log.size() - KEPT_HAPPENINGS), log.size()));
+        log = List.copyOf(log.subList(Math.max(0, log.size() - KEPT_LOG_LINES), log.size()));
     }
 
     public static MirrorState of(TableEntry queue) {
@@ -88,6 +88,6 @@ public record MirrorState(Snapshot snapshot, long missingRows, @Nullable Questio
     MirrorState logging(long timeMs, String text) {
         String kept = text.length() <= MAX_TEXT_CHARS ? text : text.substring(0, MAX_TEXT_CHARS) + "…";
         return new MirrorState(snapshot, missingRows, question, answers, planCount, plan,
-                Stream.concat(log.stream(), Stream.of(new Happening(timeMs, kept))).toList(), gapCount);
+                Stream.concat(log.stream(), Stream.of(new LogLine(timeMs, kept))).toList(), gapCount);
     }
 }

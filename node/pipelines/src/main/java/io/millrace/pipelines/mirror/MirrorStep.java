@@ -37,7 +37,7 @@ sealed interface MirrorStep {
         @Override
         public boolean isAllowedAfter(Catalog catalog, MirrorTables seen) {
             return areUnchanged(catalog, seen)
-                    && catalog.entry(seen.spares().getLast()).map(TableEntry::uuid).equals(Optional.of(copy));
+                    && catalog.entry(seen.copyNames().getLast()).map(TableEntry::uuid).equals(Optional.of(copy));
         }
     }
 

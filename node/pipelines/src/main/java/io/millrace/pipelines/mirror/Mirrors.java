@@ -39,7 +39,7 @@ public final class Mirrors {
     /** While a question is open, only a seek can change anything. */
     private static final Duration WITH_QUESTION = Duration.ofSeconds(20);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
-    private static final int MOST_TASKS = 16;
+    private static final int MAX_TASKS = 16;
 
     /**
      * Why this node could not do its work.
@@ -50,7 +50,7 @@ public final class Mirrors {
     public record Problem(String table, String topic, String text) {}
 
     /** The Kafka tables of one catalog that have work without a waiting message. */
-    private record Due(Catalog catalog, Map<UUID, Duration> pauses) {}
+    private record PendingWork(Catalog catalog, Map<UUID, Duration> pauses) {}
 
     private final Supplier<Catalog> catalog;
     private final LiveTables tables;
@@ -58,8 +58,8 @@ public final class Mirrors {
     private final Map<UUID, List<Problem>> problems = new ConcurrentHashMap<>();
     /** These belong to the thread {@code mirrors}. */
     private final Map<UUID, Task> running = new HashMap<>();
-    private final Map<UUID, Deadline> resting = new HashMap<>();
-    private Due due = new Due(Catalog.EMPTY, Map.of());
+    private final Map<UUID, Deadline> nextAttempts = new HashMap<>();
+    private PendingWork pending = new PendingWork(Catalog.EMPTY, Map.of());
     private volatile @Nullable MirrorNode node;
 
     public Mirrors(Supplier<Catalog> catalog, LiveTables tables, TableServices services) {
@@ -103,7 +103,7 @@ public final class Mirrors {
     }
 
     private void startTasks(MirrorNode started) {
-        Map<UUID, Duration> wanted = new HashMap<>(dueNow());
+        Map<UUID, Duration> wanted = new HashMap<>(pendingNow());
         for (Consumption.Consumed each : tables.consumption().consumed()) {
             if (MirrorTables.isQueue(each.table()) && each.consumers()
                     .stream()
@@ -113,16 +113,16 @@ public final class Mirrors {
             }
         }
         running.values().removeIf(task -> !task.isAlive());
-        resting.values().removeIf(Deadline::isPassed);
+        nextAttempts.values().removeIf(Deadline::isPassed);
         problems.keySet()
-                .removeIf(table -> !wanted.containsKey(table) && !resting.containsKey(table)
+                .removeIf(table -> !wanted.containsKey(table) && !nextAttempts.containsKey(table)
                         && !running.containsKey(table));
         if (services.storage().rescue().isOn()) {
             return;
         }
         wanted.forEach((table, pause) -> {
-            if (running.size() < MOST_TASKS && !running.containsKey(table) && !resting.containsKey(table)) {
-                resting.put(table, Deadline.after(started.context().ticker(),
+            if (running.size() < MAX_TASKS && !running.containsKey(table) && !nextAttempts.containsKey(table)) {
+                nextAttempts.put(table, Deadline.after(started.context().ticker(),
                         problems.containsKey(table) && pause.compareTo(AFTER_FAILURE) < 0 ? AFTER_FAILURE : pause));
                 running.put(table,
                         started.context().threads().startLight("mirror-" + table, () -> work(started, table)));
@@ -131,18 +131,18 @@ public final class Mirrors {
     }
 
     /** With the pause between two tries of each. */
-    private Map<UUID, Duration> dueNow() {
+    private Map<UUID, Duration> pendingNow() {
         Catalog now = catalog.get();
-        if (now.ddlIndex() != due.catalog().ddlIndex()) {
+        if (now.ddlIndex() != pending.catalog().ddlIndex()) {
             Map<UUID, Duration> pauses = new HashMap<>();
             now.tables()
                     .filter(table -> !table.isDetached())
                     .forEach(table -> pauseOf(table, now).ifPresent(pause -> pauses.put(table.uuid(), pause)));
             // What a table has waited for may have come.
-            resting.keySet().removeIf(table -> !Objects.equals(pauses.get(table), due.pauses().get(table)));
-            due = new Due(now, pauses);
+            nextAttempts.keySet().removeIf(table -> !Objects.equals(pauses.get(table), pending.pauses().get(table)));
+            pending = new PendingWork(now, pauses);
         }
-        return due.pauses();
+        return pending.pauses();
     }
 
     private static Optional<Duration> pauseOf(TableEntry table, Catalog catalog) {

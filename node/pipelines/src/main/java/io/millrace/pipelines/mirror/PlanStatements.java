@@ -35,7 +35,7 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
                 + " SETTINGS mutations_sync = 1");
     }
 
-    private String stamp() {
+    private String planComment() {
         return "Orders the changes. The columns are those of plan " + plan.number() + " of the mirror";
     }
 
@@ -43,7 +43,7 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
     boolean hasColumns() {
         return mirror.local()
                 .column(ChangeColumns.VERSION)
-                .filter(column -> stamp().equals(column.written().comment()))
+                .filter(column -> planComment().equals(column.written().comment()))
                 .isPresent();
     }
 
@@ -119,7 +119,7 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
                 actions.add("MODIFY COLUMN " + SqlText.identifier(column.name()) + " " + type + place);
             }
         }
-        actions.add("COMMENT COLUMN " + ChangeColumns.VERSION + " " + SqlText.string(stamp()));
+        actions.add("COMMENT COLUMN " + ChangeColumns.VERSION + " " + SqlText.string(planComment()));
         return new WhileUnchanged("ALTER TABLE " + local() + " " + String.join(", ", actions));
     }
 
@@ -149,9 +149,9 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
 
     /** They fill a second table, which gets this UUID. Nothing is written meanwhile. */
     List<MirrorStep> copy(UUID id) {
-        QualifiedName copy = spares().getLast();
-        QualifiedName into = mirror.isSharded() ? spares().getFirst() : copy;
-        List<MirrorStep> statements = new ArrayList<>(dropSpares());
+        QualifiedName copy = copyNames().getLast();
+        QualifiedName into = mirror.isSharded() ? copyNames().getFirst() : copy;
+        List<MirrorStep> statements = new ArrayList<>(dropCopies());
         statements.add(new WhileUnchanged(createCopy(copy, id)));
         if (mirror.isSharded()) {
             statements.add(new WhileUnchanged("CREATE " + MirrorDesign.distributed(into, copy, MirrorDesign.shardingKey(key))));
@@ -160,7 +160,7 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
         stored().stream()
                 .filter(column -> !column.origin().isEmpty())
                 .forEach(column -> values.put(column.name(), column.cast(SqlText.identifier(column.origin()))));
-        others().filter(column -> column.written().defaultKind() == null
+        unplannedColumns().filter(column -> column.written().defaultKind() == null
                 || column.written().defaultKind() == DdlStatement.DefaultKind.DEFAULT)
                 .forEach(column -> values.put(column.name(), SqlText.identifier(column.name())));
         statements.add(new WhileUnchanged("INSERT INTO " + SqlText.name(into) + " (" + MirrorDesign.list(List.copyOf(values.keySet()))
@@ -171,11 +171,11 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
     }
 
     MirrorStep exchange(UUID copy) {
-        return new MirrorStep.ExchangeWithCopy("EXCHANGE TABLES " + local() + " AND " + SqlText.name(spares().getLast()), copy);
+        return new MirrorStep.ExchangeWithCopy("EXCHANGE TABLES " + local() + " AND " + SqlText.name(copyNames().getLast()), copy);
     }
 
     /** The format's columns, and those that the user has added to the table. */
-    private Stream<CatalogColumn> others() {
+    private Stream<CatalogColumn> unplannedColumns() {
         return mirror.local()
                 .columns()
                 .stream()
@@ -188,7 +188,7 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
         var planned = (DdlStatement.CreateTable) SqlParser.parse(stored().stream()
                 .map(PlannedColumn::definition)
                 .collect(Collectors.joining(", ", "CREATE TABLE t (", ", " + ChangeColumns.VERSION + " UInt256 COMMENT "
-                        + SqlText.string(stamp()) + ") ENGINE = MergeTree ORDER BY " + MirrorDesign.tuple(key))))
+                        + SqlText.string(planComment()) + ") ENGINE = MergeTree ORDER BY " + MirrorDesign.tuple(key))))
                 .statement();
         DdlStatement.TableElements elements = mirror.local().elements();
         DdlStatement.Storage storage = mirror.local().storage();
@@ -196,7 +196,7 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
                 null,
                 new DdlStatement.TableElements(
                         Stream.concat(planned.definition().columns().stream(),
-                                others().filter(column -> !column.name().equals(ChangeColumns.VERSION))
+                                unplannedColumns().filter(column -> !column.name().equals(ChangeColumns.VERSION))
                                         .map(CatalogColumn::written))
                                 .toList(),
                         elements.indexes(), elements.constraints(), elements.projections()),
@@ -205,12 +205,12 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
                 null, mirror.local().comment().isEmpty() ? null : mirror.local().comment()));
     }
 
-    List<QualifiedName> spares() {
-        return mirror.spares();
+    List<QualifiedName> copyNames() {
+        return mirror.copyNames();
     }
 
-    List<MirrorStep> dropSpares() {
-        return spares().stream()
+    List<MirrorStep> dropCopies() {
+        return copyNames().stream()
                 .<MirrorStep> map(name -> new WhileUnchanged("DROP TABLE IF EXISTS " + SqlText.name(name) + " SYNC SETTINGS max_table_size_to_drop = 0"))
                 .toList();
     }

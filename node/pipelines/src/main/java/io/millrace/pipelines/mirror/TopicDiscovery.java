@@ -55,7 +55,7 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
         Map<String, TableEntry> queues = queues();
         Map<String, String> problems = new TreeMap<>();
         for (String topic : found) {
-            if (!isAsSeen(node.catalog().get())) {
+            if (!isListingUnchanged(node.catalog().get())) {
                 break;
             }
             try {
@@ -76,7 +76,7 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
     }
 
     /** False once the settings have changed, or the database was dropped: another one may have its name by now. */
-    private boolean isAsSeen(Catalog catalog) {
+    private boolean isListingUnchanged(Catalog catalog) {
         return catalog.entry(topics.name()).filter(now -> now.create().equals(topics.create())).isPresent();
     }
 
@@ -116,7 +116,7 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
         DdlStatement.Engine engine = topics.engine().orElseThrow();
         node.context().failpoints().reach(MirrorFailpoints.BEFORE_CREATING);
         node.asDefinerOf(status)
-                .runIf(catalog -> isAsSeen(catalog) && queuesIn(catalog)
+                .runIf(catalog -> isListingUnchanged(catalog) && queuesIn(catalog)
                         .noneMatch(queue -> MirrorTables.setting(queue, TOPIC).equals(Optional.of(topic))),
                         design.queue(engineText(engine.argumentList()), settings));
         createRest(design);
@@ -168,7 +168,7 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
         DefinerStatements statements = node.asDefinerOf(status);
         BiConsumer<QualifiedName, String> create = (name, sql) -> {
             if (node.catalog().get().entry(name).isEmpty()) {
-                statements.runIf(this::isAsSeen, sql);
+                statements.runIf(this::isListingUnchanged, sql);
             }
         };
         create.accept(design.names().local(), design.table());

@@ -25,7 +25,7 @@ import java.util.Optional;
 /** Finds the oldest change of a mirror that is not committed (step 1). Used once, by one thread. */
 final class TopicHeads {
     /** Tombstones and other messages without a row that are looked past, in each topic partition. */
-    private static final int MOST_WITHOUT_ROW = 10_000;
+    private static final int MAX_SKIPPED_MESSAGES = 10_000;
 
     /** @param event empty if a consumer can read it */
     record Head(ChangePosition position, Optional<SourceEvent> event) {}
@@ -35,7 +35,7 @@ final class TopicHeads {
     private final RecordDecoder decoder;
     private final BlockBuilder rows;
     private final List<Head> heads = new ArrayList<>();
-    private int passedCount;
+    private int skippedCount;
 
     TopicHeads(KafkaEngine queue, TableServices services) {
         this.queue = queue;
@@ -57,8 +57,8 @@ final class TopicHeads {
                     .stream()
                     .flatMap(held -> unread(held, cluster).stream())
                     .toList();
-            passedCount = -MOST_WITHOUT_ROW * (unread.size() - 1);
-            topics.peek(unread, this::look);
+            skippedCount = -MAX_SKIPPED_MESSAGES * (unread.size() - 1);
+            topics.peek(unread, this::examine);
         }
         return heads.stream().min(Comparator.comparing(Head::position));
     }
@@ -77,7 +77,7 @@ final class TopicHeads {
     }
 
     /** Whether the head comes later. */
-    private boolean look(String topic, Message message) {
+    private boolean examine(String topic, Message message) {
         DebeziumDecoder changes = (DebeziumDecoder) decoder.rows();
         rows.clear();
         try {
@@ -91,7 +91,7 @@ final class TopicHeads {
         } catch (UserException _) {
             // A broken message has no position. The consumer reports it.
         }
-        if (++passedCount > MOST_WITHOUT_ROW) {
+        if (++skippedCount > MAX_SKIPPED_MESSAGES) {
             heads.add(new Head(ChangePosition.START, Optional.empty()));
             return false;
         }

@@ -117,6 +117,6 @@ record MirrorsTable(ClusterPipelines pipelines) {
                 problem.map(_ -> "The table cannot follow its source, and tries again.").orElse(verdict.problem()),
                 problem.map(Mirrors.Problem::text).orElse(verdict.error()),
                 state.log().stream().map(each -> Instant.ofEpochMilli(each.timeMs())).toList(),
-                state.log().stream().map(MirrorState.Happening::text).toList());
+                state.log().stream().map(MirrorState.LogLine::text).toList());
     }
 }

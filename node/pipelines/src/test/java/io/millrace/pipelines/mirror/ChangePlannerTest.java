@@ -157,7 +157,7 @@ final class ChangePlannerTest {
         MirrorState state = new MirrorState(MirrorState.Snapshot.COMPLETE, 1, new Question("q", List.of(answer)),
                 List.of(answer), 2,
                 new TablePlan(2, "d", List.of(new TablePlan.PlannedColumn("n", "Int8", "o", true, "7")), List.of("x")),
-                List.of(new MirrorState.Happening(3, "t")), 0);
+                List.of(new MirrorState.LogLine(3, "t")), 0);
         String text = """
                 {"snapshot":"COMPLETE","missingRows":1,"question":{"text":"q","answers":[{"kind":"RENAME","column":"a","value":"b"}]},\
                 "answers":[{"kind":"RENAME","column":"a","value":"b"}],"planCount":2,"plan":{"number":2,"deletion":"d",\

@@ -54,24 +54,24 @@ public record LastVersions(TableEntry queue, List<String> key, Supplier<Catalog>
         return complete(rows, allowance::hold, allowance).rows();
     }
 
-    /** @param made is told how many bytes it has read or made, and throws if that is too much */
-    OmittedValues.Completed complete(Block rows, LongConsumer made) {
+    /** @param checkBytes is told how many bytes it has read or made, and throws if that is too much */
+    OmittedValues.Completed complete(Block rows, LongConsumer checkBytes) {
         try (Allowance allowance = Allowance.unlimited()) {
-            return complete(rows, made, allowance);
+            return complete(rows, checkBytes, allowance);
         }
     }
 
-    private OmittedValues.Completed complete(Block rows, LongConsumer made, Allowance allowance) {
+    private OmittedValues.Completed complete(Block rows, LongConsumer checkBytes, Allowance allowance) {
         OmittedValues omitted = new OmittedValues(rows, key);
         if (omitted.isEmpty()) {
             return new OmittedValues.Completed(rows, 0, new BitSet());
         }
-        List<Block> stored = read(omitted.keys(), omitted.wanted(), made, allowance); // step 1
+        List<Block> stored = read(omitted.keys(), omitted.wanted(), checkBytes, allowance); // step 1
         long readBytes = stored.stream().mapToLong(Block::sizeBytes).sum();
-        return omitted.complete(stored, bytes -> made.accept(2 * readBytes + bytes)); // step 2
+        return omitted.complete(stored, bytes -> checkBytes.accept(2 * readBytes + bytes)); // step 2
     }
 
-    private List<Block> read(Block keys, Schema wanted, LongConsumer made, Allowance allowance) {
+    private List<Block> read(Block keys, Schema wanted, LongConsumer checkBytes, Allowance allowance) {
         MirrorTables mirror = MirrorTables.require(queue, catalog.get());
         List<Block> blocks = new ArrayList<>();
         try (TemporaryTable keyTable = TemporaryTable.external(KEYS, keys.schema(), Allowance.unlimited())) {
@@ -89,7 +89,7 @@ public record LastVersions(TableEntry queue, List<String> key, Supplier<Catalog>
                 long bytes = 0;
                 for (Block block = result.next(); block != null; block = result.next()) {
                     bytes += block.sizeBytes();
-                    made.accept(bytes);
+                    checkBytes.accept(bytes);
                     blocks.add(
                             new Block(wanted, block.columns().stream().map(Columns::full).toList(), block.rowCount()));
                 }

@@ -18,31 +18,31 @@ import java.util.UUID;
  * definer may connect the two, or change what the Kafka table says. Pure.
  */
 public final class LentMirrors {
-    /** @param orders what decides the definer's statements */
-    private record Reach(UUID queue, List<Object> orders, UUID view) {}
+    /** @param settings what decides the definer's statements */
+    private record DefinerLink(UUID queue, List<Object> settings, UUID view) {}
 
     private LentMirrors() {}
 
     /** @throws UserException ACCESS_DENIED (497) */
     public static void check(Principal author, Catalog before, Catalog after) {
-        Map<Reach, TableEntry> views = reaches(after);
+        Map<DefinerLink, TableEntry> views = linksIn(after);
         if (!views.isEmpty()) {
-            views.keySet().removeAll(reaches(before).keySet());
+            views.keySet().removeAll(linksIn(before).keySet());
             views.values().forEach(view -> PrivilegeEscalation.requireMayActAs(author, view));
         }
     }
 
-    private static Map<Reach, TableEntry> reaches(Catalog catalog) {
-        Map<Reach, TableEntry> views = new HashMap<>();
+    private static Map<DefinerLink, TableEntry> linksIn(Catalog catalog) {
+        Map<DefinerLink, TableEntry> views = new HashMap<>();
         catalog.tables().filter(table -> table.kind() == TableKind.KAFKA).forEach(table -> {
             MirrorTables.setting(table, DebeziumSettings.VIEW)
                     .flatMap(name -> catalog.entry(QualifiedName.of(table.database(), name)))
-                    .ifPresent(view -> views.put(new Reach(table.uuid(),
+                    .ifPresent(view -> views.put(new DefinerLink(table.uuid(),
                             List.of(MirrorTables.setting(table, DebeziumSettings.HISTORY),
                                     MirrorTables.setting(table, DebeziumSettings.STATE)),
                             view.uuid()), view));
             MirrorTables.statusViewOf(table, catalog)
-                    .ifPresent(view -> views.put(new Reach(table.uuid(), List.of(table.storage()), view.uuid()), view));
+                    .ifPresent(view -> views.put(new DefinerLink(table.uuid(), List.of(table.storage()), view.uuid()), view));
         });
         return views;
     }

@@ -24,8 +24,8 @@ public record LookupSink(BlockSink views, LastVersions versions) implements Forw
     public PreparedInsert prepare(SourceBlock source) {
         OmittedValues.Completed completed = versions.complete(source.block(), source.made());
         if (!completed.waiting().isEmpty()) { // step 3
-            throw source.trace().isOn() ? stops(completed.waiting(), source.trace().messages())
-                    : new PoisonException(waits());
+            throw source.trace().isOn() ? stopAtWaitingRows(completed.waiting(), source.trace().messages())
+                    : new PoisonException(waitingError());
         }
         return views.prepare(source.with(completed.rows(), completed.addedBytes()));
     }
@@ -34,23 +34,23 @@ public record LookupSink(BlockSink views, LastVersions versions) implements Forw
     public void check(KeptMessage message, Block rows) {
         OmittedValues.Completed completed = versions.complete(rows, _ -> {});
         if (!completed.waiting().isEmpty()) {
-            throw stops(completed.waiting(), List.of(message));
+            throw stopAtWaitingRows(completed.waiting(), List.of(message));
         }
         views.check(message, completed.rows());
     }
 
-    private static UserException waits() {
+    private static UserException waitingError() {
         return new UserException(ErrorCode.INCORRECT_DATA,
                 "A row has got another key, and waits for the delete of its old one, which is in another topic partition");
     }
 
-    private static PoisonException stops(BitSet waiting, List<KeptMessage> messages) {
+    private static PoisonException stopAtWaitingRows(BitSet waiting, List<KeptMessage> messages) {
         Map<List<Object>, Rejection> firsts = new LinkedHashMap<>();
         int row = 0;
         for (KeptMessage message : messages) {
             if (message.rowCount() > 0 && waiting.get(row)) {
                 firsts.putIfAbsent(List.of(message.topic(), message.partition()),
-                        Rejection.of(message, List.of(DebeziumSettings.VIEW), waits(), ErrorPolicy.STOP));
+                        Rejection.of(message, List.of(DebeziumSettings.VIEW), waitingError(), ErrorPolicy.STOP));
             }
             row += message.rowCount();
         }

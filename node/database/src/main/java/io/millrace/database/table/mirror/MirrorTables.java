@@ -85,7 +85,7 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
     }
 
     /** The names under which the table is copied when its key changes: the Distributed table of the copy, and the copy. */
-    public List<QualifiedName> spares() {
+    public List<QualifiedName> copyNames() {
         return Stream.of("_all", "_copy")
                 .map(ending -> QualifiedName.of(local.database(), "_cdc_" + queue.uuid() + ending))
                 .toList();

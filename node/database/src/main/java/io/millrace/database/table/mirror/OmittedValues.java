@@ -51,28 +51,28 @@ final class OmittedValues {
 
     /** The keys to look up. */
     Block keys() {
-        return picked(block, key).gather(omitting.stream().toArray(), omitting.cardinality());
+        return selectColumns(block, key).gather(omitting.stream().toArray(), omitting.cardinality());
     }
 
     /** What {@link #complete} needs of their stored versions. */
     Schema wanted() {
-        return picked(block, Stream.concat(chainColumns().stream(), rowsByColumn.keySet().stream()).toList()).schema();
+        return selectColumns(block, Stream.concat(chainColumns().stream(), rowsByColumn.keySet().stream()).toList()).schema();
     }
 
     private List<String> chainColumns() {
         return Stream.concat(key.stream(), Stream.of(ChangeColumns.VERSION, ChangeColumns.DELETED)).toList();
     }
 
-    private static Block picked(Block rows, List<String> names) {
+    private static Block selectColumns(Block rows, List<String> names) {
         return new Block(new Schema(names.stream().map(rows.schema()::field).toList()),
                 names.stream().map(name -> Columns.full(rows.column(name))).toList(), rows.rowCount());
     }
 
-    /** @param made is told how many bytes it is about to add, and throws if that is too much */
-    Completed complete(List<Block> stored, LongConsumer made) {
-        Block all = Columns.concat(Stream.concat(stored.stream(), Stream.of(picked(block, wanted().names()))).toList());
+    /** @param checkBytes is told how many bytes it is about to add, and throws if that is too much */
+    Completed complete(List<Block> stored, LongConsumer checkBytes) {
+        Block all = Columns.concat(Stream.concat(stored.stream(), Stream.of(selectColumns(block, wanted().names()))).toList());
         int first = all.rowCount() - block.rowCount();
-        VersionChains chains = new VersionChains(picked(all, chainColumns()), first, shifted(omitting, first),
+        VersionChains chains = new VersionChains(selectColumns(all, chainColumns()), first, shifted(omitting, first),
                 shifted(moving, first));
         int[] completed = chains.completed();
         List<Column> columns = new ArrayList<>(block.columns());
@@ -86,11 +86,11 @@ final class OmittedValues {
                     addedBytes += values.slice(origins[row], origins[row] + 1).sizeBytes();
                 }
             }
-            made.accept(addedBytes);
+            checkBytes.accept(addedBytes);
             columns.set(block.schema().indexOf(omitted.getKey()),
                     values.gather(Arrays.copyOfRange(origins, first, origins.length), block.rowCount()));
         }
-        BitSet waiting = replaceFacts(columns, chains, first);
+        BitSet waiting = replaceChangeColumns(columns, chains, first);
         return new Completed(new Block(block.schema(), columns, block.rowCount()), addedBytes, waiting);
     }
 
@@ -101,7 +101,7 @@ final class OmittedValues {
     }
 
     /** Returns the waiting rows. */
-    private BitSet replaceFacts(List<Column> columns, VersionChains chains, int first) {
+    private BitSet replaceChangeColumns(List<Column> columns, VersionChains chains, int first) {
         ColumnBuilder versions = builderOf(ChangeColumns.VERSION);
         ColumnBuilder deleted = builderOf(ChangeColumns.DELETED);
         ColumnBuilder omitted = builderOf(ChangeColumns.OMITTED);
@@ -111,9 +111,9 @@ final class OmittedValues {
             byte[] version = chains.version(first + row);
             Append.bytes(versions, version, 0, version.length);
             Append.bits(deleted, chains.isDeleted(first + row) ? 1 : 0);
-            VersionChains.Fate fate = chains.fate(first + row);
-            waiting.set(row, fate == VersionChains.Fate.WAITING);
-            if (fate == VersionChains.Fate.LOST || fate == VersionChains.Fate.WAITING) {
+            VersionChains.Outcome outcome = chains.outcome(first + row);
+            waiting.set(row, outcome == VersionChains.Outcome.WAITING);
+            if (outcome == VersionChains.Outcome.LOST || outcome == VersionChains.Outcome.WAITING) {
                 omitted.appendFrom(lists, row);
             } else {
                 omitted.appendDefault();

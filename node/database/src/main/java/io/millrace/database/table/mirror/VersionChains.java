@@ -23,7 +23,7 @@ final class VersionChains {
     private static final int NONE = -1;
 
     /** What a row of the block becomes. */
-    enum Fate {
+    enum Outcome {
         /** It omits nothing. */
         WHOLE,
         /** It takes its omitted columns from its {@link #source}. */
@@ -47,8 +47,8 @@ final class VersionChains {
     private final int[] before;
     private final int[] after;
     /** The rows of which a later version is stored. */
-    private final BitSet shadowed = new BitSet();
-    private final Fate[] fates;
+    private final BitSet superseded = new BitSet();
+    private final Outcome[] outcomes;
     private final int[] sources;
     private final int[] completedInOrder;
     private int completedCount;
@@ -70,8 +70,8 @@ final class VersionChains {
         this.after = new int[rows.rowCount()];
         Arrays.fill(after, NONE);
         this.completedInOrder = new int[omitting.cardinality()];
-        this.fates = new Fate[rows.rowCount()];
-        Arrays.fill(fates, Fate.WHOLE);
+        this.outcomes = new Outcome[rows.rowCount()];
+        Arrays.fill(outcomes, Outcome.WHOLE);
         List<SortColumn> keys = IntStream.range(0, keyCount)
                 .mapToObj(i -> new SortColumn(rows.schema().field(i).type(), rows.column(i), false))
                 .toList();
@@ -108,7 +108,7 @@ final class VersionChains {
             before[row] = i > 0 && byKey.compare(sorted[i - 1], row) == 0 ? sorted[i - 1] : NONE;
             if (before[row] != NONE) {
                 after[before[row]] = row;
-                shadowed.set(before[row], row < storedCount || shadowed.get(row));
+                superseded.set(before[row], row < storedCount || superseded.get(row));
             }
         }
     }
@@ -118,37 +118,37 @@ final class VersionChains {
     }
 
     /** The last version before a row, or {@link #NONE}. */
-    private int last(int row) {
-        int last = before[row];
-        while (last != NONE && (fates[last] == Fate.NO_CHANGE || moving.get(last))) {
-            last = before[last];
+    private int previous(int row) {
+        int previous = before[row];
+        while (previous != NONE && (outcomes[previous] == Outcome.NO_CHANGE || moving.get(previous))) {
+            previous = before[previous];
         }
-        before[row] = last; // a long run of such rows is passed only once
-        return last;
+        before[row] = previous; // a long run of such rows is passed only once
+        return previous;
     }
 
     /** Whether it is read again, or a restarted connector sends it again. The values of its last version may be later ones then. */
     private boolean isApplied(int row) {
-        int last = last(row);
-        if (last == NONE || fates[last] == Fate.LOST || fates[last] == Fate.WAITING) {
-            return shadowed.get(row);
+        int previous = previous(row);
+        if (previous == NONE || outcomes[previous] == Outcome.LOST || outcomes[previous] == Outcome.WAITING) {
+            return superseded.get(row);
         }
         // Several changes of a transaction may share a place, so an update there is applied again.
-        boolean isLike = isDeleted(row) ? isDeleted(last) : row > 0 && moving.get(row - 1) && !isDeleted(last);
-        return shadowed.get(row) || positionOf(row).isEarlierInLog(positionOf(last))
-                || (isLike && positionOf(row).isSameInLog(positionOf(last)));
+        boolean isSameKind = isDeleted(row) ? isDeleted(previous) : row > 0 && moving.get(row - 1) && !isDeleted(previous);
+        return superseded.get(row) || positionOf(row).isEarlierInLog(positionOf(previous))
+                || (isSameKind && positionOf(row).isSameInLog(positionOf(previous)));
     }
 
     private void decide(int row) {
-        int last = last(row);
+        int previous = previous(row);
         if (moving.get(row)) {
             decideMove(row);
         } else if (isApplied(row)) {
-            fates[row] = Fate.NO_CHANGE;
-        } else if (last != NONE && !isDeleted(last) && hasValues(last)) {
-            complete(row, last);
+            outcomes[row] = Outcome.NO_CHANGE;
+        } else if (previous != NONE && !isDeleted(previous) && hasValues(previous)) {
+            complete(row, previous);
         } else {
-            fates[row] = isDeleted(row) ? Fate.MARKER : Fate.LOST;
+            outcomes[row] = isDeleted(row) ? Outcome.MARKER : Outcome.LOST;
         }
     }
 
@@ -156,44 +156,44 @@ final class VersionChains {
     private void decideMove(int oldKey) {
         int row = oldKey + 1;
         ChangePosition at = positionOf(row);
-        boolean hasPassed = shadowed.get(oldKey) && at.place() == 0;
+        boolean hasPassed = superseded.get(oldKey) && at.place() == 0;
         int source = NONE;
-        int last = last(oldKey);
-        for (int each = last != NONE ? last : after[oldKey]; each != NONE && source == NONE; each = after[each]) {
-            boolean isDecided = !moving.get(each) && fates[each] != Fate.NO_CHANGE
-                    && (fates[each] != Fate.WHOLE || !omitting.get(each));
+        int previous = previous(oldKey);
+        for (int each = previous != NONE ? previous : after[oldKey]; each != NONE && source == NONE; each = after[each]) {
+            boolean isDecided = !moving.get(each) && outcomes[each] != Outcome.NO_CHANGE
+                    && (outcomes[each] != Outcome.WHOLE || !omitting.get(each));
             boolean isDelete = isDecided && isDeleted(each) && at.hasPlaceOf(positionOf(each))
-                    && (at.place() > 0 || each == last);
+                    && (at.place() > 0 || each == previous);
             source = isDelete && hasValues(each) ? each : NONE;
             hasPassed |= isDelete || (isDecided && at.isEarlierInLog(positionOf(each)));
         }
         if (isApplied(row)) {
-            fates[row] = Fate.NO_CHANGE;
+            outcomes[row] = Outcome.NO_CHANGE;
         } else if (source != NONE) {
             complete(row, source);
         } else {
-            fates[row] = hasPassed ? Fate.LOST : Fate.WAITING;
+            outcomes[row] = hasPassed ? Outcome.LOST : Outcome.WAITING;
         }
-        fates[oldKey] = fates[row] == Fate.WAITING ? Fate.WAITING : Fate.NO_CHANGE;
+        outcomes[oldKey] = outcomes[row] == Outcome.WAITING ? Outcome.WAITING : Outcome.NO_CHANGE;
     }
 
     private void complete(int row, int source) {
-        fates[row] = Fate.COMPLETED;
+        outcomes[row] = Outcome.COMPLETED;
         sources[row] = source;
         completedInOrder[completedCount++] = row;
     }
 
     private boolean hasValues(int row) {
-        return omitting.get(row) ? fates[row] == Fate.COMPLETED
+        return omitting.get(row) ? outcomes[row] == Outcome.COMPLETED
                 : !isDeleted(row) || (versions.wordAt(row, ChangePosition.SOURCE_TIME_WORD) & 1) == 1;
     }
 
     boolean isDeleted(int row) {
-        return fates[row] == Fate.NO_CHANGE || Cells.integer(deleted, row, false) != 0;
+        return outcomes[row] == Outcome.NO_CHANGE || Cells.integer(deleted, row, false) != 0;
     }
 
-    Fate fate(int row) {
-        return fates[row];
+    Outcome outcome(int row) {
+        return outcomes[row];
     }
 
     /** Each after its source. */
@@ -207,8 +207,8 @@ final class VersionChains {
 
     /** Little-endian. That of a completed marker says that it has values. */
     byte[] version(int row) {
-        byte[] version = fates[row] == Fate.NO_CHANGE ? new byte[versions.width()] : versions.copyBytesAt(row);
-        version[0] = (byte) (version[0] | (fates[row] == Fate.COMPLETED && isDeleted(row) ? 1 : 0));
+        byte[] version = outcomes[row] == Outcome.NO_CHANGE ? new byte[versions.width()] : versions.copyBytesAt(row);
+        version[0] = (byte) (version[0] | (outcomes[row] == Outcome.COMPLETED && isDeleted(row) ? 1 : 0));
         return version;
     }
 }

@@ -57,7 +57,7 @@ final class CatalogOwners implements Ownership {
         // A message has more than the table's columns. A policy on the view's source would drop changes, so the definer is exempt.
         ofMirrors.put(mirror.queue().name(), new Owners(Set.of(), withLocal, mirror.view().definer()));
         // A copy may have the columns under other names.
-        mirror.spares().forEach(spare -> ofMirrors.put(spare, new Owners(table, withLocal, Optional.empty())));
+        mirror.copyNames().forEach(copy -> ofMirrors.put(copy, new Owners(table, withLocal, Optional.empty())));
         if (mirror.local().name().name().equals(MirrorTables.localNameOf(mirror.target().name().name()))) {
             ofMirrors.put(mirror.local().name(), alike(mirror.target().name()));
         }
