@@ -41,7 +41,8 @@ import java.util.regex.Pattern;
  * followed through local variables and the methods of {@code String}, but not into another method or a collection.
  */
 final class TextDecisions {
-    private static final Pattern NAMES = Pattern.compile("reason|why|error|warning|sql|statement|description|waitsFor|.*(Reason|Error|Sql)");
+    private static final Pattern NAMES = Pattern
+            .compile("reason|why|error|warning|sql|statement|description|waitsFor|.*(Reason|Error|Sql)");
     private static final Set<String> SEARCHES = Set.of("startsWith", "endsWith", "contains", "matches", "indexOf",
             "lastIndexOf", "regionMatches", "hashCode"); // a switch on a string calls hashCode
 
@@ -86,7 +87,7 @@ final class TextDecisions {
                     .forEach(variable -> locals.put(variable.slot(), Value.TEXT));
             case LoadInstruction load when load.typeKind() == TypeKind.REFERENCE ->
                 stack.push(locals.getOrDefault(load.slot(), Value.OTHER));
-            case StoreInstruction store when store.typeKind() == TypeKind.REFERENCE -> 
+            case StoreInstruction store when store.typeKind() == TypeKind.REFERENCE ->
                 locals.put(store.slot(), pop() == Value.TEXT ? Value.TEXT : Value.OTHER);
             case ConstantInstruction constant when constant.typeKind() == TypeKind.REFERENCE ->
                 stack.push(Value.CONSTANT);

@@ -129,7 +129,8 @@ public final class StatementRunner implements QueryService {
         life.begin(parsed.statement(), context);
         request.link().started(context);
         return context.allowance()
-                .during(() -> run(new StatementCall(context, request.session(), request.link(), text, request.guard())));
+                .during(() -> run(
+                        new StatementCall(context, request.session(), request.link(), text, request.guard())));
     }
 
     private QueryResult run(StatementCall call) {

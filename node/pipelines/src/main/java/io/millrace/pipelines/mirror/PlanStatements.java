@@ -143,7 +143,9 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
         MirrorStep rebuild = new MirrorStep.Rebuild("REBUILD TABLE " + local() + " " + types
                 + (hasOtherKey ? " ORDER BY " + MirrorDesign.tuple(key) : "")
                 + " SETTINGS keep_former_table_seconds = 0");
-        return hasOtherKey ? List.of(new WhileUnchanged("OPTIMIZE TABLE " + local() + " ON CLUSTER default FINAL CLEANUP"), rebuild)
+        return hasOtherKey
+                ? List.of(new WhileUnchanged("OPTIMIZE TABLE " + local() + " ON CLUSTER default FINAL CLEANUP"),
+                        rebuild)
                 : types.isEmpty() ? List.of() : List.of(rebuild);
     }
 
@@ -154,7 +156,8 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
         List<MirrorStep> statements = new ArrayList<>(dropCopies());
         statements.add(new WhileUnchanged(createCopy(copy, id)));
         if (mirror.isSharded()) {
-            statements.add(new WhileUnchanged("CREATE " + MirrorDesign.distributed(into, copy, MirrorDesign.shardingKey(key))));
+            statements.add(new WhileUnchanged(
+                    "CREATE " + MirrorDesign.distributed(into, copy, MirrorDesign.shardingKey(key))));
         }
         Map<String, String> values = new LinkedHashMap<>();
         stored().stream()
@@ -163,15 +166,17 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
         unplannedColumns().filter(column -> column.written().defaultKind() == null
                 || column.written().defaultKind() == DdlStatement.DefaultKind.DEFAULT)
                 .forEach(column -> values.put(column.name(), SqlText.identifier(column.name())));
-        statements.add(new WhileUnchanged("INSERT INTO " + SqlText.name(into) + " (" + MirrorDesign.list(List.copyOf(values.keySet()))
-                + ") SELECT "
-                + String.join(", ", values.values()) + " FROM " + SqlText.name(mirror.target().name())
-                + " FINAL" + MirrorTables.ALL_ROWS));
+        statements.add(new WhileUnchanged(
+                "INSERT INTO " + SqlText.name(into) + " (" + MirrorDesign.list(List.copyOf(values.keySet()))
+                        + ") SELECT "
+                        + String.join(", ", values.values()) + " FROM " + SqlText.name(mirror.target().name())
+                        + " FINAL" + MirrorTables.ALL_ROWS));
         return statements;
     }
 
     MirrorStep exchange(UUID copy) {
-        return new MirrorStep.ExchangeWithCopy("EXCHANGE TABLES " + local() + " AND " + SqlText.name(copyNames().getLast()), copy);
+        return new MirrorStep.ExchangeWithCopy(
+                "EXCHANGE TABLES " + local() + " AND " + SqlText.name(copyNames().getLast()), copy);
     }
 
     /** The format's columns, and those that the user has added to the table. */
@@ -211,7 +216,8 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
 
     List<MirrorStep> dropCopies() {
         return copyNames().stream()
-                .<MirrorStep> map(name -> new WhileUnchanged("DROP TABLE IF EXISTS " + SqlText.name(name) + " SYNC SETTINGS max_table_size_to_drop = 0"))
+                .<MirrorStep> map(name -> new WhileUnchanged(
+                        "DROP TABLE IF EXISTS " + SqlText.name(name) + " SYNC SETTINGS max_table_size_to_drop = 0"))
                 .toList();
     }
 
@@ -219,8 +225,9 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
     Optional<MirrorStep> replaceDistributed(boolean isCopied) {
         return !mirror.isSharded() ? Optional.empty()
                 : Optional.of(
-                        new WhileUnchanged("CREATE OR REPLACE " + MirrorDesign.distributed(mirror.target().name(), mirror.local().name(),
-                                isCopied ? MirrorDesign.shardingKey(key) : shardingKey())));
+                        new WhileUnchanged("CREATE OR REPLACE "
+                                + MirrorDesign.distributed(mirror.target().name(), mirror.local().name(),
+                                        isCopied ? MirrorDesign.shardingKey(key) : shardingKey())));
     }
 
     /** A Kafka table stores nothing, so a renamed column is a new one. */
@@ -236,6 +243,7 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
                 .reversed()
                 .forEach(column -> actions
                         .add("ADD COLUMN " + SqlText.identifier(column.name()) + " " + column.type() + " FIRST"));
-        return new WhileUnchanged("ALTER TABLE " + SqlText.name(mirror.queue().name()) + " " + String.join(", ", actions));
+        return new WhileUnchanged(
+                "ALTER TABLE " + SqlText.name(mirror.queue().name()) + " " + String.join(", ", actions));
     }
 }

@@ -22,7 +22,6 @@ record ColumnChoice(String name, DataType type, DataType readType, UnaryOperator
         this(name, type, readType, conversion, reason, usualDay, false);
     }
 
-
     /** One that the Kafka table reads as it is stored, so that a value which does not fit makes a dead letter. */
     static ColumnChoice plain(String name, DataType type, String reason) {
         return new ColumnChoice(name, type, TypeTraits.withoutLowCardinality(type), UnaryOperator.identity(), reason,

@@ -95,10 +95,12 @@ final class PartitionPruner {
             }
         } else {
             columnOf(element, DateType.DATE::equals).ifPresent(column -> addRange(column, DAY, piece, ranges));
-            columnOf(element, type -> type instanceof NumberType && type.isWholeNumber()).filter(_ -> piece.matches("\\d{1,20}")).ifPresent(column -> {
-                Column value = valueOf(column, piece);
-                ranges.put(column.name(), new ScanPredicate.Ranges(value, value));
-            });
+            columnOf(element, type -> type instanceof NumberType && type.isWholeNumber())
+                    .filter(_ -> piece.matches("\\d{1,20}"))
+                    .ifPresent(column -> {
+                        Column value = valueOf(column, piece);
+                        ranges.put(column.name(), new ScanPredicate.Ranges(value, value));
+                    });
         }
     }
 

@@ -42,7 +42,8 @@ public final class LentMirrors {
                                     MirrorTables.setting(table, DebeziumSettings.STATE)),
                             view.uuid()), view));
             MirrorTables.statusViewOf(table, catalog)
-                    .ifPresent(view -> views.put(new DefinerLink(table.uuid(), List.of(table.storage()), view.uuid()), view));
+                    .ifPresent(view -> views.put(new DefinerLink(table.uuid(), List.of(table.storage()), view.uuid()),
+                            view));
         });
         return views;
     }

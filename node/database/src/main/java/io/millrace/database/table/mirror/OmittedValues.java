@@ -56,7 +56,8 @@ final class OmittedValues {
 
     /** What {@link #complete} needs of their stored versions. */
     Schema wanted() {
-        return selectColumns(block, Stream.concat(chainColumns().stream(), rowsByColumn.keySet().stream()).toList()).schema();
+        return selectColumns(block, Stream.concat(chainColumns().stream(), rowsByColumn.keySet().stream()).toList())
+                .schema();
     }
 
     private List<String> chainColumns() {
@@ -70,7 +71,8 @@ final class OmittedValues {
 
     /** @param checkBytes is told how many bytes it is about to add, and throws if that is too much */
     Completed complete(List<Block> stored, LongConsumer checkBytes) {
-        Block all = Columns.concat(Stream.concat(stored.stream(), Stream.of(selectColumns(block, wanted().names()))).toList());
+        Block all = Columns
+                .concat(Stream.concat(stored.stream(), Stream.of(selectColumns(block, wanted().names()))).toList());
         int first = all.rowCount() - block.rowCount();
         VersionChains chains = new VersionChains(selectColumns(all, chainColumns()), first, shifted(omitting, first),
                 shifted(moving, first));

@@ -134,7 +134,8 @@ final class VersionChains {
             return superseded.get(row);
         }
         // Several changes of a transaction may share a place, so an update there is applied again.
-        boolean isSameKind = isDeleted(row) ? isDeleted(previous) : row > 0 && moving.get(row - 1) && !isDeleted(previous);
+        boolean isSameKind = isDeleted(row) ? isDeleted(previous)
+                : row > 0 && moving.get(row - 1) && !isDeleted(previous);
         return superseded.get(row) || positionOf(row).isEarlierInLog(positionOf(previous))
                 || (isSameKind && positionOf(row).isSameInLog(positionOf(previous)));
     }
@@ -159,7 +160,8 @@ final class VersionChains {
         boolean hasPassed = superseded.get(oldKey) && at.place() == 0;
         int source = NONE;
         int previous = previous(oldKey);
-        for (int each = previous != NONE ? previous : after[oldKey]; each != NONE && source == NONE; each = after[each]) {
+        for (int each = previous != NONE ? previous : after[oldKey]; each != NONE
+                && source == NONE; each = after[each]) {
             boolean isDecided = !moving.get(each) && outcomes[each] != Outcome.NO_CHANGE
                     && (outcomes[each] != Outcome.WHOLE || !omitting.get(each));
             boolean isDelete = isDecided && isDeleted(each) && at.hasPlaceOf(positionOf(each))

@@ -125,7 +125,8 @@ public final class DictionaryCalls {
         if (!ADDRESS_TYPES.contains(TypeTraits.plain(address.type()))) {
             throw new UserException(ErrorCode.TYPE_MISMATCH,
                     "The key of dictionary " + definition.fullName() + " must be one of "
-                            + ADDRESS_TYPES.stream().map(DataType::text).toList() + ", but " + call.name() + " got " + address.type().text());
+                            + ADDRESS_TYPES.stream().map(DataType::text).toList() + ", but " + call.name() + " got "
+                            + address.type().text());
         }
         return address;
     }
