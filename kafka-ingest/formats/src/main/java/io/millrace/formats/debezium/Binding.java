@@ -14,16 +14,24 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Where each column of a table takes its value from, for like messages and one block builder (step 3). Owned by one thread. */
+/**
+ * Says for each column of a table which field of a Debezium message gives its value (step 3 in {@code package-info}). One binding serves
+ * all messages with the same fields that go into one block builder. It belongs to the decoder's thread.
+ */
 final class Binding {
-    /** A field of the message, or else the value that rows had before their column was added. */
+    /**
+     * Where one column gets its values from. That is a field of the message or, for a message from before the column was added, the default
+     * that older rows got.
+     */
     static final class Source {
         final Field column;
         final ColumnBuilder builder;
-        /** Of the mirror's key. In another table: of the message's key. */
+        /**
+         * Whether the column belongs to the mirror's key. In a table that is no mirror, whether it belongs to the key of the Kafka message.
+         */
         final boolean isKey;
         final MessageFields.@Nullable MessageField field;
-        /** The same in the message's key. */
+        /** The column's field in the key of the Kafka message; null if the key has no such field. */
         final MessageFields.@Nullable MessageField keyField;
         private final ValueInput input;
         private final byte @Nullable [] defaultJson;
@@ -44,7 +52,8 @@ final class Binding {
                             .map(ConnectSchema.Member::type)
                             .findFirst()
                             .orElseGet(() -> ConnectType.impliedBy(column.type()));
-            // Two keys must not become one by being moved to the edge of their type.
+            // A time outside the column's range is normally clamped to that range. In a key that is an error, since two keys could become
+            // equal.
             this.input = new ValueInput(type, column,
                     settings.with(FormatSetting.DATE_TIME_OVERFLOW_BEHAVIOR, isKey ? "throw" : "saturate"), builder);
         }
@@ -53,12 +62,15 @@ final class Binding {
             input.put(members.bytes(), members.start(member), members.end(member));
         }
 
-        /** For a message without the value. */
+        /**
+         * Appends the column's value for a message that does not have one. That is the default of older rows if the column was added later,
+         * the type's default if the source has no such column, and otherwise NULL.
+         */
         void putAbsent() {
             if (defaultJson != null) {
                 input.put(defaultJson, 0, defaultJson.length);
             } else if (field == null) {
-                builder.appendDefault(); // the source has no such column
+                builder.appendDefault(); // the table declares a column that the source does not have
             } else {
                 input.putNull();
             }
@@ -71,7 +83,10 @@ final class Binding {
     }
 
     final BlockBuilder target;
-    /** How many schema changes came before the messages. */
+    /**
+     * How many of the mirror's recorded schema changes came before the messages of this binding. The renames, drops and defaults of the
+     * later schema changes are applied to the messages' fields.
+     */
     final int changesBefore;
     final Source[] sources;
 

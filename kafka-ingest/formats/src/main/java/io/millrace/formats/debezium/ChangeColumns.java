@@ -13,16 +13,32 @@ import io.millrace.values.type.string.StringType;
 import java.util.Map;
 import java.util.Objects;
 
-/** The columns that the format fills with facts of a change, if a table declares them. */
+/**
+ * The {@code _cdc_} columns, which the format Debezium fills with facts about each change instead of values of the source's row. A table
+ * gets only those that it declares.
+ */
 public final class ChangeColumns {
-    /** A {@link ChangePosition} as one number. Its lowest bit is set in a delete marker that has the last values of its row. A look-up sets it to 0 in a row that changes nothing. */
+    /**
+     * The column with the change's {@link ChangePosition} as one number, which orders the versions of a row. Its lowest bit is set in a
+     * delete marker that carries the last values of its row. The look-up of omitted values sets the number to 0 in a row that must not
+     * change the table.
+     */
     public static final String VERSION = "_cdc_version";
     public static final String DELETED = "_cdc_deleted";
-    /** {@code c}, {@code u}, {@code d}, or {@code r} for a row of a snapshot. */
+    /**
+     * The column with the kind of change: {@code c} for an insert, {@code u} for an update, {@code d} for a delete, or {@code r} for a row
+     * of a snapshot.
+     */
     public static final String OPERATION = "_cdc_op";
-    /** In a mirror, the columns that are to be taken from the row's last version. */
+    /**
+     * The column that lists the names of the columns whose values the message has left out. A mirror takes those values from the previous
+     * version of the row.
+     */
     public static final String OMITTED = "_cdc_omitted";
-    /** In {@link #OMITTED} of a delete marker: the next row is the same row under its new key. */
+    /**
+     * A special name in the {@link #OMITTED} list of a delete marker. It says that the marker only names a row's old key, and that the next
+     * row of the block is that row under its new key.
+     */
     public static final String MOVES_TO_NEXT = "";
 
     private static final Map<String, DataType> TYPES = Map.of(VERSION, DataTypes.parse("UInt256"), DELETED,
@@ -39,7 +55,11 @@ public final class ChangeColumns {
         return new Field(name, Objects.requireNonNull(TYPES.get(name)));
     }
 
-    /** @throws UserException BAD_ARGUMENTS (36) if one of them has another type */
+    /**
+     * Checks the types of the {@code _cdc_} columns that a table declares.
+     *
+     * @throws UserException BAD_ARGUMENTS (36) if one of them does not have the type that the format writes
+     */
     static void check(Schema columns) {
         for (Field column : columns.fields()) {
             if (includes(column.name()) && !TypeTraits.withoutLowCardinality(column.type())

@@ -6,34 +6,44 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 
 /**
- * Where a change stands among those of its table. The first four components order it, and make its version.
+ * The position of one change among all changes of its source table. Positions are ordered by {@code timeMs}, {@code file}, {@code place}
+ * and {@code offset}, in that order, and are stored as the version of a row.
  *
- * <p>The offset alone would do only while a key stays in its topic partition. The place in the log alone would not do either: it starts
- * anew on another server, an incremental snapshot has none, and a transaction that was open during a snapshot has an earlier one than the
- * snapshot's rows. But the connector handles the changes of a row in their order, and stamps each with its own clock.
+ * <p>The Kafka offset alone would order changes only while a key stays in its topic partition. The place in the source's log alone would
+ * not do either: it starts anew on another server, an incremental snapshot has none, and a transaction that was open during a snapshot has
+ * an earlier place than the snapshot's rows. But the connector handles the changes of a row in their order, and stamps each with its own
+ * clock, so that time comes first.
  *
- * @param timeMs       when the connector saw it, or else the timestamp of its message
- * @param file         the number of MySQL's binary log; otherwise 0
- * @param place        in the source's log; 0 if it is not known
- * @param sourceTimeMs when the source committed it; 0 for a row of a snapshot, whose place says nothing about when it was written
+ * @param timeMs when the connector saw the change, or else the timestamp of the Kafka message
+ * @param file the number of MySQL's binary log file; 0 for other sources
+ * @param place the position in the source's log, such as PostgreSQL's LSN; 0 if it is not known
+ * @param offset the offset of the Kafka message
+ * @param sourceTimeMs when the source committed the change; 0 for a row of a snapshot, whose place says nothing about when the row was
+ *     written
  */
 public record ChangePosition(long timeMs, long file, long place, long offset,
         long sourceTimeMs) implements Comparable<ChangePosition> {
-    /** Before every change. */
+    /** The position that comes before every real change. It also stands for a position that was never set. */
     public static final ChangePosition START = new ChangePosition(0, 0, 0, 0, 0);
 
-    /** The words of a version, from the lowest. The first orders nothing: it has twice the source's time, and a bit for markers. */
+    /**
+     * The index of the lowest of the four 64-bit words of a version. This word takes no part in the order of changes. It holds the source's
+     * commit time, shifted left by one bit, and in its lowest bit the flag of a delete marker that has values.
+     */
     public static final int SOURCE_TIME_WORD = 0;
     public static final int OFFSET_WORD = 1;
     public static final int PLACE_WORD = 2;
-    /** The time, and below it the file. */
+    /**
+     * The index of the highest 64-bit word of a version. It holds the connector's time in its upper bits, and the number of the log file in
+     * its lower 20 bits.
+     */
     public static final int TIME_WORD = 3;
     static final int VERSION_BYTES = 32;
     static final long MAX_TIME_MS = (1L << 43) - 1;
     private static final int FILE_BITS = 20;
     static final long MAX_FILE = (1 << FILE_BITS) - 1;
 
-    /** Of a stored row. */
+    /** Decodes the position of a stored row from its value in the version column. */
     public static ChangePosition of(FixedBytesColumn versions, int row) {
         long top = versions.wordAt(row, TIME_WORD);
         return new ChangePosition(top >>> FILE_BITS, top & MAX_FILE, versions.wordAt(row, PLACE_WORD),
@@ -51,12 +61,18 @@ public record ChangePosition(long timeMs, long file, long place, long offset,
         return compareTo(other) < 0;
     }
 
-    /** Before or after all rows that a snapshot has sent in this millisecond. Offsets do not order those of several topic partitions. */
+    /**
+     * Returns a position just before, or with {@code isEnd} just after, all rows that a snapshot has sent in the same millisecond as this
+     * one. The offset is replaced by an extreme, because offsets cannot order the rows of several topic partitions.
+     */
     public ChangePosition asBound(boolean isEnd) {
         return new ChangePosition(timeMs, file, place, isEnd ? Long.MAX_VALUE : 0, sourceTimeMs);
     }
 
-    /** After all earlier changes. It has no time of the source, so it is no event in the log. */
+    /**
+     * Returns the position directly before this change, and after all earlier changes. The result has no commit time of the source, so no
+     * change is taken for a repeat of it, or for earlier in the source's log.
+     */
     public ChangePosition justBefore() {
         return new ChangePosition(timeMs, file, place, offset - 1, 0);
     }
@@ -65,17 +81,26 @@ public record ChangePosition(long timeMs, long file, long place, long offset,
         return file != other.file ? Long.compare(file, other.file) : Long.compare(place, other.place);
     }
 
-    /** All rows of one snapshot have the same place. */
+    /**
+     * Whether both positions have the same file and place in the source's log. All rows of one snapshot do, so this tells whether two rows
+     * belong to the same snapshot.
+     */
     public boolean hasPlaceOf(ChangePosition other) {
         return compareInLog(other) == 0;
     }
 
-    /** Whether the source made it earlier, whenever it was sent. The time guards against a log that has started anew. */
+    /**
+     * Whether the source made this change before the other one, regardless of when the connector sent them. The commit times must agree
+     * with the places, which guards against a log that has started anew. The result is false if this change has no place in the log.
+     */
     public boolean isEarlierInLog(ChangePosition other) {
         return isInLog() && compareInLog(other) < 0 && sourceTimeMs <= other.sourceTimeMs;
     }
 
-    /** Whether both are sends of one event of the source. */
+    /**
+     * Whether both positions have the same place in the source's log and the same commit time, as when a restarted connector sends one
+     * event twice.
+     */
     public boolean isSameInLog(ChangePosition other) {
         return isInLog() && hasPlaceOf(other) && sourceTimeMs == other.sourceTimeMs;
     }
@@ -84,7 +109,10 @@ public record ChangePosition(long timeMs, long file, long place, long offset,
         return place > 0 && sourceTimeMs > 0;
     }
 
-    /** Little-endian, as a UInt256 is stored. */
+    /**
+     * Writes this position as a version into the first 32 bytes of {@code out}. The bytes are little-endian, as a UInt256 column stores
+     * them.
+     */
     void writeVersion(byte[] out) {
         JsonScan.LONGS.set(out, SOURCE_TIME_WORD * Long.BYTES, sourceTimeMs << 1);
         JsonScan.LONGS.set(out, OFFSET_WORD * Long.BYTES, offset);
@@ -92,17 +120,23 @@ public record ChangePosition(long timeMs, long file, long place, long offset,
         JsonScan.LONGS.set(out, TIME_WORD * Long.BYTES, timeMs << FILE_BITS | file);
     }
 
-    /** The SQL condition for the rows of earlier changes. */
+    /** Returns the SQL condition that selects the stored rows whose changes came before this position. */
     public String rowsBefore() {
         return ChangeColumns.VERSION + " < " + number(timeMs << FILE_BITS | file, place, offset);
     }
 
-    /** For the end of a snapshot: the SQL condition for the earlier rows that are not the snapshot's. */
+    /**
+     * Returns the SQL condition that selects the stored rows which a snapshot lacks, if this position is the end of that snapshot. These
+     * are the earlier rows that the snapshot has not sent itself.
+     */
     public String rowsBeforeSnapshot() {
         return rowsBefore() + " AND NOT " + rowsWithPlace();
     }
 
-    /** The same for the snapshot's own rows up to this time. */
+    /**
+     * Returns the SQL condition that selects the rows which a snapshot had sent by the time {@code untilMs}. This position must be one of
+     * that snapshot.
+     */
     public String rowsOfSnapshotUntil(long untilMs) {
         return new ChangePosition(untilMs + 1, 0, 0, 0, 0).rowsBefore() + " AND " + rowsWithPlace();
     }

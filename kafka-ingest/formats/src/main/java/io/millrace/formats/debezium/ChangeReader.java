@@ -14,11 +14,14 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one message after the other, and tells its parts (step 1). Owned by one thread. */
+/**
+ * Parses Debezium's messages one at a time, and gives access to the operation, position, key and row of the current message (step 1 in
+ * {@code package-info}). Each call of {@link #read} replaces them. It belongs to one thread.
+ */
 final class ChangeReader {
     enum Operation {
         CREATE('c'), UPDATE('u'), DELETE('d'), SNAPSHOT('r'), TRUNCATE('t'),
-        /** A message that changes nothing. */
+        /** A message that changes no row, such as the tombstone that follows a delete. */
         NONE('m');
 
         final byte letter;
@@ -40,7 +43,10 @@ final class ChangeReader {
         }
     }
 
-    /** Indexes into the names that are wanted of a value, and of its {@code source}. */
+    /**
+     * This constant and the following ones are indexes for {@link JsonMembers#find}. The first group is for the members of the message's
+     * value, and the group from {@code CONNECTOR} on for the members of its {@code source} object.
+     */
     private static final int OP = 0;
     private static final int BEFORE = 1;
     private static final int AFTER = 2;
@@ -84,7 +90,12 @@ final class ChangeReader {
     private @Nullable JsonMembers key;
     private @Nullable ConnectSchema keySchema;
 
-    /** @param tombstonesDelete false for envelopes, whose tombstone only follows a delete, and has no position */
+    /**
+     * Creates a reader for the messages of one topic.
+     *
+     * @param tombstonesDelete whether a message without a value deletes the row of its key. Pass false for a topic of envelopes, where a
+     *     tombstone only follows the real delete and has no position of its own
+     */
     ChangeReader(FormatSettings settings, boolean tombstonesDelete) {
         this.values = new ConnectReader(top, settings);
         this.keys = new ConnectReader(new JsonMembers(), settings);
@@ -96,9 +107,10 @@ final class ChangeReader {
     }
 
     /**
-     * A tombstone has no bytes.
+     * Parses the key and the value of a message, which becomes the current one. The value is in {@code b} from {@code from} to {@code end};
+     * that range is empty for a tombstone.
      *
-     * @throws UserException the message is no change
+     * @throws UserException if the message is not a change in one of Debezium's forms
      */
     void read(KafkaMessage message, byte[] b, int from, int end) {
         hasSource = false;
@@ -117,7 +129,7 @@ final class ChangeReader {
     private static boolean read(ConnectReader reader, String part, KafkaMessage message, String idHeader, byte[] b,
             int from, int end) {
         try {
-            // Reading the headers takes time, and Avro seldom begins as a JSON object does.
+            // Looking for a schema id in the headers takes time, so it is skipped for bytes that look like a JSON object. Avro seldom does.
             boolean isJson = from == end
                     || (end - from > 2 && b[from] == '{' && b[from + 1] == '"' && b[end - 1] == '}');
             byte[] id = isJson ? null : message.header(idHeader);
@@ -130,7 +142,10 @@ final class ChangeReader {
         }
     }
 
-    /** A flat row may have columns of these names too, but not with objects in them. */
+    /**
+     * Whether the current value is Debezium's envelope, and not a flat row. A flat row may also have columns named {@code op}, {@code
+     * source}, {@code before} or {@code after}, but it has no JSON objects in them.
+     */
     private boolean isEnvelope() {
         return top.kind(top.find(OP)) == JsonKind.STRING && (isObject(SOURCE) || isObject(AFTER) || isObject(BEFORE));
     }
@@ -155,7 +170,10 @@ final class ChangeReader {
         }
     }
 
-    /** The first letter of a text or a word. */
+    /**
+     * Returns the first character of a member's JSON value, without the opening quote of a string. Returns 0 if the member is null or
+     * absent.
+     */
     private static byte letterOf(JsonMembers members, int member) {
         JsonKind kind = members.kind(member);
         return kind == JsonKind.NULL ? 0 : members.bytes()[members.start(member) + (kind == JsonKind.STRING ? 1 : 0)];
@@ -194,7 +212,10 @@ final class ChangeReader {
         return hasSource ? source.digits(source.find(name)) : 0;
     }
 
-    /** A change of MongoDB becomes a row of two texts. */
+    /**
+     * Turns the current change of a MongoDB collection into a row with two text columns: the document's key, and the whole document as
+     * JSON.
+     */
     private void readDocument(boolean isDelete) {
         if (key == null || (!isDelete && top.kind(top.find(AFTER)) != JsonKind.STRING)) {
             throw new UserException(ErrorCode.INCORRECT_DATA, "A change of MongoDB lacks its key or its document."
@@ -225,7 +246,10 @@ final class ChangeReader {
         return isFlat;
     }
 
-    /** After the change, or before a delete. Null if a delete has only its key. */
+    /**
+     * Returns the row of the current message: its values after an insert or update, or before a delete. The result is null if the message
+     * has no row, as a delete that has only its key.
+     */
     @Nullable
     JsonMembers row() {
         return row;
@@ -246,19 +270,23 @@ final class ChangeReader {
         return keySchema;
     }
 
-    /** Whether it is a row of a snapshot that is not incremental. */
+    /**
+     * Whether the current message is a row of a snapshot that reads the whole table at once, as opposed to an incremental snapshot or an
+     * ordinary change.
+     */
     boolean isOfFullSnapshot() {
         return operation == Operation.SNAPSHOT && hasSource && letterOf(source, source.find(SNAPSHOT)) != 'i';
     }
 
-    /** Whether it is the table's first row in such a snapshot. */
+    /** Whether Debezium has marked the current message as the table's first row in a full snapshot. */
     boolean isFirstOfSnapshot() {
         return isOfFullSnapshot() && source.json(source.find(SNAPSHOT)).startsWith("\"first");
     }
 
     /**
-     * Null unless this is the first or last row of the table in such a snapshot. The mark {@code first} is none: a table with only that row
-     * gets no other.
+     * Returns the start or the end of a full snapshot, if the current message is marked as the table's first or last row in it; otherwise
+     * null. The mark {@code first}, which the very first row of a snapshot has, does not count as a start. If that row is its table's only
+     * one, no mark for the end would follow.
      */
     SourceEvent.@Nullable SnapshotBound snapshotBound() {
         int mark = isOfFullSnapshot() ? source.find(SNAPSHOT) : JsonMembers.ABSENT;
@@ -267,7 +295,7 @@ final class ChangeReader {
         return isStart || letter == 'l' ? new SourceEvent.SnapshotBound(!isStart) : null;
     }
 
-    /** The table's name in the source, if an envelope tells it. */
+    /** Returns the name of the source table, if the current message is an envelope whose {@code source} has it. */
     Optional<String> tableName() {
         if (!hasSource || source.kind(source.find(TABLE)) != JsonKind.STRING) {
             return Optional.empty();
@@ -277,7 +305,10 @@ final class ChangeReader {
         return Optional.of(new String(text.source, text.from, text.length, StandardCharsets.UTF_8));
     }
 
-    /** Whether the message has a sign that only Debezium's have. Flat JSON without a schema may have none. */
+    /**
+     * Whether the current message has a feature that only Debezium's messages have, which is used to detect the format of a topic. False
+     * does not rule Debezium out, since flat JSON without a schema may have no such feature.
+     */
     boolean isSurelyDebezium() {
         if (!isFlat) {
             return hasSource

@@ -15,12 +15,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Appends the rows of the present change (step 4). Owned by one thread. */
+/**
+ * Appends the change that a {@link ChangeReader} has just read to a block, with its {@code _cdc_} columns (step 4 in {@code package-info}).
+ * It belongs to the decoder's thread.
+ */
 final class ChangeRows {
     private static final String OLD_KEY = "__debezium.oldkey";
     private static final String NEW_KEY = "__debezium.newkey";
 
-    /** A value that its column cannot take. */
+    /**
+     * Thrown when a value of a change cannot be stored in its column. It names the column, so that a mirror can ask the user for another
+     * type.
+     */
     static final class UnfitValueException extends RuntimeException {
         private static final long serialVersionUID = 1L;
         final String column;
@@ -36,7 +42,10 @@ final class ChangeRows {
     private final ChangeReader change;
     private final Placeholders placeholders;
     private final ConnectReader oldKeys;
-    /** Of a mirror with a key: its deletes are markers, and placeholders are looked up. */
+    /**
+     * Whether the table is a mirror with a key. Then a delete becomes a marker row that has only the key, and a value that Debezium has
+     * replaced by a placeholder is looked up later instead of being an error.
+     */
     private final boolean hasLookup;
     private final int versionAt;
     private final int deletedAt;
@@ -61,7 +70,10 @@ final class ChangeRows {
         }
     }
 
-    /** Returns the number of rows. */
+    /**
+     * Appends the current change to the binding's block, and returns the number of rows that it took. That is 1, or 2 if a row with omitted
+     * values has got a new key: then a marker with the old key comes first.
+     */
     int append(KafkaMessage message, Binding binding) {
         omitted.clear();
         if (change.operation() == Operation.DELETE) {
@@ -95,7 +107,10 @@ final class ChangeRows {
         }
     }
 
-    /** A snapshot reads whole rows, so there such a text is the source's own. */
+    /**
+     * Whether a value is Debezium's placeholder for a large value that an update did not touch. A snapshot always sends whole rows, and a
+     * key is always sent, so in those the same text is the source's real value.
+     */
     private boolean isPlaceholder(Binding.Source source, JsonMembers holder, int member) {
         return placeholders.isAt(holder, member) && change.operation() != Operation.SNAPSHOT && !source.isKey;
     }
@@ -120,7 +135,10 @@ final class ChangeRows {
         source.builder.appendDefault();
     }
 
-    /** The marker of a row that gets another key keeps its values, since the new row may lack them. */
+    /**
+     * Appends the row for a delete. If the delete is one half of a change of key, the marker lists its other columns as omitted, so that
+     * the look-up gives it the row's last values. The row under the new key may lack those values, and takes them from the marker.
+     */
     private void appendDelete(KafkaMessage message, Binding binding) {
         if (deletedAt < 0 && operationAt < 0) {
             throw new UserException(ErrorCode.INCORRECT_DATA, "A delete needs the column " + ChangeColumns.DELETED
@@ -145,7 +163,10 @@ final class ChangeRows {
         endRow(Operation.DELETE, binding.target);
     }
 
-    /** Where a key is sent, the other fields of a deleted row may be zeros. */
+    /**
+     * Throws unless a delete has a reliable value for this column of the mirror's key. If the Kafka message has a key, the value must come
+     * from there, because the other fields of a deleted row may be filled with zeros.
+     */
     private void requireKey(Binding.Source source, MessageFields.@Nullable MessageField field) {
         if (field == null || field.holder(change) == null || (change.key() != null && !field.isInKey())) {
             throw new UserException(ErrorCode.INCORRECT_DATA,
@@ -153,7 +174,10 @@ final class ChangeRows {
         }
     }
 
-    /** A row that names the key that this one had, if a header tells it. */
+    /**
+     * Appends a delete marker with the key that the current row had before, if a header of the message names that key. The look-up uses the
+     * marker to find the row's omitted values. Returns false, and appends nothing, if there is no such header.
+     */
     private boolean appendOldKey(KafkaMessage message, Binding binding) {
         byte[] header = message.header(OLD_KEY);
         try {

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out what the first messages of a topic say of their source table. Used once, by one thread. */
+/**
+ * Collects what a sample of a topic's messages says about their source table: its columns, key and name, and whether the topic begins with
+ * a snapshot. An instance serves one sample, on one thread.
+ */
 public final class ChangeSample {
     private final FormatSettings settings;
     private final ChangeReader change;
@@ -29,7 +32,11 @@ public final class ChangeSample {
         this.change = new ChangeReader(settings, false);
     }
 
-    /** @throws UserException the message is no change */
+    /**
+     * Adds one message to the sample.
+     *
+     * @throws UserException if the message is not a change in one of Debezium's forms
+     */
     public void add(KafkaMessage message, byte[] value) {
         valueCount++;
         change.read(message, value, 0, value.length);
@@ -52,7 +59,10 @@ public final class ChangeSample {
         }
     }
 
-    /** For a topic without messages: its schemas in a registry. */
+    /**
+     * Takes the source's layout from the topic's schemas in a schema registry, for a topic that has no messages yet. Nothing is added
+     * unless the value's schema is that of an envelope.
+     */
     public void addRegistered(SchemaId valueId, Optional<SchemaId> keyId) {
         ConnectReader reader = new ConnectReader(new JsonMembers(), settings);
         ConnectSchema row = reader.schemaOf(valueId).row();
@@ -67,32 +77,45 @@ public final class ChangeSample {
         }
     }
 
-    /** Whether most messages are Debezium's beyond doubt. Without schemas, a compacted topic has the text {@code null} for a flat delete. */
+    /**
+     * Whether the sample is taken to be Debezium's, which needs more than half of its messages to have a feature that only Debezium's have.
+     * Flat JSON without schemas has no such feature. It is recognized if the topic is compacted and has a message whose value is the text
+     * {@code null}, which is how a delete looks there.
+     */
     public boolean isRecognized(boolean isCompacted) {
         return first != null && (2 * sureCount > valueCount || (isCompacted && hasNullText && first.isFlat()));
     }
 
-    /** That of the oldest change; empty if no message has a row. */
+    /** Returns the source's layout as the oldest sampled change shows it. The result is empty if no message had a row. */
     public Optional<SourceLayout> firstLayout() {
         return Optional.ofNullable(first);
     }
 
-    /** Those of all changes, whose guessed types may differ. */
+    /**
+     * Returns the layout of each sampled change. Without schemas the types are guessed from each message's values, so they may differ for
+     * the same column.
+     */
     public List<SourceLayout> layouts() {
         return List.copyOf(layouts);
     }
 
-    /** The position before the oldest change. */
+    /** Returns the position just before the oldest sampled change, where a new mirror of the topic begins. */
     public ChangePosition start() {
         return firstPosition.asBound(false);
     }
 
-    /** Whether the oldest change is of a snapshot that will mark its end. */
+    /**
+     * Whether the oldest sampled change belongs to a full snapshot whose end will be marked. A snapshot that has sent only one row does not
+     * count, because that row may have no mark for the end.
+     */
     public boolean beginsInSnapshot() {
         return beginsWithSnapshot && snapshotRowCount > 1;
     }
 
-    /** Whether the oldest change is marked as the first row of a snapshot. */
+    /**
+     * Whether Debezium has marked the oldest sampled change as the first row of a snapshot. If so, its topic partition still has the
+     * snapshot from its start.
+     */
     public boolean beginsWithFirstRow() {
         return hasFirstRow;
     }

@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the keys or the values of messages, in any of Connect's forms (step 1). Throws {@link ParseFailure}. Owned by one thread. */
+/**
+ * Parses either the keys or the values of messages, in any form that Kafka Connect writes: plain JSON, JSON with a schema beside its
+ * payload, or Avro (step 1 in {@code package-info}). Malformed input causes a {@link ParseFailure}. It belongs to one thread.
+ */
 final class ConnectReader {
     private static final int KEPT_SCHEMAS = 64;
     private static final Set<String> WRAPPER = Set.of("schema", "payload");
@@ -30,7 +33,10 @@ final class ConnectReader {
     private final Map<String, ConnectSchema> byText = new HashMap<>();
     private final Map<SchemaId, Registered> byId = new HashMap<>();
     private final ByteSink json = new ByteSink(256);
-    /** The last wrapped message up to its payload, and the schema in there. */
+    /**
+     * The bytes of the last message with a schema, from its start up to its payload. A message that begins with the same bytes has the
+     * schema {@link #schemaInHead}, so that schema need not be parsed again.
+     */
     private byte[] head = new byte[0];
     private @Nullable ConnectSchema schemaInHead;
     private @Nullable ConnectSchema schema;
@@ -44,13 +50,17 @@ final class ConnectReader {
         return members;
     }
 
-    /** Null if the last message had none. */
+    /** Returns the schema of the key or value that was read last, or null if it came without one. */
     @Nullable
     ConnectSchema schema() {
         return schema;
     }
 
-    /** @return false if the payload is null, and there are no members */
+    /**
+     * Parses a JSON key or value, with or without a schema beside its payload. Afterwards {@link #members} has the payload's fields.
+     *
+     * @return false if there are no bytes or the payload is null, so that there are no fields
+     */
     boolean readJson(byte[] b, int from, int end) {
         schema = null;
         if (head.length > 0 && JsonMembers.startsWith(b, from, end, head)) {
@@ -111,8 +121,10 @@ final class ConnectReader {
     }
 
     /**
-     * @param idInHeader null if the bytes begin with their id
-     * @return as {@link #readJson}
+     * Decodes an Avro key or value with its schema from the registry. Afterwards {@link #members} has its fields, as JSON.
+     *
+     * @param idInHeader the schema's id from a header of the message; null if the bytes begin with the id
+     * @return false if the payload is null, so that there are no fields
      */
     boolean readAvro(String topic, byte @Nullable [] idInHeader, byte[] b, int from, int end) {
         byte[] withId = idInHeader == null ? b : idInHeader;
@@ -140,7 +152,10 @@ final class ConnectReader {
         });
     }
 
-    /** A table without its registry must wait, and not make dead letters of all messages. */
+    /**
+     * Returns the schema registry that the table's settings name. A missing or wrong setting is reported as an unavailable decoder, so that
+     * the table waits for the fix instead of turning every message into a dead letter.
+     */
     private ExternalSchemas.Registry registry() {
         try {
             return settings.schemas().registry(settings);

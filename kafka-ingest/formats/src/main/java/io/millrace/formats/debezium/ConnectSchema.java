@@ -10,11 +10,18 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The schema of a key or a value: of a struct, with its fields. Immutable, and compared by identity. */
+/**
+ * Kafka Connect's schema of a message's key or value, which is a struct with named fields. Immutable. Instances are compared by identity.
+ */
 final class ConnectSchema {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** @param defaultJson as a message would have the value; empty if there is no default */
+    /**
+     * One field of a struct in Kafka Connect's schema.
+     *
+     * @param defaultJson the field's default, as JSON in the form in which a message would have the value; empty if the field has no
+     *     default
+     */
     record Member(String name, ConnectType type, boolean isOptional, String defaultJson) {}
 
     private final String name;
@@ -35,7 +42,11 @@ final class ConnectSchema {
         row = image == null ? null : new ConnectSchema(image);
     }
 
-    /** @throws UserException INCORRECT_DATA (117) */
+    /**
+     * Parses the schema that Connect's JSON converter writes beside a payload.
+     *
+     * @throws UserException INCORRECT_DATA (117) if the text is not JSON
+     */
     static ConnectSchema parse(String json) {
         try {
             return new ConnectSchema(JSON.readTree(json));
@@ -53,7 +64,10 @@ final class ConnectSchema {
         return Collections.unmodifiableList(members);
     }
 
-    /** That of {@code before} and {@code after}, if this is an envelope's. */
+    /**
+     * Returns the schema of the source's row, which the fields {@code before} and {@code after} of an envelope have. The result is null if
+     * this is not the schema of an envelope.
+     */
     @Nullable
     ConnectSchema row() {
         return row;

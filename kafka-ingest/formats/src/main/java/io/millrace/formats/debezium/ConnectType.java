@@ -18,12 +18,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How Kafka Connect and Debezium send the values of a field.
+ * How Kafka Connect and Debezium encode the values of one field.
  *
- * @param precision digits of a decimal; 0 if they are not stated
- * @param scale     digits after the point of a decimal, or of a second
- * @param element   of an array
- * @param mayBeDigits no schema tells whether a text without a point is Base64, or the digits of a whole number
+ * @param precision the number of digits of a decimal; 0 if the schema does not state it
+ * @param scale the digits after the point of a decimal, or the digits of a second's fraction in a time
+ * @param element the type of an array's elements; otherwise null
+ * @param mayBeDigits true if no schema tells whether a decimal's text without a point is Base64, or the digits of a whole number
  */
 record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType element, boolean mayBeDigits) {
     static final int MAX_DIGITS = 76;
@@ -33,13 +33,19 @@ record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType el
 
     enum Kind {
         BOOLEAN, INT8, INT16, INT32, INT64, FLOAT32, FLOAT64, UUID, BYTES, ARRAY,
-        /** Also structs and maps, which stay JSON. */
+        /** A string. Structs and maps also have this kind, and are stored as their JSON text. */
         TEXT,
-        /** Base64 of its digits. */
+        /** A decimal with a fixed scale, sent as the Base64 of its unscaled integer. */
         DECIMAL,
-        /** An object with a scale and such digits. */
+        /**
+         * A decimal whose scale may differ from value to value. It is sent as an object with the scale and the Base64 of the unscaled
+         * integer.
+         */
         VARIABLE_DECIMAL,
-        /** Days, or ticks of the scale. Each may also be ISO text. */
+        /**
+         * A date, sent as days since 1970. The kinds after it are sent as a number of ticks, whose length the scale gives. Dates,
+         * timestamps and times may also come as ISO text.
+         */
         DATE, TIMESTAMP, TIME, DURATION
     }
 
@@ -55,7 +61,11 @@ record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType el
         return new ConnectType(kind, 0, scale, null);
     }
 
-    /** @param schema one node, as Connect's JSON converter writes it */
+    /**
+     * Returns the encoding that a field's schema declares, by its logical name or else by its plain type.
+     *
+     * @param schema the schema of one field, as Connect's JSON converter writes it
+     */
     static ConnectType declaredBy(JsonNode schema) {
         JsonNode parameters = schema.path("parameters");
         return switch (schema.path("name")
@@ -93,7 +103,10 @@ record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType el
         };
     }
 
-    /** Without a schema, a column's type says how its values are sent. */
+    /**
+     * Returns the encoding to assume for a field of a message without a schema. It is derived from the type of the column that takes the
+     * field.
+     */
     static ConnectType impliedBy(DataType column) {
         return switch (TypeTraits.plain(column)) {
             case DecimalType decimal ->
@@ -111,7 +124,7 @@ record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType el
         return Math.max(1, Math.ceilDiv(digits, 3)) * 3;
     }
 
-    /** The type of a column for such values. */
+    /** Returns the column type that a mirror uses to store values of this encoding. */
     DataType columnType() {
         return switch (kind) {
             case BOOLEAN -> BoolType.BOOL;
@@ -133,7 +146,10 @@ record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType el
         };
     }
 
-    /** PostgreSQL's scale may be negative, or above the precision. */
+    /**
+     * Returns the column type for a decimal, or String if it has more digits than any Decimal. PostgreSQL allows a scale that is negative
+     * or larger than the precision, so the digits are widened to cover both cases.
+     */
     private DataType decimal() {
         long digits = precision <= 0 ? Math.max(MAX_DIGITS, scale)
                 : Math.max((long) precision - Math.min(scale, 0), scale);

@@ -14,12 +14,18 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes the changes of one Kafka table. Call {@link #nextIs} before each message. Owned by one thread. */
+/**
+ * Decodes Debezium's messages into the rows of one Kafka table. A change also needs the key, headers and offset of its message, so call
+ * {@link #nextIs} before each {@link #decode}. It belongs to one thread.
+ */
 public final class DebeziumDecoder implements RowDecoder {
     public static final String FORMAT = "Debezium";
     public static final String USUAL_PLACEHOLDER = "__debezium_unavailable_value";
 
-    /** What is known of like messages. */
+    /**
+     * What the decoder has worked out for messages with one set of fields, kept so that it is not computed for each message: the hash of
+     * their layout, whether the mirror has that layout now, and their binding to columns.
+     */
     private static final class MessageShape {
         private final MessageFields fields;
         private final long hash;
@@ -37,15 +43,21 @@ public final class DebeziumDecoder implements RowDecoder {
     private final @Nullable SourceHistory history;
     private final ChangeReader change;
     private final ChangeRows rows;
-    /** For rows, for deletes with a row, and for those without: these alternate in a topic. */
+    /**
+     * The last shape that was seen for each of three kinds of message: inserts and updates, deletes with a row, and deletes with only a
+     * key. These kinds alternate in a topic and have different fields, so a single cached shape would be replaced all the time.
+     */
     private final @Nullable MessageShape[] lastShapes = new MessageShape[3];
     private @Nullable KafkaMessage message;
     private @Nullable SourceEvent awaited;
 
     /**
-     * @param history         empty unless the table is a mirror
-     * @param readsTombstones whether a tombstone deletes its row. A mirror knows that from its history
-     * @throws UserException BAD_ARGUMENTS (36) if the columns do not suit the format
+     * Creates a decoder for a Kafka table with these columns.
+     *
+     * @param history what the mirror has followed of its source; empty unless the table feeds a mirror
+     * @param placeholder the text that the connector sends in place of a large value that has not changed
+     * @param readsTombstones whether a message without a value deletes its row. A mirror ignores this, and knows it from its history
+     * @throws UserException BAD_ARGUMENTS (36) if a {@code _cdc_} column has a wrong type, or a mirror lacks one that it needs
      */
     public DebeziumDecoder(Schema columns, Optional<SourceHistory> history, String placeholder, boolean readsTombstones,
             FormatSettings formats) {
@@ -67,22 +79,31 @@ public final class DebeziumDecoder implements RowDecoder {
         return name.equalsIgnoreCase(FORMAT);
     }
 
-    /** It must stay valid during the next {@link #decode}. */
+    /**
+     * Sets the Kafka message whose value the next {@link #decode} gets. The message is not copied, so it must stay valid until that call
+     * returns.
+     */
     public void nextIs(KafkaMessage next) {
         message = next;
     }
 
-    /** Of the last message that could be read. */
+    /** Returns the position of the last change that could be parsed, even if {@link #decode} then made it wait. */
     public ChangePosition position() {
         return change.position();
     }
 
-    /** Why the last {@link #decode} has thrown a {@link DecoderUnavailableException}; empty if it had another reason. */
+    /**
+     * Returns the event of the source, such as a schema change, for which the last {@link #decode} has thrown a {@link
+     * DecoderUnavailableException}. The result is empty if that call did not throw, or threw for another reason.
+     */
     public Optional<SourceEvent> awaited() {
         return Optional.ofNullable(awaited);
     }
 
-    /** A tombstone has the length 0. */
+    /**
+     * Decodes the value of the message that was given to {@link #nextIs}, and returns the number of rows that it has appended. A tombstone
+     * is passed with the length 0.
+     */
     @Override
     public int decode(byte[] source, int from, int length, BlockBuilder target) {
         KafkaMessage kafka = Objects.requireNonNull(message, "nextIs was not called");
@@ -133,7 +154,11 @@ public final class DebeziumDecoder implements RowDecoder {
         return shape;
     }
 
-    /** Returns how many schema changes came before the message. */
+    /**
+     * Checks that a mirror can read the current message now, and returns how many of its recorded schema changes came before the message.
+     *
+     * @throws DecoderUnavailableException if the mirror must first follow a new layout, or the start or end of a snapshot
+     */
     private int admit(MessageShape shape, SourceHistory followed) {
         int count = followed.changesBefore(change.position());
         if (count < followed.changes().size()) {
@@ -149,7 +174,11 @@ public final class DebeziumDecoder implements RowDecoder {
         return count;
     }
 
-    /** For a message that is read again. Another topic partition may have had a new layout before the one in which it was seen. */
+    /**
+     * Returns how many schema changes came before a message that is older than the last one, as when a topic is read again. The position
+     * gives only the lower bound {@code least}, because another topic partition may have had a new layout before the message in which the
+     * mirror saw it. So the hash of the message's layout decides.
+     */
     private int countForOld(MessageShape shape, List<SourceHistory.SchemaChange> changes, int least) {
         for (int count = least; count < changes.size(); count++) {
             if (shape.fields.fields().isEmpty() || changes.get(count).formerHash() == shape.hash) {
@@ -172,7 +201,7 @@ public final class DebeziumDecoder implements RowDecoder {
 
     @Override
     public void resetErrors() {
-        // it skips no row
+        // This decoder never skips a row, so it has no errors to reset.
     }
 
     @Override

@@ -2,9 +2,9 @@ package io.millrace.formats.debezium;
 
 import io.millrace.values.text.JsonScan;
 
-/** Reads decimal digits, up to eight at a time. Pure. */
+/** Parses unsigned decimal numbers from bytes, up to eight digits at a time for speed. The class has no state. */
 final class DecimalDigits {
-    /** Any number of so many digits fits into a long. */
+    /** The most digits that are parsed. Every number with this many digits fits into a long. */
     static final int MOST = 18;
     static final long NONE = -1;
 
@@ -12,7 +12,10 @@ final class DecimalDigits {
 
     private DecimalDigits() {}
 
-    /** Their number; {@link #NONE} unless the bytes are 1 to {@link #MOST} digits. */
+    /**
+     * Returns the number that the bytes from {@code from} to {@code end} spell. Returns {@link #NONE} unless they are 1 to {@link #MOST}
+     * decimal digits.
+     */
     static long valueOf(byte[] b, int from, int end) {
         int count = end - from;
         if (count < 1 || count > 2 * Long.BYTES || from > b.length - Long.BYTES) {
@@ -26,7 +29,10 @@ final class DecimalDigits {
         return (high | low) < 0 ? NONE : high * 100_000_000 + low;
     }
 
-    /** Each multiplication joins neighbours: digits to pairs, those to fours, and those to the number. */
+    /**
+     * Parses up to eight digits with one 64-bit read, or returns {@link #NONE} if a byte is no digit. Three multiplications combine
+     * neighbours: digits into pairs, pairs into groups of four, and those groups into the number.
+     */
     private static long ofWord(byte[] b, int from, int count) {
         long digits = ((long) JsonScan.LONGS.get(b, from) ^ (ONES * '0')) << (Byte.SIZE * (Long.BYTES - count));
         long pairs = (digits * 10 + (digits >>> 8)) & 0x00FF00FF00FF00FFL;

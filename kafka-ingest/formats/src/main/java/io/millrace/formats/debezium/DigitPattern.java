@@ -4,19 +4,32 @@ import io.millrace.values.text.JsonScan;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
 
-/** Matches the texts that differ from an example only in some of their digits, eight bytes at a time. Immutable. */
+/**
+ * Matches texts that are equal to an example except for the values of some digits, such as timestamps of one form. It compares eight bytes
+ * at a time. Immutable.
+ */
 final class DigitPattern {
     static final int LEAST_LENGTH = Long.BYTES;
 
     private static final long HIGH_BITS = 0x8080808080808080L;
 
     private final int length;
-    /** The example, with a zero for each digit that may differ. The last word may overlap the one before. */
+    /**
+     * The example as 64-bit words, with the character 0 in place of each digit that may differ. If the length is no multiple of eight, the
+     * last word overlaps the word before it.
+     */
     private final long[] words;
-    /** Added to a byte's difference from the example, it passes 127 if that is more than 9 for such a digit, or else more than 0. */
+    /**
+     * For each byte of the example, a number that is added to the XOR of that byte and the text's byte. The sum exceeds 127 exactly if the
+     * text's byte does not match. The number is 118 where any digit is allowed, and 127 where the bytes must be equal.
+     */
     private final long[] tolerances;
 
-    /** @param mayDiffer is asked for the position of each digit in the example */
+    /**
+     * Creates the pattern of an example, which must have at least {@link #LEAST_LENGTH} bytes.
+     *
+     * @param mayDiffer gets the index of each digit in the example, and says whether a matching text may have another digit there
+     */
     DigitPattern(byte[] example, IntPredicate mayDiffer) {
         byte[] text = example.clone();
         byte[] tolerance = new byte[text.length];
@@ -41,7 +54,7 @@ final class DigitPattern {
         return length;
     }
 
-    /** Whether the bytes begin with such a text. */
+    /** Whether the bytes from {@code from} on begin with a text that matches this pattern. More bytes may follow before {@code end}. */
     boolean isAt(byte[] b, int from, int end) {
         int last = words.length - 1;
         if (end - from < length || mismatches(b, from + length - Long.BYTES, last) != 0) {

@@ -7,7 +7,7 @@ import java.time.DateTimeException;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 
-/** Reads the ISO texts that Debezium sends for instants. Pure. */
+/** Parses the ISO 8601 texts that Debezium sends for timestamps. The usual form in UTC has a fast path. The class has no state. */
 final class IsoTimes {
     private static final DigitPattern USUAL = new DigitPattern(
             "0000-00-00T00:00:00".getBytes(StandardCharsets.US_ASCII), _ -> true);
@@ -17,9 +17,10 @@ final class IsoTimes {
     private IsoTimes() {}
 
     /**
-     * Ticks of 10^-scale seconds since 1970. Infinity, and what 64 bits cannot hold, give the nearest number.
+     * Parses an ISO timestamp, and returns it in units of 10^-scale seconds since 1970. PostgreSQL's {@code infinity}, and a time that 64
+     * bits cannot hold, give the largest or smallest long.
      *
-     * @throws DateTimeException it is no such text
+     * @throws DateTimeException if the bytes are no ISO timestamp
      */
     static long ticks(byte[] b, int from, int end, int scale) {
         long fraction = USUAL.isAt(b, from, end) && b[end - 1] == 'Z'
@@ -51,7 +52,10 @@ final class IsoTimes {
         return seconds > most ? Long.MAX_VALUE : seconds < -most ? Long.MIN_VALUE : seconds * perSecond + fraction;
     }
 
-    /** The ticks of a point and digits, or of no bytes. Otherwise {@link DecimalDigits#NONE}. */
+    /**
+     * Parses the fraction of a second, which is a point followed by digits, into units of 10^-scale seconds. No bytes give 0, and any other
+     * text gives {@link DecimalDigits#NONE}.
+     */
     private static long fraction(byte[] b, int from, int end, int scale) {
         if (from == end) {
             return 0;

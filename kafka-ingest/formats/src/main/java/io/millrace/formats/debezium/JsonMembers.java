@@ -13,28 +13,43 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the members of the last JSON object stand. It expects each object to have the names of the one before, and then only compares
- * bytes. An object that differs from an earlier one only in the digits of its values, as most {@code source}s do, is not read member by
- * member. Throws {@link ParseFailure}. Owned by one thread.
+ * Finds where the value of each member of a JSON object begins and ends, without converting the values. Each {@link #read} replaces the
+ * previous object.
+ *
+ * <p>For speed, it expects an object to have the same names as the object before, and then only compares bytes. An object that differs from
+ * an earlier one only in the digits of its values, as most of Debezium's {@code source} objects do, is matched as a whole. Malformed input
+ * causes a {@link ParseFailure}. An instance belongs to one thread.
  */
 final class JsonMembers {
     static final int ABSENT = -1;
     static final int MAX_DEPTH = 1000;
 
-    /** Making a pattern costs as much as reading several objects, and many never match. */
+    /**
+     * A new pattern for matching whole objects is made only after this many objects have matched none. Making one costs as much as reading
+     * several objects, and many patterns never match.
+     */
     static final int MISSES_PER_PATTERN = 256;
     private static final int MAX_PATTERN_BYTES = 2048;
 
-    /** An object with the present names, and where its values stand in it. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    /**
+     * An earlier object with the current names, as a pattern in which the digits of the values may differ. {@code starts} and {@code ends}
+     * are the bounds of its values, counted from the object's start.
+     */
+    @SuppressWarnings("ArrayRecordComponent") // examples are never compared
     private record Example(DigitPattern pattern, int[] starts, int[] ends) {}
 
-    /** A name, with the bytes from the end of the value before it, or from the object's start, to its colon. */
+    /**
+     * The name of one member, with the exact bytes that led up to its value in an earlier object. Those bytes reach from the end of the
+     * previous value, or from the object's start, through the colon. A later object with the same bytes needs no parsing of the name.
+     */
     private static final class Member {
         final String name;
         final byte[] head;
         final @Nullable JsonMembers inner;
-        /** The first and the last eight bytes of the head. The mask has those that a shorter one has. */
+        /**
+         * The first eight bytes of {@code head}; {@code last} has its last eight. They let a head of up to 16 bytes be compared with two
+         * reads. If the head is shorter than eight bytes, {@code mask} selects the bytes that belong to it.
+         */
         private final long first;
         private final long last;
         private final long mask;
@@ -79,8 +94,10 @@ final class JsonMembers {
     }
 
     /**
-     * @param wanted the names for {@link #find}
-     * @param nested these read the objects of their names, in the same pass
+     * Creates a reader that can find some members quickly, and can read nested objects in the same pass.
+     *
+     * @param wanted the names that {@link #find} looks up, by their index in this list
+     * @param nested by the name of a member, the reader that parses the member's value if that is an object
      */
     JsonMembers(List<String> wanted, Map<String, JsonMembers> nested) {
         this.wanted = wanted;
@@ -89,7 +106,10 @@ final class JsonMembers {
         Arrays.fill(wantedAt, ABSENT);
     }
 
-    /** Returns the position after the object. */
+    /**
+     * Reads the JSON object that begins at {@code from}, and returns the position after its closing brace. The bytes are not copied, so
+     * they must not change while the members are used.
+     */
     int read(byte[] b, int from, int end) {
         bytes = b;
         Example earlier = example;
@@ -154,7 +174,10 @@ final class JsonMembers {
         return end - p >= prefix.length && Arrays.equals(b, p, p + prefix.length, prefix, 0, prefix.length);
     }
 
-    /** Returns false if the object ends there. */
+    /**
+     * Parses the name of the member with this index, which is not the expected one, and remembers it for the next objects. Returns false if
+     * the object ends at {@code from} instead.
+     */
     private boolean learn(int index, int from, int end) {
         int p = JsonScan.skipSpace(bytes, index == 0 ? JsonScan.expect('{', bytes, from, end) : from, end);
         if (p < end && bytes[p] == '}') {
@@ -180,12 +203,19 @@ final class JsonMembers {
         hasLearned = true;
     }
 
-    /** The same list for as long as the names stay the same. */
+    /**
+     * Returns the names of the current object's members, in order. The same list instance is returned for as long as the names stay the
+     * same, so callers can detect a change by identity.
+     */
     List<String> names() {
         return names;
     }
 
-    /** The index of the member with one of the wanted names, or {@link #ABSENT}. */
+    /**
+     * Returns the index of a member in the current object, or {@link #ABSENT} if the object lacks it.
+     *
+     * @param wantedIndex the index of the member's name in the list {@code wanted} that the constructor got
+     */
     int find(int wantedIndex) {
         return wantedAt[wantedIndex];
     }
@@ -202,18 +232,21 @@ final class JsonMembers {
         return ends[member];
     }
 
-    /** An absent member counts as null. */
+    /** Returns the kind of JSON value that a member has. For {@link #ABSENT} the kind is NULL. */
     JsonKind kind(int member) {
         return member == ABSENT ? JsonKind.NULL : JsonKind.of(bytes[starts[member]]);
     }
 
-    /** Whether the value has exactly these bytes. */
+    /** Whether the JSON text of a member's value is exactly these bytes. The result is false for {@link #ABSENT}. */
     boolean is(int member, byte[] json) {
         return member != ABSENT && ends[member] - starts[member] == json.length
                 && startsWith(bytes, starts[member], ends[member], json);
     }
 
-    /** The number that the digits at the end of a value make, as 12 of {@code "binlog.000012"}; 0 without any. */
+    /**
+     * Returns the number that the digits at the end of a member's value spell, such as 12 for {@code "binlog.000012"}. Returns 0 if the
+     * member is absent or does not end in a digit.
+     */
     long digits(int member) {
         if (member == ABSENT) {
             return 0;

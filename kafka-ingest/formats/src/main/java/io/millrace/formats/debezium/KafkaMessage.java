@@ -2,22 +2,24 @@ package io.millrace.formats.debezium;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a change needs of its Kafka message, beside the value. */
+/** The parts of a Kafka message, other than its value, that the format Debezium needs to decode a change. */
 public interface KafkaMessage {
     String topic();
 
     long offset();
 
-    /** Milliseconds since 1970; negative if it has none. */
+    /** Returns the message's timestamp in milliseconds since 1970, or a negative number if the message has none. */
     long timestampMs();
 
     byte[] keyBytes();
 
     int keyAt();
 
-    /** 0 without a key. */
+    /** Returns the length of the message's key in bytes, or 0 if the message has no key. */
     int keyLength();
 
-    /** The value of the last header of that name; null if there is none, or it is empty. */
+    /**
+     * Returns the value of the message's last header with this name. The result is null if there is no such header, or its value is empty.
+     */
     byte @Nullable [] header(String name);
 }

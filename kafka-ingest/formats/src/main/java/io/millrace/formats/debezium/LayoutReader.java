@@ -23,10 +23,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Tells what the present message says of its source table. This is slow, and not for each message. */
+/**
+ * Derives the columns, types, key and defaults of the source table from the message that a {@link ChangeReader} has just read. This is
+ * slow, so the decoder does it only when the fields of the messages change.
+ */
 record LayoutReader(ChangeReader message, MessageFields fields, FormatSettings settings) {
     private static final DataType UNKNOWN = DataTypes.parse("Nothing");
-    /** What Debezium names as the default if the source computes it: 0, an empty text, 1970 or the like. */
+    /**
+     * Matches the dummy values that Debezium reports as a column's default when the source computes the real default, as with {@code
+     * now()}. They are 0, an empty text, 1970-01-01 and the like.
+     */
     private static final Pattern DUMMY_DEFAULT = Pattern.compile("(1970-01-01)?[0:. -]*|\\{}");
 
     SourceLayout layout() {
@@ -54,7 +60,12 @@ record LayoutReader(ChangeReader message, MessageFields fields, FormatSettings s
         };
     }
 
-    /** @param present of the mirror. It stands in for the columns if the message has only a key */
+    /**
+     * Returns the event that asks a mirror to follow the layout of the current message, with the defaults that the message's schema
+     * declares.
+     *
+     * @param present the mirror's present layout, which supplies the columns if the message is a delete with only a key
+     */
     SourceEvent.NewLayout event(SourceLayout present) {
         if (fields.fields().isEmpty()) {
             return new SourceEvent.NewLayout(withKeyOf(present), Map.of());
@@ -64,7 +75,10 @@ record LayoutReader(ChangeReader message, MessageFields fields, FormatSettings s
         return new SourceEvent.NewLayout(layout(), defaults);
     }
 
-    /** An unknown name in the key takes the place of the column that stood there. */
+    /**
+     * Returns the mirror's present layout with the key of the current message, for a delete that has only its key. A key column with an
+     * unknown name replaces the column that had its position in the old key, if that column has left the key. Otherwise it is added.
+     */
     private SourceLayout withKeyOf(SourceLayout present) {
         List<SourceLayout.SourceColumn> columns = new ArrayList<>(present.columns());
         SourceLayout ofKey = new LayoutReader(message,
@@ -83,7 +97,11 @@ record LayoutReader(ChangeReader message, MessageFields fields, FormatSettings s
         return new SourceLayout(columns, ofKey.key(), present.isDeclared(), present.isFlat());
     }
 
-    /** A computed default never gives the stand-in, so one that this row has is a constant. */
+    /**
+     * Returns the default that the schema declares for a field, and whether it is surely a constant. A default that looks like Debezium's
+     * dummy for a computed one is in doubt. It still counts as a constant if the current row has that very value, which a computed default
+     * would not give.
+     */
     private Optional<SourceEvent.Default> defaultOf(MessageFields.MessageField field) {
         ConnectSchema.Member declared = field.declared();
         if (declared == null || declared.defaultJson().isEmpty()) {
@@ -96,7 +114,10 @@ record LayoutReader(ChangeReader message, MessageFields fields, FormatSettings s
                 !DUMMY_DEFAULT.matcher(text).matches() || own.equals(Optional.of(text))));
     }
 
-    /** Empty for NULL, and for a value that its own type cannot hold. */
+    /**
+     * Converts a JSON value of a field to the text that the field's column type has for it. The result is empty for NULL, and for a value
+     * that the type cannot hold.
+     */
     private Optional<String> textOf(ConnectSchema.Member field, String json) {
         DataType type = field.type().columnType();
         ColumnBuilder value = type.newBuilder(1);

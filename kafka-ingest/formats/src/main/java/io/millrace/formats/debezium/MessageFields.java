@@ -12,28 +12,42 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields that a run of like messages has, and where they stand. It stays valid while {@link #isOf} holds.
+ * The fields of a message's row and key, with the index at which each stands. An instance can be reused for later messages as long as
+ * {@link #isOf} is true for them.
  *
- * @param fields empty for a delete that tells only its key
+ * @param fields the source's columns; empty for a delete without a schema, which reliably tells only its key
+ * @param isDeclared whether the row has a schema
  */
 record MessageFields(List<MessageField> fields, List<MessageField> key, boolean isDeclared, boolean isFlat,
         Origin origin) {
-    /** ExtractNewRecordState adds its own fields with this prefix. */
+    /**
+     * The prefix of the fields that Debezium's transform ExtractNewRecordState adds to a flat row, such as {@code __deleted}. They are no
+     * columns of the source.
+     */
     private static final String ADDED = "__";
 
     /**
-     * @param declared null without a schema
-     * @param member   its index in the row, or in the key if {@code isInKey}
+     * One field of a message's row or key.
+     *
+     * @param declared the field's declaration in the schema; null if there is none
+     * @param member the field's index among the JSON members of the row, or of the key if {@code isInKey}; {@link JsonMembers#ABSENT} if
+     *     only the schema has the field
      */
     record MessageField(String name, ConnectSchema.@Nullable Member declared, int member, boolean isInKey) {
-        /** Where the value of the present message is. */
+        /**
+         * Returns the JSON object that holds this field's value in the reader's current message: the key or the row. The result is null if
+         * the message does not have the field.
+         */
         @Nullable
         JsonMembers holder(ChangeReader message) {
             return member == JsonMembers.ABSENT ? null : isInKey ? message.key() : message.row();
         }
     }
 
-    /** What they were made of. Compared by identity, which is fast, and changes with the content. */
+    /**
+     * The schemas and the lists of names from which a {@link MessageFields} was built. The components are compared by identity. That is
+     * fast, and it is enough because the readers return other instances whenever the content changes.
+     */
     record Origin(@Nullable ConnectSchema rowSchema, @Nullable ConnectSchema keySchema, List<String> rowNames,
             List<String> keyNames) {}
 
@@ -43,7 +57,11 @@ record MessageFields(List<MessageField> fields, List<MessageField> key, boolean 
                 message.isFlat(), hasColumns);
     }
 
-    /** @param hasColumns false if the row's names may be incomplete */
+    /**
+     * Lists the fields that schemas and names describe. A field of the key that the row lacks becomes a column too.
+     *
+     * @param hasColumns false if the row's names may be incomplete, as in a delete without a schema; then the result has no {@code fields}
+     */
     static MessageFields of(Origin origin, boolean isFlat, boolean hasColumns) {
         List<MessageField> row = listed(origin.rowSchema(), origin.rowNames(), false).stream()
                 .filter(field -> !isFlat || !field.name().startsWith(ADDED))
@@ -51,7 +69,7 @@ record MessageFields(List<MessageField> fields, List<MessageField> key, boolean 
         List<MessageField> key = listed(origin.keySchema(), origin.keyNames(), true).stream()
                 .filter(field -> field.member() != JsonMembers.ABSENT)
                 .toList();
-        // A transform may have taken the key out of the row.
+        // A transform of Kafka Connect may have removed the key's fields from the row, so those are taken from the key.
         List<MessageField> all = Stream.concat(
                 key.stream().filter(field -> row.stream().noneMatch(other -> other.name().equals(field.name()))),
                 row.stream()).toList();
@@ -78,14 +96,17 @@ record MessageFields(List<MessageField> fields, List<MessageField> key, boolean 
         return members == null ? List.of() : members.names();
     }
 
-    @SuppressWarnings("ReferenceEquality") // see Origin
+    @SuppressWarnings("ReferenceEquality") // the components of an Origin are meant to be compared by identity
     boolean isOf(ChangeReader message) {
         return origin.rowSchema() == message.rowSchema() && origin.keySchema() == message.keySchema()
                 && origin.rowNames() == namesOf(message.row()) && origin.keyNames() == namesOf(message.key())
                 && isFlat == message.isFlat();
     }
 
-    /** Also those of a delete's row that may be incomplete. */
+    /**
+     * Returns all fields that the message has. Unlike {@link #fields}, this includes the fields of a delete without a schema, whose row may
+     * be incomplete.
+     */
     List<MessageField> present() {
         return fields.isEmpty() ? of(origin, isFlat, true).fields() : fields;
     }
@@ -94,7 +115,11 @@ record MessageFields(List<MessageField> fields, List<MessageField> key, boolean 
         return key.stream().map(MessageField::name).toList();
     }
 
-    /** @param guess the type of a field without a declaration */
+    /**
+     * Returns the layout of the source table that these fields describe.
+     *
+     * @param guess gives the type of a field that no schema declares
+     */
     SourceLayout layout(Function<MessageField, DataType> guess) {
         return new SourceLayout(fields.stream().map(field -> {
             ConnectSchema.Member declared = field.declared();

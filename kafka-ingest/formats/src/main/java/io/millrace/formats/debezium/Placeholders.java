@@ -8,12 +8,19 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** What Debezium sends for a large value that an update has left as it was. Each type has its own form. Immutable. */
+/**
+ * Recognizes the placeholder that Debezium sends instead of a large value which an update has not changed. The placeholder has another JSON
+ * form for strings, bytes, maps and each kind of array. Immutable.
+ */
 final class Placeholders {
     private final byte[][] forms;
     private final int leastBytes;
 
-    /** @param text the connector's {@code unavailable.value.placeholder} */
+    /**
+     * Computes all JSON forms of one placeholder.
+     *
+     * @param text the value of the connector's setting {@code unavailable.value.placeholder}
+     */
     Placeholders(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         String string = quoted(text);

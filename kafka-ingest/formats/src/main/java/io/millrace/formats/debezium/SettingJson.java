@@ -8,7 +8,10 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 
-/** Records as the JSON text of a table's setting. Pure. */
+/**
+ * Converts between records and the JSON text in which a mirror stores them as settings of its Kafka table. Components that are null, 0 or
+ * false are left out. Thread-safe.
+ */
 public final class SettingJson {
     private static final ObjectMapper JSON = JsonMapper.builder()
             .withConfigOverride(long.class, SettingJson::leaveOutDefault)
@@ -28,7 +31,12 @@ public final class SettingJson {
         return JSON.valueToTree(value).toString();
     }
 
-    /** @throws UserException BAD_ARGUMENTS (36) */
+    /**
+     * Parses the JSON text of a table's setting into a record.
+     *
+     * @param setting the setting's name, for the error message
+     * @throws UserException BAD_ARGUMENTS (36) if the text is not the JSON of such a record
+     */
     public static <T extends Record> T parse(String setting, String text, Class<T> type) {
         try {
             T value = JSON.readValue(text, type);

@@ -2,12 +2,19 @@ package io.millrace.formats.debezium;
 
 import java.util.Map;
 
-/** What a message of a mirror waits for: the tables must follow it before the message can be read. */
+/**
+ * Something that has happened to the source table and that a mirror must follow before it can read the message which shows it. The
+ * message's topic partition waits until then.
+ */
 public sealed interface SourceEvent {
-    /** Follows "The message waits, because". */
+    /** Says for people why the message waits. The text is a clause that completes "The message waits, because". */
     String reason();
 
-    /** @param defaults by column, where the schema has one */
+    /**
+     * The source table has other columns, other types or another key than the mirror knows.
+     *
+     * @param defaults by the name of a column, the default that the message's schema declares for it
+     */
     record NewLayout(SourceLayout layout, Map<String, Default> defaults) implements SourceEvent {
         public NewLayout {
             defaults = Map.copyOf(defaults);
@@ -19,10 +26,18 @@ public sealed interface SourceEvent {
         }
     }
 
-    /** @param isConstant false if it may stand for a default that the source computes, such as {@code now()} */
+    /**
+     * The default that a message's schema declares for a column.
+     *
+     * @param isConstant false if the text may be only Debezium's dummy for a default that the source computes, such as {@code now()}
+     */
     record Default(String text, boolean isConstant) {}
 
-    /** @param error has the value */
+    /**
+     * A value of the source cannot be stored in the mirror's column, so the column needs another type.
+     *
+     * @param error the message of the failed conversion, which quotes the value
+     */
     record UnfitValue(String column, String error) implements SourceEvent {
         @Override
         public String reason() {

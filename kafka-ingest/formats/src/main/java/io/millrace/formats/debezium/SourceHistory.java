@@ -8,25 +8,30 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What a mirror has followed of its source. A position that was never set is {@link ChangePosition#START}.
+ * What a mirror has followed of its source so far: schema changes, TRUNCATEs and snapshots. The decoder uses it to read old messages
+ * correctly, and to notice new events. It is stored as JSON in the Kafka table's setting {@code kafka_mirror_history}. A position that was
+ * never set is {@link ChangePosition#START}.
  *
- * @param layout      the present one
- * @param key         of the mirror; empty if it is a log of changes
- * @param changes     the last schema changes, oldest first
- * @param truncatedAt the last TRUNCATE, or up to where an answer has deleted all rows
- * @param snapshotAt  the last first or last row of a snapshot
- * @param prunedAt    the end of the last snapshot whose missing rows were removed
- * @param isHeld      the tables are being changed, so no message may be read
+ * @param layout the source's present columns and key
+ * @param key the mirror's key; empty if the mirror is a log of all changes
+ * @param changes the latest schema changes, oldest first
+ * @param truncatedAt the position of the last TRUNCATE, or the position up to which a user's answer has deleted all rows
+ * @param snapshotAt the position of the latest start or end of a snapshot
+ * @param prunedAt the end of the last snapshot after which the rows that it lacks were deleted
+ * @param isHeld whether the mirror's tables are being changed, so that no message may be read
  */
 public record SourceHistory(SourceLayout layout, List<String> key, List<SchemaChange> changes,
         ChangePosition truncatedAt, ChangePosition snapshotAt, ChangePosition prunedAt, boolean isHeld) {
     static final int KEPT_CHANGES = 50;
 
     /**
-     * @param at         of the first message with the new layout
-     * @param formerHash of the layout before
-     * @param renamed    old name to new name, or to an empty one for a column whose values are gone
-     * @param defaults   for new columns, the text of the value that older rows have; NULL is left out
+     * One schema change of the source that a mirror has followed. It tells how to read messages from before the change into the present
+     * columns.
+     *
+     * @param at the position of the first message with the new layout
+     * @param formerHash the {@link SourceLayout#hash} of the layout before the change
+     * @param renamed maps a column's old name to its new name, or to an empty name if the column's values were dropped
+     * @param defaults for each new column, the text of the value that older rows have; a column is left out if they have NULL
      */
     public record SchemaChange(ChangePosition at, long formerHash, Map<String, String> renamed,
             Map<String, String> defaults) {
@@ -71,7 +76,10 @@ public record SourceHistory(SourceLayout layout, List<String> key, List<SchemaCh
         return new SourceHistory(layout, key, changes, truncatedAt, snapshotAt, prunedAt, held);
     }
 
-    /** Whether the rows of such a change were removed. */
+    /**
+     * Whether a change at this position is superseded by a TRUNCATE or by SYSTEM PRUNE MIRROR. The decoder drops such a change, because it
+     * would bring back a row that was deleted.
+     */
     boolean hasRemoved(ChangePosition change) {
         return change.compareTo(truncatedAt) <= 0 || change.isEarlierInLog(truncatedAt)
                 || change.isSameInLog(truncatedAt)
@@ -79,8 +87,11 @@ public record SourceHistory(SourceLayout layout, List<String> key, List<SchemaCh
     }
 
     /**
-     * Whether a restarted connector sends a change again from before the last schema change. A transaction that follows a schema change
-     * may stand in the log before the first one that was seen, so a change with the present layout must be older than that.
+     * Whether a change is an old one, from before the last schema change, that a restarted connector has sent again. The decoder drops such
+     * a change.
+     *
+     * <p>A transaction that follows a schema change may stand in the source's log before the first message in which the mirror saw that
+     * schema change. So a change that has the present layout counts as old only if it precedes the schema change before the last one.
      */
     boolean isSentAgain(ChangePosition change, boolean hasPresentLayout) {
         int index = changes.size() - (hasPresentLayout ? 2 : 1);
@@ -91,7 +102,10 @@ public record SourceHistory(SourceLayout layout, List<String> key, List<SchemaCh
         return change.isEarlierInLog(later) && (!hasPresentLayout || change.sourceTimeMs() < later.sourceTimeMs());
     }
 
-    /** How many of the schema changes came before this change. */
+    /**
+     * Returns how many of the recorded schema changes the mirror saw at or before this position. The schema changes after those must be
+     * applied to a message at this position.
+     */
     int changesBefore(ChangePosition change) {
         int count = changes.size();
         while (count > 0 && change.isBefore(changes.get(count - 1).at())) {

@@ -11,14 +11,18 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A source table, as a message shows it.
+ * The columns and the key of a source table, as one of Debezium's messages shows them.
  *
- * @param key        empty if the message has none
- * @param isDeclared the types come from a schema, and are not guessed from values
- * @param isFlat     the message has no envelope
+ * @param key the names of the key's columns; empty if the message has no key
+ * @param isDeclared whether the types come from a schema, and are not guessed from values
+ * @param isFlat whether the message is a plain row without Debezium's envelope
  */
 public record SourceLayout(List<SourceColumn> columns, List<String> key, boolean isDeclared, boolean isFlat) {
-    /** @param type of a column for its values; Nothing stands where a guess has seen only NULL */
+    /**
+     * One column of a source table.
+     *
+     * @param type the text of the column type that can store its values. It has Nothing where the type was guessed and only NULL was seen
+     */
     public record SourceColumn(String name, String type) {
         public DataType parsedType() {
             return DataTypes.parse(type);
@@ -38,12 +42,15 @@ public record SourceLayout(List<SourceColumn> columns, List<String> key, boolean
         return columns.stream().filter(column -> column.name().equals(name)).findFirst();
     }
 
-    /** Whether it is that of a MongoDB collection, whose key is in the column {@code _key}. */
+    /** Whether this is the layout of a MongoDB collection, which has two columns: the key in {@code _key}, and the whole document. */
     public boolean hasDocuments() {
         return key.equals(List.of(ChangeReader.DOCUMENT_KEY)) && columns.size() == 2;
     }
 
-    /** Whether a table of this layout takes messages of the other one as it is. */
+    /**
+     * Whether a mirror with this layout can read messages of the other layout without a schema change. The names, declared types, key and
+     * form must be the same, except that a Nullable column also takes a field that is not optional.
+     */
     public boolean takes(SourceLayout other) {
         return hash() == other.hash() && key.equals(other.key) && isFlat == other.isFlat
                 && (!isDeclared || IntStream.range(0, columns.size())
@@ -51,7 +58,10 @@ public record SourceLayout(List<SourceColumn> columns, List<String> key, boolean
                                 || !other.columns.get(i).parsedType().isNullable()));
     }
 
-    /** Of the names, and of declared types without Nullable. It is stored. */
+    /**
+     * Returns a hash of the column names and, if a schema declares them, of the types without Nullable. Mirrors store the hash in their
+     * history, so its computation must never change.
+     */
     public long hash() {
         byte[] text = columns.stream()
                 .map(column -> column.name() + "\0" + (isDeclared ? TypeTraits.plain(column.parsedType()).text() : ""))

@@ -37,12 +37,21 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the JSON values of one field, and appends them to one column (step 4). Owned by one thread. */
+/**
+ * Converts the JSON values of one field from Kafka Connect's encoding, and appends them to one column (step 4 in {@code package-info}). It
+ * belongs to the decoder's thread.
+ */
 final class ValueInput {
-    /** PostgreSQL's own limit. A larger scale would only make a huge text of a small message. */
+    /**
+     * The largest scale that a decimal in a message may have, which is PostgreSQL's own limit on digits. A larger scale would let a small
+     * message expand into a huge text.
+     */
     private static final int MAX_SCALE = 131_072;
     private static final List<String> VARIABLE_DECIMAL = List.of("scale", "value");
-    /** By letter of Base64, its six bits; -1 for other bytes. */
+    /**
+     * A table for decoding Base64. For each byte value it has the six bits that the character stands for, or -1 if the byte is no Base64
+     * character.
+     */
     private static final int[] SEXTETS = IntStream.range(0, 256)
             .map("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"::indexOf)
             .toArray();
@@ -52,9 +61,15 @@ final class ValueInput {
     private final TypedInput to;
     private final DataType type;
     private final boolean isString;
-    /** The column stores the numbers from 0 to below this one as they are sent. */
+    /**
+     * The bound of the fast path for integers, dates and timestamps. A number from 0 up to this bound, exclusive, is stored exactly as it
+     * was sent, without conversion. The bound is 0 if the column has no such path.
+     */
     private final long storedBelow;
-    /** The same for the digits of a decimal. */
+    /**
+     * The bound of the fast path for decimals. An unscaled integer from 0 up to this bound, exclusive, is stored exactly as it was sent.
+     * The bound is 0 unless the column is a Decimal of at most 18 digits with the field's scale.
+     */
     private final long digitsBelow;
     private final JsonText text = new JsonText();
     private final JsonMembers decimal = new JsonMembers(VARIABLE_DECIMAL, Map.of());
@@ -100,7 +115,11 @@ final class ValueInput {
         return fits;
     }
 
-    /** @throws UserException the column cannot hold the value, or it is not what its type says */
+    /**
+     * Converts the JSON value in {@code b} from {@code p} to {@code end}, and appends it to the column.
+     *
+     * @throws UserException if the column cannot hold the value, or the value is not in the field's encoding
+     */
     void put(byte[] b, int p, int end) {
         if (storedBelow == 0 || b[p] == '"' || !tryPutStored(DecimalDigits.valueOf(b, p, end))) {
             convert(b, p, end);
@@ -123,7 +142,7 @@ final class ValueInput {
         }
     }
 
-    /** An array cannot be NULL, and is empty instead. */
+    /** Appends NULL to the column. An array column cannot hold NULL, so it gets an empty array instead. */
     void putNull() {
         if (type instanceof ArrayType) {
             var _ = to.beginList();
@@ -160,7 +179,7 @@ final class ValueInput {
             case DECIMAL, VARIABLE_DECIMAL -> putExactly(new BigDecimal(ascii(b, p, end)));
             case FLOAT32 -> {
                 if (type == NumberType.FLOAT64) {
-                    to.putFloat(Float.parseFloat(ascii(b, p, end))); // as the source widens it
+                    to.putFloat(Float.parseFloat(ascii(b, p, end))); // rounds to 32 bits first, as the source does when it widens the column
                 } else {
                     putText(b, p, end - p);
                 }
@@ -185,7 +204,10 @@ final class ValueInput {
         return new String(b, p, end - p, StandardCharsets.ISO_8859_1);
     }
 
-    /** A column of whole numbers gets the number that was sent. */
+    /**
+     * Appends a date, time or duration that was sent as a number of days or ticks. An integer column gets that number unchanged, and other
+     * columns get the value that it stands for.
+     */
     private void putTicks(long ticks) {
         if (type.isWholeNumber()) {
             to.putLong(ticks);
@@ -235,7 +257,13 @@ final class ValueInput {
         }
     }
 
-    /** With decimal.handling.mode = string and no schema. Base64 has no point, and comes in fours. */
+    /**
+     * Whether the string of a decimal is plain text such as {@code 12.50}, and not Base64. A connector with {@code decimal.handling.mode =
+     * string} sends plain text, and without a schema only the point tells the two apart.
+     *
+     * @throws IllegalArgumentException if the string has no point, but cannot be Base64 because of its length, or may be the digits of a
+     *     whole number
+     */
     private boolean isDecimalText(byte[] b, int p, int end) {
         for (int q = p; q < end; q++) {
             if (b[q] == '.') {
@@ -250,7 +278,10 @@ final class ValueInput {
         return false;
     }
 
-    /** The number that four or eight letters of Base64 hold in two's complement. Negative for any other text too. */
+    /**
+     * Decodes a Base64 text of four or eight characters as a big-endian integer, without allocating. The result is negative if that integer
+     * is negative or the text is anything else, and the caller must then take the general path.
+     */
     private static long shortBase64(byte[] b, int p, int end) {
         if (end - p != 4 && end - p != 8) {
             return -1;
@@ -275,7 +306,11 @@ final class ValueInput {
         }
     }
 
-    /** @param digits big-endian, in two's complement */
+    /**
+     * Appends a decimal that was sent as an unscaled integer and a scale.
+     *
+     * @param digits the unscaled integer, big-endian and in two's complement
+     */
     private void putDigits(byte[] digits, int scale) {
         if (digits.length > 0 && digits.length <= Long.BYTES && type instanceof DecimalType column
                 && column.scale() == scale) {
@@ -295,7 +330,12 @@ final class ValueInput {
         putExactly(new BigDecimal(new BigInteger(digits), scale));
     }
 
-    /** Only a column of floats may round. */
+    /**
+     * Appends a decimal number. An integer or Decimal column must hold the number without losing a digit; only a column of floats may round
+     * it.
+     *
+     * @throws ArithmeticException if the number has too many digits for the column, or its scale is out of range
+     */
     private void putExactly(BigDecimal value) {
         if (value.scale() > MAX_SCALE || value.scale() < -MAX_SCALE) {
             throw new ArithmeticException("the scale " + value.scale() + " is out of range");

@@ -1,25 +1,29 @@
 /**
- * The format Debezium: change events in JSON, with or without schemas, and in Avro. Only Kafka tables have it, since a change needs the
- * key of its message.
+ * Decodes the format Debezium: the change events of a database, as JSON with or without schemas, or as Avro. Only Kafka tables can use this
+ * format, because a change also needs the key of its Kafka message.
  *
- * <h2>Terms</h2> A <i>change</i> is an insert, update or delete of one row of the <i>source</i> table. It comes in an <i>envelope</i>, or
- * <i>flat</i> behind the transform ExtractNewRecordState. Its <i>layout</i> is the source's columns and key. Its <i>position</i> orders it
- * among all changes of the table. A <i>mirror</i> is a Kafka table with a {@link io.millrace.formats.debezium.SourceHistory}.
+ * <h2>Terms</h2> A <i>change</i> is an insert, update or delete of one row of the <i>source</i> table. A change comes in Debezium's
+ * <i>envelope</i>, which has the row before and after, or as a <i>flat</i> row if the connector uses the transform ExtractNewRecordState. The
+ * <i>layout</i> of a change is the source's columns and key at that time. The <i>position</i> of a change orders it among all changes of the
+ * table. A <i>mirror</i> is a table that is kept equal to its source. This package sees only the mirror's Kafka table, which has a
+ * {@link io.millrace.formats.debezium.SourceHistory}.
  *
- * <h2>Layout</h2> The history is JSON, in the setting {@code kafka_mirror_history}. Its members are the components of its records. A later
- * release may add members, and must read their absence.
+ * <h2>Layout</h2> The history is stored as JSON in the Kafka table's setting {@code kafka_mirror_history}. The names of the JSON members are
+ * those of the records' components. A later release may add members, and must then still read a history that lacks them.
  *
  * <h2>Steps</h2> For each message:
  * <ol>
- * <li>Read the key and the value. Avro is first written as the JSON that Kafka Connect would have sent, so one reader serves both.
- * <li>In a mirror, drop the change if the history has superseded it. Wait if it needs something that the history does not have yet.
- * <li>Bind its fields to columns. An old change is bound through the renames and drops that came after it.
- * <li>Convert each value. A placeholder is not converted: its column is named in {@code _cdc_omitted}, for a later look-up.
+ * <li>Parse the key and the value. Avro is first converted to the JSON that Kafka Connect would have sent, so that one reader serves both.
+ * <li>In a mirror, drop the change if the history shows that it is superseded, for example by a TRUNCATE. Wait if the change shows an event
+ * that the mirror has not followed yet, such as a new column.
+ * <li>Bind the message's fields to the table's columns. For an old change, apply the renames and drops that came after it.
+ * <li>Convert each value. Debezium's placeholder for an unchanged large value is not converted. Its column is listed in
+ * {@code _cdc_omitted} instead, so that the value can be looked up later.
  * </ol>
  *
- * <h2>Guarantees</h2> The rows of a message depend only on the message and the table's definition. No placeholder becomes a value.
+ * <h2>Guarantees</h2> The rows of a message depend only on the message and the table's definition. A placeholder is never stored as a value.
  *
- * <h2>After a crash</h2> Nothing here has state.
+ * <h2>After a crash</h2> This package keeps no durable state of its own, so a message is simply decoded again.
  */
 @NullMarked
 package io.millrace.formats.debezium;

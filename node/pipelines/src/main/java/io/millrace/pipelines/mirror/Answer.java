@@ -1,26 +1,29 @@
 package io.millrace.pipelines.mirror;
 
 /**
- * One answer to a question about a column.
+ * One answer that a user can give when a mirror asks what has happened to a column of its source table.
  *
- * @param value the new name, the type, or the text of the value; otherwise empty
+ * @param value the new name for RENAME, the type for RETYPE, or the text of the value for FILL; otherwise empty
  */
 public record Answer(Kind kind, String column, String value) {
     public enum Kind {
-        /** Its stored values belong to the column {@code value}, which may be itself. */
+        /**
+         * The column's stored values belong to the source column named by {@code value}. If that is the column's own name, the column is
+         * kept.
+         */
         RENAME,
-        /** Its stored values are gone. */
+        /** The source has dropped the column, so the mirror drops its stored values. */
         DROP,
-        /** It gets a type, to which its stored values are converted. */
+        /** The column gets the type named by {@code value}, and its stored values are converted to that type. */
         RETYPE,
-        /** Older rows have a value in this new column. */
+        /** The column is new, and the rows that are already stored get {@code value} in it. */
         FILL,
         FILL_WITH_NULL,
-        /** Older rows cannot get a value in this new column, and are deleted. */
+        /** The column is a new part of the key, for which the stored rows have no value, so those rows are deleted. */
         DELETE_ROWS
     }
 
-    /** What a person writes. */
+    /** Returns the answer as a user writes it in SYSTEM ANSWER MIRROR, such as {@code rename a to b}. */
     public String text() {
         return switch (kind) {
             case RENAME -> value.equals(column) ? "keep " + column : "rename " + column + " to " + value;

@@ -25,10 +25,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides how the columns of a mirror follow its source (step 2). Pure.
+ * Decides how the columns of a mirror must change when a message shows another source table, or has a value that does not fit (step 2 in
+ * {@code package-info}). It only computes the mirror's next settings, and runs no statement.
  *
- * @param columns of the Kafka table, without those of the format. The user may have left some out, or chosen their types
- * @param at      of the message that waits
+ * @param now the mirror's present settings
+ * @param columns the source's columns as the Kafka table declares them, without the {@code _cdc_} columns. The user may have left some out,
+ *     or chosen their types
+ * @param at the position of the message that waits for the change
  */
 record ChangePlanner(MirrorSettings now, Map<String, DataType> columns, ChangePosition at) {
     static ChangePlanner of(MirrorTables mirror, ChangePosition at) {
@@ -41,7 +44,10 @@ record ChangePlanner(MirrorSettings now, Map<String, DataType> columns, ChangePo
         return new ChangePlanner(MirrorSettings.of(mirror), columns, at);
     }
 
-    /** With a plan, or with a question. */
+    /**
+     * Returns the mirror's next settings after a value did not fit its column. They hold a question that asks for a new type or, once the
+     * user has answered that question, a plan that converts the column.
+     */
     MirrorSettings after(SourceEvent.UnfitValue event) {
         String name = event.column();
         DataType type = Objects.requireNonNull(columns.get(name));
@@ -71,7 +77,10 @@ record ChangePlanner(MirrorSettings now, Map<String, DataType> columns, ChangePo
         return now.with(now.state().withPlan(plan).logging(at.timeMs(), summaryOf(plan, now.history().key())));
     }
 
-    /** With a plan, with a question, or only with the new layout. */
+    /**
+     * Returns the mirror's next settings after the source table got other columns or another key. They hold a question if the messages
+     * leave something open. Otherwise they record the new layout, with a plan if the mirror's tables must change.
+     */
     MirrorSettings after(SourceEvent.NewLayout event) {
         for (String name : event.layout().names()) {
             if (ChangeColumns.includes(name)) {
@@ -93,7 +102,7 @@ record ChangePlanner(MirrorSettings now, Map<String, DataType> columns, ChangePo
                         questions)
                         .ifPresent(planned::add));
         SourceLayout old = now.history().layout();
-        // Those that the user has declared ahead of the source.
+        // Keep the columns that the user has declared in the Kafka table although the source does not have them yet.
         columns.forEach((name, type) -> {
             if (old.column(name).isEmpty() && event.layout().column(name).isEmpty()) {
                 planned.add(new PlannedColumn(name, type.text(), name, false, null));
@@ -111,7 +120,12 @@ record ChangePlanner(MirrorSettings now, Map<String, DataType> columns, ChangePo
                 : now.state().withPlan(plan).logging(at.timeMs(), summary));
     }
 
-    /** Empty for a column that the user has left out. */
+    /**
+     * Plans the name, type and origin that one column of the source gets in the mirror. The result is empty if the user has left that
+     * column out of the mirror.
+     *
+     * @param origin the column's name in the previous layout; empty for a new column
+     */
     private Optional<PlannedColumn> planned(SourceColumn column, String origin, boolean isKey,
             ColumnQuestions questions) {
         String name = column.name();
@@ -170,7 +184,7 @@ record ChangePlanner(MirrorSettings now, Map<String, DataType> columns, ChangePo
         return new SourceHistory.SchemaChange(at, now.history().layout().hash(), renamed, defaults);
     }
 
-    /** Empty if the plan changes nothing. */
+    /** Describes what a plan changes, for the mirror's log in {@code system.mirrors}. The text is empty if the plan changes nothing. */
     private String summaryOf(TablePlan plan, List<String> key) {
         List<String> parts = new ArrayList<>();
         plan.dropped().forEach(name -> parts.add("dropped " + name));

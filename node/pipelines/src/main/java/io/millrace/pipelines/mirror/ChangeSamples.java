@@ -11,16 +11,19 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Reads the changes in a sample of a topic. */
+/** Parses messages that were sampled from a topic as Debezium's changes, to learn the columns and the key of their source table. */
 public final class ChangeSamples {
-    /** So many messages that are no changes, and none that is, tell enough. */
+    /** Parsing stops after this many broken messages if no change with a row was found yet, since the topic is then hardly Debezium's. */
     private static final int MAX_BROKEN_MESSAGES = 20;
 
     private ChangeSamples() {}
 
     /**
-     * @throws UserException why the first message is no change, if none is
-     * @throws DecoderUnavailableException a registry is missing, or does not answer
+     * Parses sampled messages with the format settings of a Kafka table. Broken messages are ignored if at least one message is a change
+     * with a row.
+     *
+     * @throws UserException the error of the first broken message, if no message is a change with a row
+     * @throws DecoderUnavailableException if a schema registry is needed, but is not configured or does not answer
      */
     public static ChangeSample of(List<KeptMessage> messages, KafkaTableSettings table, FormatSettings base) {
         ChangeSample sample = new ChangeSample(base.with(table.formatSettings()));

@@ -23,9 +23,14 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Works out which old column each new one continues, and what the messages leave open about that (step 2). Pure. */
+/**
+ * Compares a new layout of the source table with the previous one (step 2 in {@code package-info}). It works out which old column each new
+ * column continues, and which questions the user must answer because the messages do not tell. Immutable.
+ *
+ * @param answers what the user has already answered about this change
+ */
 record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<Answer> answers) {
-    /** What migrations add to the name of a column for the one that will replace it. */
+    /** A pattern for the prefix or suffix that migrations commonly give to a column which will replace another, as in {@code price_new}. */
     private static final String SUCCESSOR = "_*(new|next|tmp|temp|v2)_*";
 
     Optional<Answer> answer(String column, Kind... kinds) {
@@ -34,7 +39,10 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
                 .reduce((_, last) -> last);
     }
 
-    /** New name to old name, for the columns that keep their values. */
+    /**
+     * Maps the new name of each column that keeps its stored values to the column's old name. The user's answers about renames and drops
+     * are applied.
+     */
     Map<String, String> origins() {
         Map<String, String> origins = new HashMap<>();
         for (String old : history.layout().names()) {
@@ -48,7 +56,10 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
         return origins;
     }
 
-    /** A log of changes stays one. A table whose source has lost its key keeps it. */
+    /**
+     * Returns the key that the mirror has after the change. A mirror without a key, which logs all changes, never gets one. If the source
+     * has lost its key, the mirror keeps its old key, under the columns' new names.
+     */
     List<String> key() {
         if (history.key().isEmpty() || !event.layout().key().isEmpty()) {
             return history.key().isEmpty() ? List.of() : event.layout().key();
@@ -64,7 +75,7 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
                 .toList();
     }
 
-    /** Empty if all is known. */
+    /** Returns the next question that the user must answer, or empty if the change can be planned without one. */
     Optional<Question> first() {
         return Stream
                 .<Supplier<Stream<Question>>> of(this::aboutNames, this::aboutKey, this::aboutTypes, this::aboutOldRows)
@@ -96,8 +107,9 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
     }
 
     /**
-     * PostgreSQL only appends columns. So one that comes after a column that it preceded is a new one of the same name. So may be those that
-     * as many new columns have pushed from the last places.
+     * Returns the columns that have kept their name, but may have been dropped and added again. PostgreSQL adds columns only at the end. So
+     * a column is suspect if it now follows a column that it used to precede, or if it was among the last columns and at least as many new
+     * columns now stand before it. It is also suspect if the next column may have taken its name.
      */
     private Set<String> moved() {
         List<String> old = history.layout().names();
@@ -117,7 +129,11 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
         return moved;
     }
 
-    /** To drop a column and give its name to the next one looks like dropping that one. Only a type or a name can hint at it. */
+    /**
+     * Whether the old column at this position may have been dropped, and the column after it renamed to its name. In the messages that
+     * looks exactly as if the later column had been dropped. The only hints are that the remaining column now has the later one's type, or
+     * that the later one had a name such as {@code price_new}.
+     */
     private boolean mayBeReplacedByNext(int position) {
         List<SourceColumn> old = history.layout().columns();
         if (position + 1 == old.size() || event.layout().column(old.get(position + 1).name()).isPresent()) {
@@ -187,7 +203,7 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
             return Optional.empty();
         }
         List<Answer> offered = new ArrayList<>();
-        // All older rows would become one.
+        // If the new column is the whole key, one value for all older rows would merge them into one row, so that is not offered.
         if (!isKey || key.size() > 1) {
             offered.add(new Answer(Kind.FILL, name, named != null ? named.text() : zeroOf(type)));
         }

@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** {@code CREATE DATABASE … ENGINE = Debezium(brokers, topics)}: an ordinary database with two objects, from which its tables follow. Any thread. */
+/**
+ * Runs {@code CREATE DATABASE … ENGINE = Debezium(brokers, topics)}. It creates an ordinary database with a Kafka table that lists the
+ * topics, and a status view. From these two, {@link TopicDiscovery} later creates the tables of each topic. Thread-safe.
+ */
 public record CreateMirroredDatabase(Mirrors mirrors) implements StatementTask<DdlStatement.CreateDatabase> {
     @Override
     public boolean takes(DdlStatement.CreateDatabase create, QueryContext context) {

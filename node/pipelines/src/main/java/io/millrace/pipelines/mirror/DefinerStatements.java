@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Predicate;
 
-/** Runs the statements of mirrors like any others, so that they are checked and audited. Any thread. */
+/**
+ * Runs the SQL statements of mirrors as the user {@code author}. They take the same path as a client's statements, so their rights are
+ * checked and they are audited. Thread-safe.
+ */
 record DefinerStatements(QueryService service, Principal author, String database) {
     /**
      * Runs a statement under a condition. If the statement changes a definition, it enters the DDL log only directly after a catalog that

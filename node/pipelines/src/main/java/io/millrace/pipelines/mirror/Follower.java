@@ -16,12 +16,18 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings the tables of one mirror up to its oldest change, by the steps in {@code package-info}. Used once, by one thread. */
+/**
+ * Changes the tables of one mirror so that its consumers can read the oldest waiting message, for example after the source got a new
+ * column. It follows the steps in {@code package-info}. An instance is used once, by one thread.
+ */
 final class Follower {
     private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
 
     private final MirrorNode node;
-    /** As of this follower's last statement. */
+    /**
+     * The mirror's catalog entries as they were after this follower's last statement. The guard of the next statement compares the catalog
+     * with them.
+     */
     private MirrorTables mirror;
 
     Follower(MirrorNode node, MirrorTables mirror) {
@@ -29,7 +35,10 @@ final class Follower {
         this.mirror = mirror;
     }
 
-    /** Ends when no event is next, or at a question. */
+    /**
+     * Decides and carries out what the oldest waiting message needs, or finishes a plan that is already stored. Returns when the mirror has
+     * no unfinished work, or when the user must answer a question.
+     */
     void follow() {
         boolean hasMore = true;
         while (hasMore) {
@@ -40,7 +49,10 @@ final class Follower {
         }
     }
 
-    /** Steps 1 to 3. */
+    /**
+     * Decides what the oldest uncommitted message needs, and stores the resulting settings if they differ (steps 1 to 3). Returns those
+     * settings.
+     */
     private MirrorSettings decideAndStore(MirrorSettings now) {
         MirrorSettings next = decide(now);
         if (!next.equals(now)) {
@@ -51,7 +63,9 @@ final class Follower {
         return next;
     }
 
-    /** Steps 4 and 5. */
+    /**
+     * Runs the statements of a stored plan, and then removes the plan from the mirror's settings (steps 4 and 5). Returns the new settings.
+     */
     private MirrorSettings finish(TablePlan plan, MirrorSettings now) {
         carryOut(plan, now);
         MirrorSettings next = now.with(now.state().withPlan(null));
@@ -60,7 +74,10 @@ final class Follower {
         return next;
     }
 
-    /** Steps 1 and 2. */
+    /**
+     * Reads the mirror's oldest uncommitted message, and returns the settings that the mirror needs next: with a plan, a question, or the
+     * progress of a snapshot (steps 1 and 2). Nothing is stored.
+     */
     private MirrorSettings decide(MirrorSettings now) {
         Optional<TopicHeads.Head> head = new TopicHeads(node.engineOf(mirror.queue()), node.services()).oldest();
         reach(MirrorFailpoints.BEFORE_DECIDING);
@@ -71,7 +88,7 @@ final class Follower {
         }
         SourceEvent event = head.flatMap(TopicHeads.Head::event).orElse(null);
         if (event == null) {
-            return now.with(now.state().withoutQuestion()); // a seek may have passed its message
+            return now.with(now.state().withoutQuestion()); // a seek may have skipped the message that raised it
         }
         ChangePosition at = head.orElseThrow().position();
         return switch (event) {
@@ -83,7 +100,11 @@ final class Follower {
         };
     }
 
-    /** The snapshot's last row is not stored yet, so a count above 0 must be taken again. */
+    /**
+     * Returns the mirror's settings for the moment when the last row of a snapshot arrives. The snapshot counts as missed if the mirror has
+     * skipped some of its messages. Otherwise the stored rows that the snapshot lacks are counted. The snapshot's last row is not stored
+     * yet, so a count above 0 only sets the state ENDING, and is taken again later.
+     */
     private MirrorSettings afterSnapshot(ChangePosition end, MirrorSettings now) {
         MirrorNode.Gaps gaps = node.gapsOf(mirror.queue());
         if (now.hasMissedStartOf(end)
@@ -95,7 +116,10 @@ final class Follower {
                         countMissing(end, now) == 0 ? MirrorState.Snapshot.COMPLETE : MirrorState.Snapshot.ENDING);
     }
 
-    /** Whether the snapshot that ends there had sent a row by this time. Its first row need not have been marked, or read. */
+    /**
+     * Whether the snapshot that ends at {@code end} had already sent a row by {@code timeMs}. The stored rows are asked, because the
+     * snapshot's first row need not have been marked as such, or read.
+     */
     private boolean hasBegunBy(long timeMs, ChangePosition end) {
         return end.timeMs() <= timeMs || count(end.rowsOfSnapshotUntil(timeMs), false) > 0;
     }
@@ -113,7 +137,10 @@ final class Follower {
                         + MirrorTables.ALL_ROWS + (isFinal ? "" : ", final = 0"));
     }
 
-    /** Any node may follow, also one of a new shard, where a table from before that shard is empty. */
+    /**
+     * Throws unless a query of this node sees all rows of the mirror. A row policy could hide rows from the definer. And any node may hold
+     * the lease, also a node of a new shard, where a table from before that shard is empty unless a Distributed table covers it.
+     */
     private void requireAllRows() {
         mirror.requireUnfiltered(node.asDefinerOf(mirror.view()).author());
         if (mirror.needsDistributedTable(node.services().storage().topologies().fresh())) {
@@ -123,7 +150,10 @@ final class Follower {
         }
     }
 
-    /** Steps 3 and 5. */
+    /**
+     * Writes a history and a state into the settings of the mirror's Kafka table, with one ALTER (steps 3 and 5). The ALTER is refused if
+     * another statement has changed the mirror meanwhile.
+     */
     void store(MirrorSettings next) {
         runGuarded(new WhileUnchanged("ALTER TABLE " + SqlText.name(mirror.queue().name()) + " MODIFY SETTING "
                 + MirrorDesign.assignments(next.values(), ", ")), next);
@@ -133,7 +163,10 @@ final class Follower {
         }
     }
 
-    /** Step 4. */
+    /**
+     * Runs the statements of a plan (step 4). It deletes the rows that the plan names. If columns change, it then detaches the view,
+     * changes the tables, and attaches the view again. It can be repeated after a crash.
+     */
     private void carryOut(TablePlan plan, MirrorSettings now) {
         Supplier<PlanStatements> statements = () -> new PlanStatements(mirror, plan, now.history().key());
         if (!plan.deletion().isEmpty()) {
@@ -142,7 +175,7 @@ final class Follower {
         }
         if (!plan.columns().isEmpty()) {
             if (!statements.get().hasColumns() && statements.get().needsCopy()) {
-                requireAllRows(); // while the view can still be replaced
+                requireAllRows(); // fail before the view is detached, while the user can still replace it
             }
             String view = SqlText.name(mirror.view().name());
             if (!mirror.view().isDetached()) {
@@ -165,7 +198,8 @@ final class Follower {
             }
         }
         statements.get().rebuild().forEach(step -> run(step, now));
-        // The old table has the name of the copy until the Distributed table has the new sharding key.
+        // After an exchange, the old table keeps the name of the copy until the Distributed table has the new sharding key. So that name
+        // tells, also after a crash, whether the rows were copied.
         boolean isCopied = node.catalog().get().entry(statements.get().copyNames().getLast()).isPresent();
         statements.get().replaceDistributed(isCopied).ifPresent(step -> run(step, now));
         if (isCopied) {
@@ -184,7 +218,12 @@ final class Follower {
         reach(MirrorFailpoints.AFTER_STATEMENT);
     }
 
-    /** @param expected the settings that the Kafka table has afterwards */
+    /**
+     * Runs one step as the view's definer, under the step's guard, and then reads the mirror's catalog entries again.
+     *
+     * @param expected the settings that the Kafka table must have afterwards
+     * @throws RetriableException if the Kafka table was replaced or has other settings, because another statement has changed the mirror
+     */
     private void runGuarded(MirrorStep step, MirrorSettings expected) {
         MirrorTables seen = mirror;
         CurrentCatalog.onBehalfOf(seen.queue(),

@@ -26,10 +26,16 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** SYSTEM ANSWER MIRROR and SYSTEM PRUNE MIRROR. Any thread. */
+/**
+ * Runs SYSTEM ANSWER MIRROR, which answers a mirror's question about a schema change, and SYSTEM PRUNE MIRROR, which deletes the rows that
+ * the last snapshot of the source lacks. Thread-safe.
+ */
 public record MirrorCommands(Mirrors mirrors) implements StatementTask<Statement.SystemCommand> {
     public static final Set<SystemAction> ACTIONS = Set.of(SystemAction.ANSWER_MIRROR, SystemAction.PRUNE_MIRROR);
-    /** A rebuild may take longer, and goes on after the statement. */
+    /**
+     * How long the statement waits for the mirror to change its tables. A REBUILD TABLE may take longer, and continues after the statement
+     * has returned.
+     */
     private static final Duration WAIT = Duration.ofSeconds(30);
 
     @Override
@@ -51,7 +57,7 @@ public record MirrorCommands(Mirrors mirrors) implements StatementTask<Statement
         try {
             new Follower(node, mirror).store(next);
         } catch (RetriableException _) {
-            // The setting is stored, and a node has gone on from there already.
+            // The ALTER has stored the settings. They differ already only because a node has begun to act on them.
         }
         await(mirror, node, call.context());
         return call.done();
@@ -99,7 +105,10 @@ public record MirrorCommands(Mirrors mirrors) implements StatementTask<Statement
         return now.pruned(nowMs);
     }
 
-    /** Until the tables are changed, or there is another question. */
+    /**
+     * Waits until the mirror has changed its tables or asks another question, at most for {@link #WAIT}. The client gets a notice if the
+     * change is unfinished or another question is open.
+     */
     private void await(MirrorTables mirror, MirrorNode node, QueryContext context) {
         String id = mirror.queue().uuid().toString();
         Supplier<Optional<Mirrors.Problem>> problem = () -> mirrors.problems()

@@ -25,20 +25,30 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The statements that create the objects of one mirrored table. Pure.
+ * Builds the CREATE statements for the objects of one mirrored table: the table, its Distributed table, the Kafka table and the view. It
+ * runs none of them. Immutable.
  *
- * @param columns the source's, as the Kafka table has them
- * @param key     empty for a log of changes
+ * @param columns the source's columns, as the Kafka table declares them
+ * @param key the columns of the source's key; empty if the source has none, and the table is a log of all changes
+ * @param hasDocuments whether the source is a MongoDB collection
  */
 public record MirrorDesign(Names names, List<Field> columns, List<String> key, boolean hasDocuments) {
     private static final String DOCUMENT_ID = "_id";
 
-    /** @param target on one shard, the same as {@code local} */
+    /**
+     * The names of the objects of one mirrored table.
+     *
+     * @param local the table that stores the rows
+     * @param target the table that users query: a Distributed table, or {@code local} itself in a cluster of one shard
+     * @param queue the Kafka table
+     */
     public record Names(QualifiedName local, QualifiedName target, QualifiedName queue, QualifiedName view) {}
 
     /**
-     * @param structure the columns that the user wants; the key's are always there
-     * @throws UserException CANNOT_EXTRACT_TABLE_STRUCTURE (636) if no message has a row
+     * Designs a new mirror from a sample of its topic.
+     *
+     * @param structure the columns that the user wants, or empty for all columns of the source. The key's columns are always included
+     * @throws UserException CANNOT_EXTRACT_TABLE_STRUCTURE (636) if no sampled message has a row
      */
     public static MirrorDesign of(Names names, ChangeSample sample, Optional<List<Field>> structure) {
         SourceLayout layout = layoutOf(sample);
@@ -50,7 +60,7 @@ public record MirrorDesign(Names names, List<Field> columns, List<String> key, b
                         isKey ? MirrorTypes.ofKey(column.parsedType()) : MirrorTypes.known(column.parsedType()));
             }
         }
-        // A structure may be an edited list of the table's columns.
+        // The user may have made the structure by editing the proposed table, so the columns that the mirror adds itself are ignored.
         structure.stream()
                 .flatMap(List::stream)
                 .filter(field -> !ChangeColumns.includes(field.name())
@@ -69,7 +79,10 @@ public record MirrorDesign(Names names, List<Field> columns, List<String> key, b
                 .toList(), layout.key(), layout.hasDocuments());
     }
 
-    /** Reading begins with the oldest change, and the table follows from there. Guesses consider all changes. */
+    /**
+     * Returns the layout that a new mirror starts with. It has the columns of the oldest sampled change, because reading begins there and
+     * later schema changes are followed as they come. If the messages have no schema, the types are guessed from all sampled changes.
+     */
     public static SourceLayout layoutOf(ChangeSample sample) {
         SourceLayout first = sample.firstLayout()
                 .orElseThrow(() -> new UserException(ErrorCode.CANNOT_EXTRACT_TABLE_STRUCTURE,
@@ -91,7 +104,7 @@ public record MirrorDesign(Names names, List<Field> columns, List<String> key, b
                 .toList(), first.key(), false, first.isFlat());
     }
 
-    /** Of a Kafka table that exists. */
+    /** Recovers the design from a mirror's existing Kafka table, so that its other objects can be created after a crash. */
     static MirrorDesign of(Names names, TableEntry queue, SourceHistory history) {
         return new MirrorDesign(names, queue.columns()
                 .stream()
@@ -100,12 +113,16 @@ public record MirrorDesign(Names names, List<Field> columns, List<String> key, b
                 .toList(), history.key(), history.layout().hasDocuments());
     }
 
-    /** Whether a mirror that begins with this sample may never get some rows. A snapshot's first row vouches only for its own topic partition. */
+    /**
+     * Whether a new mirror of this topic may never get some rows of the source, because Kafka has already removed messages. Nothing is
+     * missed if the topic still begins with the first row of a snapshot. But that row proves it only for its own topic partition, so the
+     * topic must have only one.
+     */
     public static boolean missesRows(ChangeSample sample, TopicSummary topic) {
         return topic.removedCount() > 0 && (topic.partitionCount() > 1 || !sample.beginsWithFirstRow());
     }
 
-    /** The settings that the Kafka table needs, as SQL. */
+    /** Returns the settings that a new mirror's Kafka table needs, by name. The values are SQL literals. */
     public Map<String, String> settings(ChangeSample sample, TopicSummary topic) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("kafka_format", SqlText.string(DebeziumDecoder.FORMAT));
@@ -116,7 +133,12 @@ public record MirrorDesign(Names names, List<Field> columns, List<String> key, b
         return settings;
     }
 
-    /** @param settings their values as SQL */
+    /**
+     * Returns the CREATE TABLE statement of the mirror's Kafka table.
+     *
+     * @param engine the SQL that follows {@code ENGINE =}
+     * @param settings the table's settings by name, with SQL literals as values
+     */
     public String queue(String engine, Map<String, String> settings) {
         return "CREATE TABLE " + SqlText.name(names.queue()) + definitions(queueColumns()) + "\nENGINE = " + engine
                 + "\nSETTINGS " + assignments(settings, ",\n    ");
@@ -160,13 +182,19 @@ public record MirrorDesign(Names names, List<Field> columns, List<String> key, b
                                 + "\nSETTINGS force_select_final = 1, allow_experimental_replacing_merge_with_cleanup = 1");
     }
 
-    /** Empty on one shard. */
+    /**
+     * Returns the CREATE statement of the Distributed table that users query. The result is empty in a cluster of one shard, where the
+     * mirror needs none.
+     */
     public Optional<String> distributed() {
         return Optional.of("CREATE " + distributed(names.target(), names.local(), shardingKey(tableKey())))
                 .filter(_ -> !names.target().equals(names.local()));
     }
 
-    /** What follows CREATE. */
+    /**
+     * Returns the definition of a Distributed table over {@code local}, beginning with the word TABLE. The caller puts CREATE or CREATE OR
+     * REPLACE before it.
+     */
     static String distributed(QualifiedName name, QualifiedName local, String shardingKey) {
         return "TABLE " + SqlText.name(name) + " AS " + SqlText.name(local) + "\nENGINE = Distributed(default, "
                 + SqlText.string(Objects.requireNonNull(local.database())) + ", " + SqlText.string(local.name()) + ", "

@@ -20,7 +20,7 @@ import java.util.Collection;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/** What mirrors use of their node. Any thread. */
+/** The services of this node that mirrors use: the catalog, the open tables, leases, and the running of statements. Thread-safe. */
 record MirrorNode(Supplier<Catalog> catalog, LiveTables tables, TableServices services, QueryService statements) {
     private static final Duration LEASE_WAIT = Duration.ofSeconds(2);
 
@@ -32,7 +32,11 @@ record MirrorNode(Supplier<Catalog> catalog, LiveTables tables, TableServices se
         return new DefinerStatements(statements, services.server().definers().of(view), view.database());
     }
 
-    /** @throws RetriableException it is not open with this definition */
+    /**
+     * Returns the open engine of a Kafka table.
+     *
+     * @throws RetriableException if this node has not opened the table with exactly this definition yet
+     */
     KafkaEngine engineOf(TableEntry table) {
         if (tables.engine(table.uuid()).orElse(null) instanceof KafkaEngine kafka && kafka.entry().equals(table)) {
             return kafka;
@@ -40,7 +44,12 @@ record MirrorNode(Supplier<Catalog> catalog, LiveTables tables, TableServices se
         throw new RetriableException("table " + table.name() + " is not open");
     }
 
-    /** The offsets that a mirror has passed over unread, and when it last did. */
+    /**
+     * The messages that a mirror has skipped without reading them, because of Kafka's retention or a seek.
+     *
+     * @param offsetCount how many offsets were skipped, in all topic partitions
+     * @param lastMs the Unix time at which the latest gap was recorded; 0 if there is none
+     */
     record Gaps(long offsetCount, long lastMs) {}
 
     Gaps gapsOf(TableEntry queue) {
@@ -53,12 +62,15 @@ record MirrorNode(Supplier<Catalog> catalog, LiveTables tables, TableServices se
                         .orElse(0));
     }
 
-    /** Does the work unless another node has the lease of the table. */
+    /**
+     * Runs {@code work} while this node holds the lease of a mirror's Kafka table, so that only one node works on the mirror at a time. If
+     * another node has the lease, or the lease is not granted within a short wait, nothing is run.
+     */
     void withLease(UUID table, Runnable work) {
         Leases leases = new Leases(context().znodes(), context().ephemerals());
         String name = "mirror-" + table;
         if (leases.holder(name).filter(holder -> !holder.equals(services.storage().nodeName())).isPresent()) {
-            return; // each try for it would write a line to the log
+            return; // contending for a lease that is taken would write a line to the log each time
         }
         try (Hold lease = leases.contend(name, services.storage().nodeName())) {
             var _ = Retry.doubling(Duration.ofMillis(2), Duration.ofMillis(50))

@@ -11,7 +11,10 @@ import io.millrace.sql.syntax.SqlText;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The two settings that a mirror writes. Pure. */
+/**
+ * The two settings of its Kafka table in which a mirror keeps all its durable state: {@code kafka_mirror_history} and {@code
+ * kafka_mirror_state}. The history is marked as held exactly while the state has a plan, which stops the consumers. Immutable.
+ */
 record MirrorSettings(SourceHistory history, MirrorState state) {
     MirrorSettings {
         history = history.held(state.plan() != null);
@@ -21,7 +24,10 @@ record MirrorSettings(SourceHistory history, MirrorState state) {
         return new MirrorSettings(mirror.history(), MirrorState.of(mirror.queue()));
     }
 
-    /** Of a new mirror. */
+    /**
+     * Returns the settings that a new mirror starts with: the layout from the sample, and whether reading begins inside a snapshot or has
+     * already missed messages.
+     */
     static MirrorSettings first(ChangeSample sample, TopicSummary topic) {
         MirrorSettings plain = new MirrorSettings(SourceHistory.of(MirrorDesign.layoutOf(sample)), MirrorState.NEW);
         if (MirrorDesign.missesRows(sample, topic)) {
@@ -30,7 +36,10 @@ record MirrorSettings(SourceHistory history, MirrorState state) {
         return sample.beginsInSnapshot() ? plain.withSnapshotAt(sample.start(), MirrorState.Snapshot.RUNNING) : plain;
     }
 
-    /** Whether the mirror has missed the first rows of the snapshot that ends there. */
+    /**
+     * Whether the mirror has missed the first rows of the snapshot that ends at {@code end}. Such a snapshot cannot show which stored rows
+     * the source no longer has.
+     */
     boolean hasMissedStartOf(ChangePosition end) {
         return state.snapshot() == MirrorState.Snapshot.MISSED && end.hasPlaceOf(history.snapshotAt());
     }
@@ -39,7 +48,7 @@ record MirrorSettings(SourceHistory history, MirrorState state) {
         return new MirrorSettings(history, next);
     }
 
-    /** By name, as SQL. */
+    /** Returns the two settings by name. Each value is its JSON text as a SQL string literal. */
     Map<String, String> values() {
         return new TreeMap<>(Map.of(DebeziumSettings.HISTORY, SqlText.string(SettingJson.text(history)),
                 DebeziumSettings.STATE, SqlText.string(SettingJson.text(state))));

@@ -10,13 +10,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a mirror asks, does and has done.
+ * The progress of a mirror: its snapshot, its open question, the plan that it is carrying out, and what it has done. It is stored as JSON
+ * in the Kafka table's setting {@code kafka_mirror_state}, so the names of the components must not change.
  *
- * @param missingRows how many stored rows the last snapshot lacks
- * @param answers     to the earlier questions about the same event
- * @param planCount   of all plans so far
- * @param log         the last things that happened, oldest first
- * @param gapCount    the offsets that were passed over unread before the last whole snapshot
+ * @param missingRows how many stored rows the last snapshot lacks, which SYSTEM PRUNE MIRROR would delete
+ * @param answers the user's answers to the earlier questions about the same change of the source
+ * @param planCount how many plans the mirror has made so far
+ * @param log the latest changes that the mirror has followed, oldest first
+ * @param gapCount how many offsets had been skipped unread before the last complete snapshot, which has made up for them
  */
 public record MirrorState(Snapshot snapshot, long missingRows, @Nullable Question question, List<Answer> answers,
         long planCount, @Nullable TablePlan plan, List<LogLine> log, long gapCount) {
@@ -26,15 +27,22 @@ public record MirrorState(Snapshot snapshot, long missingRows, @Nullable Questio
 
     public enum Snapshot {
         NONE,
-        /** Some messages were never read, and no whole snapshot has come since. */
+        /**
+         * The mirror has skipped messages without reading them, and no complete snapshot has come since. So the table may differ from its
+         * source.
+         */
         MISSED,
         RUNNING,
-        /** Its last row has come, and the rows that it lacks are not counted yet. */
+        /** The snapshot's last row has arrived, but the stored rows that the snapshot lacks have not been counted yet. */
         ENDING,
         COMPLETE
     }
 
-    /** @param timeMs when the connector saw it */
+    /**
+     * One line of the mirror's log in {@code system.mirrors}, such as a column that was added.
+     *
+     * @param timeMs the Unix time at which the connector saw the change, or at which the user pruned the table
+     */
     public record LogLine(long timeMs, String text) {}
 
     public MirrorState {
@@ -49,7 +57,10 @@ public record MirrorState(Snapshot snapshot, long missingRows, @Nullable Questio
                 .orElse(NEW);
     }
 
-    /** Whether work is left although no message waits. */
+    /**
+     * Whether the mirror has work to do even if no message waits: a plan to finish, answers to apply, or the missing rows of a snapshot to
+     * count.
+     */
     boolean isUnfinished() {
         return plan != null || (question == null && !answers.isEmpty()) || snapshot == Snapshot.ENDING;
     }
@@ -58,7 +69,10 @@ public record MirrorState(Snapshot snapshot, long missingRows, @Nullable Questio
         return new MirrorState(progress, missing, question, answers, planCount, plan, log, gapCount);
     }
 
-    /** As it stands if the ledgers have passed over so many offsets by now. */
+    /**
+     * Returns this state, brought up to date with the total number of offsets that the mirror has skipped unread. If offsets were skipped
+     * since the last complete snapshot, the snapshot's state becomes MISSED.
+     */
     public MirrorState afterGaps(long count) {
         return count > gapCount ? with(Snapshot.MISSED, 0) : this;
     }

@@ -14,13 +14,19 @@ import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.uuid.UuidType;
 import java.math.BigInteger;
 
-/** Which types of a mirror's columns can hold which. Pure. */
+/**
+ * The rules for the types of a mirror's columns: which type can hold the values of which other, and which type a column gets when its
+ * source changes. The class has no state.
+ */
 final class MirrorTypes {
     private static final int MAX_DIGITS = 76;
 
     private MirrorTypes() {}
 
-    /** The type of a new column. Without a schema, one whose values were all NULL takes them as texts. */
+    /**
+     * Returns the type for a new column of the mirror. Without a schema, a column whose values were all NULL has the guessed type Nothing,
+     * which is replaced by String at any depth.
+     */
     static DataType known(DataType type) {
         return isUnknown(type) ? StringType.STRING : type.mapInnerTypes(MirrorTypes::known);
     }
@@ -29,13 +35,19 @@ final class MirrorTypes {
         return type == NothingType.NOTHING;
     }
 
-    /** A wider integer in a key would need a rebuild, and sources widen their keys. */
+    /**
+     * Returns the type for a column of the mirror's key. It is never Nullable, and an integer that fits becomes Int64. Sources often widen
+     * their keys, and changing the type of a key later would need a REBUILD TABLE.
+     */
     static DataType ofKey(DataType type) {
         DataType plain = TypeTraits.plain(known(type));
         return isInteger(plain) && holds(NumberType.INT64, plain) ? NumberType.INT64 : plain;
     }
 
-    /** For two guesses about one column. */
+    /**
+     * Combines two types that were guessed for the same column from different messages without a schema. Different numbers give Float64,
+     * and other types that differ give String.
+     */
     static DataType merged(DataType one, DataType other) {
         DataType left = TypeTraits.plain(one);
         DataType right = TypeTraits.plain(other);
@@ -48,14 +60,18 @@ final class MirrorTypes {
                                 : StringType.STRING);
     }
 
-    /** Whether a change between these types leaves each value of the source as it is. A narrower type fails there on what it cannot hold. */
+    /**
+     * Whether the source can change a column from one type to the other without changing any value, so that the mirror need not ask the
+     * user. That includes a narrower integer or decimal with no smaller scale, because the source refuses the change if a value does not
+     * fit.
+     */
     static boolean keepsValues(DataType from, DataType to) {
         DataType before = TypeTraits.plain(from);
         DataType after = TypeTraits.plain(to);
         return holds(after, before) || (isExact(before) && isExact(after) && after.scale() >= before.scale());
     }
 
-    /** Whether CAST turns each value of one type into the same value of the other, apart from NULL. */
+    /** Whether CAST from {@code narrow} to {@code wide} keeps every value as it is. Whether the types are Nullable is ignored. */
     static boolean holds(DataType wide, DataType narrow) {
         DataType outer = TypeTraits.plain(wide);
         DataType inner = TypeTraits.plain(narrow);
@@ -74,7 +90,10 @@ final class MirrorTypes {
         };
     }
 
-    /** One that holds the values of both; the first if that does. Not Nullable. */
+    /**
+     * Returns a type that can hold the values of both types, and is not Nullable. That is the stored type if it suffices, so that the
+     * column need not be converted. String is the last resort.
+     */
     static DataType common(DataType stored, DataType arriving) {
         DataType one = TypeTraits.withoutNullable(stored);
         DataType other = TypeTraits.plain(arriving);
@@ -87,13 +106,17 @@ final class MirrorTypes {
         if (isExact(one) && isExact(other)) {
             int scale = Math.max(one.scale(), other.scale());
             int whole = Math.max(wholeDigits(one), wholeDigits(other));
-            // A number without a declared scale has as many digits as can be. Its values seldom use them.
+            // A source's number without a declared scale already has the most digits that a Decimal can have, so the sum must be capped.
+            // Its values seldom use all those digits.
             return new DecimalType(Math.min(MAX_DIGITS, whole + scale), scale);
         }
         return StringType.STRING;
     }
 
-    /** The type that takes any value in its place. */
+    /**
+     * Returns the type that can take any value in place of the given type: String, or an array of strings for an array. A Nullable type
+     * stays Nullable.
+     */
     static DataType textFor(DataType type) {
         return TypeTraits.plain(type) instanceof ArrayType array ? new ArrayType(textFor(array.element()))
                 : type.isNullable() ? new NullableType(StringType.STRING) : StringType.STRING;

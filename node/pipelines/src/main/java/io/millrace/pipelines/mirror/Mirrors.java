@@ -30,33 +30,43 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The mirrors as this node works on them. The thread {@code mirrors} finds the work, and each table gets a thread of its own. */
+/**
+ * Runs this node's background work for all mirrors: following changes of their sources, and finding the new topics of mirrored databases.
+ * The thread {@code mirrors} looks for Kafka tables that have work, and starts a thread for each.
+ */
 public final class Mirrors {
     private static final Logger LOG = LoggerFactory.getLogger(Mirrors.class);
     private static final Duration INTERVAL = Duration.ofMillis(200);
     private static final Duration DISCOVERY_INTERVAL = Duration.ofSeconds(3);
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
-    /** While a question is open, only a seek can change anything. */
+    /**
+     * The pause between two looks at a mirror that waits for an answer. It is long, because until the answer comes only a seek past the
+     * message can change anything.
+     */
     private static final Duration WITH_QUESTION = Duration.ofSeconds(20);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_TASKS = 16;
 
     /**
-     * Why this node could not do its work.
+     * An error that has kept this node from its work on a mirror. {@code system.mirrors} shows it.
      *
-     * @param table a Kafka table
-     * @param topic the one of a database that has no table; otherwise empty
+     * @param table the UUID of the Kafka table whose work has failed
+     * @param topic the topic of a mirrored database whose tables could not be created; empty for other errors
      */
     public record Problem(String table, String topic, String text) {}
 
-    /** The Kafka tables of one catalog that have work without a waiting message. */
+    /**
+     * The Kafka tables that have work even if no consumer waits at a message, as computed from one catalog.
+     *
+     * @param pauses by the table's UUID, the pause between two attempts
+     */
     private record PendingWork(Catalog catalog, Map<UUID, Duration> pauses) {}
 
     private final Supplier<Catalog> catalog;
     private final LiveTables tables;
     private final TableServices services;
     private final Map<UUID, List<Problem>> problems = new ConcurrentHashMap<>();
-    /** These belong to the thread {@code mirrors}. */
+    /** The running task of each Kafka table. Only the thread {@code mirrors} uses this field and the next two. */
     private final Map<UUID, Task> running = new HashMap<>();
     private final Map<UUID, Deadline> nextAttempts = new HashMap<>();
     private PendingWork pending = new PendingWork(Catalog.EMPTY, Map.of());
@@ -88,7 +98,11 @@ public final class Mirrors {
                 .start();
     }
 
-    /** @throws UserException UNFINISHED (341) while the node starts */
+    /**
+     * Returns the services that mirrors use.
+     *
+     * @throws UserException UNFINISHED (341) if the node is still starting, and {@link #start} has not been called
+     */
     MirrorNode node() {
         MirrorNode started = node;
         if (started == null) {
@@ -130,7 +144,10 @@ public final class Mirrors {
         });
     }
 
-    /** With the pause between two tries of each. */
+    /**
+     * Returns the Kafka tables that have work even if no consumer waits at a message, each with the pause between two attempts. The result
+     * is computed again only when the catalog has changed.
+     */
     private Map<UUID, Duration> pendingNow() {
         Catalog now = catalog.get();
         if (now.ddlIndex() != pending.catalog().ddlIndex()) {
@@ -138,7 +155,7 @@ public final class Mirrors {
             now.tables()
                     .filter(table -> !table.isDetached())
                     .forEach(table -> pauseOf(table, now).ifPresent(pause -> pauses.put(table.uuid(), pause)));
-            // What a table has waited for may have come.
+            // A table whose pause has changed is tried at once, because the answer that it waited for may have come.
             nextAttempts.keySet().removeIf(table -> !Objects.equals(pauses.get(table), pending.pauses().get(table)));
             pending = new PendingWork(now, pauses);
         }
@@ -154,7 +171,7 @@ public final class Mirrors {
             return state.question() != null ? Optional.of(WITH_QUESTION)
                     : Optional.of(INTERVAL).filter(_ -> state.isUnfinished());
         } catch (UserException _) {
-            return Optional.of(AFTER_FAILURE); // its task reports that
+            return Optional.of(AFTER_FAILURE); // the state cannot be parsed, which the table's task will report
         }
     }
 

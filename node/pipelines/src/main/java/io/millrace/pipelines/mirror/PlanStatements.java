@@ -21,9 +21,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The statements that carry out a plan, for the tables as they are now (step 4). Pure.
+ * Builds the steps that carry out a plan (step 4 in {@code package-info}). They are derived from the tables as they are now, so a plan that
+ * a crash has interrupted can be continued. Nothing is run here.
  *
- * @param key the one that the table is to have
+ * @param key the key that the mirror's table must have afterwards
  */
 record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
     private String local() {
@@ -39,7 +40,10 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
         return "Orders the changes. The columns are those of plan " + plan.number() + " of the mirror";
     }
 
-    /** Whether the table has the plan's columns, apart from the types in its key. */
+    /**
+     * Whether the plan's columns have already been applied to the mirror's table, which a comment with the plan's number on the version
+     * column shows. The types of the key's columns may still be the old ones, since a later REBUILD TABLE changes those.
+     */
     boolean hasColumns() {
         return mirror.local()
                 .column(ChangeColumns.VERSION)
@@ -72,21 +76,30 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
         };
     }
 
-    /** REBUILD neither renames a column of the key, nor moves a row to another shard. */
+    /**
+     * Whether the plan needs the rows to be copied into a new table. ALTER and REBUILD TABLE suffice unless a column of the key is renamed
+     * or dropped, or rows must move to other shards.
+     */
     boolean needsCopy() {
         return !key.isEmpty() && (!sortingKey().stream().allMatch(this::staysInPlace) || shardingColumns().stream()
                 .anyMatch(
                         name -> !key.contains(name) || plan.column(name).filter(PlannedColumn::isRetyped).isPresent()));
     }
 
-    /** A column that leaves the key would be converted by the ALTER, when it is still in the sorting key. */
+    /**
+     * Whether a column of the present sorting key can be handled without copying the table. It must keep its name and values. It must not
+     * both leave the key and get another type, because the ALTER would convert it while it is still in the sorting key.
+     */
     private boolean staysInPlace(String name) {
         return plan.column(name)
                 .filter(column -> column.origin().equals(name) && (key.contains(name) || !column.isRetyped()))
                 .isPresent();
     }
 
-    /** The columns that the view leaves out of the table stay out. */
+    /**
+     * Returns the planned columns that the mirror's table stores: the new ones, and those that the table has now. A column that the user's
+     * view leaves out of the table stays out.
+     */
     private List<PlannedColumn> stored() {
         return plan.columns()
                 .stream()
@@ -101,7 +114,7 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
         List<PlannedColumn> renamed = stored.stream()
                 .filter(column -> !column.origin().isEmpty() && !column.origin().equals(column.name()))
                 .toList();
-        // In two steps, since one may take the name of another.
+        // Columns are renamed through temporary names, since one column may take the old name of another.
         renamed.forEach(column -> actions.add(rename(column.origin(), "_cdc_renamed_" + renamed.indexOf(column))));
         renamed.forEach(column -> actions.add(rename("_cdc_renamed_" + renamed.indexOf(column), column.name())));
         List<String> origins = stored.stream().map(PlannedColumn::origin).filter(origin -> !origin.isEmpty()).toList();
@@ -127,7 +140,11 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
         return "RENAME COLUMN " + SqlText.identifier(from) + " TO " + SqlText.identifier(to);
     }
 
-    /** None if the table has its key. Under another key, old versions and delete markers would come back as rows. */
+    /**
+     * Returns the steps that give the table its new key, or the new types of its key's columns, by REBUILD TABLE. The list is empty if the
+     * table has them already. Before a change of the key, an OPTIMIZE removes old versions and delete markers, which would come back as
+     * rows under the new key.
+     */
     List<MirrorStep> rebuild() {
         String types = key.stream()
                 .flatMap(name -> plan.column(name).filter(PlannedColumn::isRetyped).stream())
@@ -149,7 +166,12 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
                 : types.isEmpty() ? List.of() : List.of(rebuild);
     }
 
-    /** They fill a second table, which gets this UUID. Nothing is written meanwhile. */
+    /**
+     * Returns the steps that create a copy of the mirror's table with the planned columns and key, and fill it with the current rows. The
+     * view is detached meanwhile, so no change is written that the copy would miss.
+     *
+     * @param id the UUID that the copy gets
+     */
     List<MirrorStep> copy(UUID id) {
         QualifiedName copy = copyNames().getLast();
         QualifiedName into = mirror.isSharded() ? copyNames().getFirst() : copy;
@@ -179,7 +201,10 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
                 "EXCHANGE TABLES " + local() + " AND " + SqlText.name(copyNames().getLast()), copy);
     }
 
-    /** The format's columns, and those that the user has added to the table. */
+    /**
+     * Returns the columns of the mirror's table that the plan does not mention: the {@code _cdc_} columns, and those that the user has
+     * added to the table.
+     */
     private Stream<CatalogColumn> unplannedColumns() {
         return mirror.local()
                 .columns()
@@ -188,7 +213,10 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
                         && plan.columns().stream().noneMatch(planned -> planned.origin().equals(column.name())));
     }
 
-    /** With the engine, indexes, TTL and settings of the table. */
+    /**
+     * Returns the CREATE TABLE statement for the copy of the mirror's table. The copy has the planned columns and key, and keeps the
+     * table's engine, indexes, TTL and settings.
+     */
     private String createCopy(QualifiedName name, UUID id) {
         var planned = (DdlStatement.CreateTable) SqlParser.parse(stored().stream()
                 .map(PlannedColumn::definition)
@@ -221,7 +249,13 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
                 .toList();
     }
 
-    /** Empty on one shard. Only copied rows lie where the new key says. */
+    /**
+     * Returns the step that creates the mirror's Distributed table anew, so that it has the new columns. The result is empty if the mirror
+     * has no Distributed table.
+     *
+     * @param isCopied whether the rows were copied. Only then do they lie on the shards that the new key says, so otherwise the old
+     *     sharding key stays
+     */
     Optional<MirrorStep> replaceDistributed(boolean isCopied) {
         return !mirror.isSharded() ? Optional.empty()
                 : Optional.of(
@@ -230,7 +264,10 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
                                         isCopied ? MirrorDesign.shardingKey(key) : shardingKey())));
     }
 
-    /** A Kafka table stores nothing, so a renamed column is a new one. */
+    /**
+     * Returns the ALTER that gives the mirror's Kafka table the planned columns. A Kafka table stores no rows, so all columns of the source
+     * are simply dropped and added again.
+     */
     MirrorStep alterQueue() {
         List<String> actions = new ArrayList<>();
         mirror.queue()

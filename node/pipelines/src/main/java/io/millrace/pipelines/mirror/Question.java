@@ -6,13 +6,19 @@ import io.millrace.values.registry.DataTypes;
 import java.util.List;
 import java.util.Optional;
 
-/** What a mirror cannot tell from its messages. Its text has names and types, but no value of a row. */
+/**
+ * A question that a mirror asks the user when its messages do not tell what has happened to the source, with the answers that it offers.
+ * The text has names and types of columns, but never a value from a row.
+ */
 public record Question(String text, List<Answer> answers) {
     public Question {
         answers = List.copyOf(answers);
     }
 
-    /** Where a type is offered, any other may be given. */
+    /**
+     * Finds the offered answer that a user's text means, or returns empty if there is none. If the question offers to convert a column to
+     * some type, the user may name any other type instead.
+     */
     Optional<Answer> find(String given) {
         return answers.stream()
                 .filter(answer -> answer.text().equals(given))

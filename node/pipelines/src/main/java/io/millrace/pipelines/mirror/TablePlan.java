@@ -7,21 +7,28 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the tables of a mirror must become.
+ * The change that the tables of a mirror must undergo to follow their source. It is stored in the mirror's state before the first statement
+ * runs, so that any node can finish it after a crash.
  *
- * @param number   counts the plans of the mirror
- * @param deletion the condition of the rows that go first; empty for none
- * @param columns  all of the source's, in order; empty if they and the key stay as they are
- * @param dropped  the columns whose values go. A new column may have the same name
+ * @param number the plan's number among the plans of this mirror, counted from 1
+ * @param deletion the SQL condition for the rows that are deleted first; empty if none are
+ * @param columns all columns of the source after the change, in order; empty if the columns and the key stay as they are
+ * @param dropped the columns whose stored values are dropped. A new column may have the same name as one of them
  */
 public record TablePlan(long number, String deletion, List<PlannedColumn> columns, List<String> dropped) {
     /**
-     * @param origin      the column that has its values now; empty for a new one
-     * @param defaultText of a new column, the value of older rows; null for NULL
+     * One column of the mirror as it will be when a plan has been carried out.
+     *
+     * @param origin the present name of the column that has its values; empty for a new column
+     * @param isRetyped whether the stored values must be converted to {@code type}
+     * @param defaultText for a new column, the text of the value that older rows get; null if they get NULL
      */
     public record PlannedColumn(String name, String type, String origin, boolean isRetyped,
             @Nullable String defaultText) {
-        /** SQL for the value of older rows in a new column. */
+        /**
+         * Returns the SQL expression for the value that older rows get in a new column. The result is empty if the column has no such
+         * default.
+         */
         Optional<String> defaultValue() {
             return Optional.ofNullable(defaultText).map(text -> cast(SqlText.string(text)));
         }
@@ -48,7 +55,10 @@ public record TablePlan(long number, String deletion, List<PlannedColumn> column
         return columns.stream().filter(column -> column.name().equals(name)).findFirst();
     }
 
-    /** For a conversion that may fail on the stored values: all of them can be texts. */
+    /**
+     * Returns the answers with which a user can rescue a plan whose conversion fails on the stored values. For each converted column the
+     * answer offers String, which takes any value. The result is empty if the plan converts no column.
+     */
     public Optional<Question> otherTypes() {
         List<Answer> answers = columns.stream()
                 .filter(PlannedColumn::isRetyped)

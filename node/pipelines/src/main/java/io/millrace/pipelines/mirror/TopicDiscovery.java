@@ -34,10 +34,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives each topic of a mirrored database its tables. Used once, by one thread.
+ * Creates the tables for each topic of a mirrored database that has none yet. An instance is used once, by one thread.
  *
- * @param topics the Kafka table that lists them, and whose settings each new Kafka table gets
- * @param status the view whose definer creates the tables
+ * @param topics the Kafka table that says which topics the database follows. Each new Kafka table gets its settings
+ * @param status the database's status view, with whose definer's rights the tables are created
  */
 record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
     private static final Logger LOG = LoggerFactory.getLogger(TopicDiscovery.class);
@@ -47,7 +47,10 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
     static final String GROUP = "kafka_group_name";
     private static final String QUEUE = "_queue";
 
-    /** Returns why topics have no table, by topic. */
+    /**
+     * Asks the brokers for the database's topics, and creates the tables that are missing. Returns the error for each topic whose tables
+     * could not be created.
+     */
     Map<String, String> run() {
         KafkaEngine listing = node.engineOf(topics);
         Set<String> found = new TreeSet<>();
@@ -75,12 +78,15 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
         return problems;
     }
 
-    /** False once the settings have changed, or the database was dropped: another one may have its name by now. */
+    /**
+     * Whether the catalog still has the Kafka table that lists the topics, with the definition that this run began with. It is false once
+     * the settings have changed or the database was dropped, since another database may have the name by now.
+     */
     private boolean isListingUnchanged(Catalog catalog) {
         return catalog.entry(topics.name()).filter(now -> now.create().equals(topics.create())).isPresent();
     }
 
-    /** By topic. */
+    /** Returns the Kafka tables of the database's existing mirrors, by the topic that each reads. */
     private Map<String, TableEntry> queues() {
         return queuesIn(node.catalog().get())
                 .collect(Collectors.toMap(queue -> MirrorTables.setting(queue, TOPIC).orElse(""), queue -> queue,
@@ -92,14 +98,17 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
                 .filter(table -> table.database().equals(topics.database()) && MirrorTables.isQueue(table));
     }
 
-    /** The Kafka table comes first, since all else follows from it. */
+    /**
+     * Samples a new topic, and creates the objects of its mirror. The Kafka table is created first, because the other objects can be
+     * derived from it after a crash.
+     */
     private void create(String topic, KafkaEngine listing) {
         TopicSample oldest = new TopicPeek(listing.access().config(), () -> {}).sample(topic, SAMPLE_MESSAGES,
                 Optional.of(Instant.EPOCH));
         ChangeSample sample = ChangeSamples.of(oldest.messages(), listing.settings(),
                 node.services().server().formats());
         String own = TopicGlob.ownPart(topic, listing.settings().topics());
-        // A topic's name cannot have all the characters of a table's.
+        // The source's own name for the table is preferred, because a topic's name cannot have all characters that a table's name can.
         String name = sample.tableName().filter(table -> table.length() == own.length()).orElse(own.replace('.', '_'));
         MirrorDesign design = MirrorDesign.of(
                 namesOf(freeName(name.substring(0, Math.min(name.length(), MAX_NAME_CHARS)))),
@@ -110,7 +119,7 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
                 .forEach(setting -> settings.put(setting.name(),
                         SqlText.literal(Objects.requireNonNull(setting.value()))));
         settings.put(TOPIC, SqlText.string(topic));
-        // The group of a dropped table would not start at the beginning.
+        // The group's name gets a random ending. With the group of an earlier, dropped table, reading would not start at the beginning.
         settings.put(GROUP, SqlText.string(listing.settings().group() + "-" + topic + "-"
                 + HexFormat.of().toHexDigits(node.context().threads().random().nextInt())));
         DdlStatement.Engine engine = topics.engine().orElseThrow();
@@ -132,7 +141,7 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
         for (int number = 1;; number++) {
             String name = number == 1 ? wanted : wanted + "_" + number;
             MirrorDesign.Names names = namesOf(name);
-            // The name of an unfinished table is taken by its Kafka table.
+            // All four names must be free, because a mirror whose creation was interrupted has only its Kafka table.
             if (Stream.of(names.local(), names.target(), names.queue(), names.view())
                     .allMatch(each -> catalog.entry(each).isEmpty())) {
                 return name;
@@ -148,7 +157,10 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
                 named.apply("_" + table + QUEUE), named.apply("_" + table + "_mv"));
     }
 
-    /** After a crash between the statements. A Kafka table that has read messages must not fill a new table with the rest. */
+    /**
+     * Creates the objects that a mirror still lacks because a crash came between its CREATE statements. It refuses if the Kafka table has
+     * already read messages, since a new table would then get only the rest of the topic.
+     */
     private void complete(TableEntry queue) {
         Catalog catalog = node.catalog().get();
         if (queue.isDetached() || MirrorTables.of(queue, catalog).isPresent()) {

@@ -5,9 +5,14 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
 
-/** Topics by a name in which {@code *} stands for any text, such as {@code shop.public.*}. Pure. */
+/** A pattern for the names of topics in which {@code *} stands for any text, such as {@code shop.public.*}. Immutable. */
 public record TopicGlob(String text) {
-    /** @throws UserException BAD_ARGUMENTS (36) */
+    /**
+     * Checks the pattern.
+     *
+     * @throws UserException BAD_ARGUMENTS (36) if it is empty, too long, or has a character other than {@code *} that no topic's name can
+     *     have
+     */
     public TopicGlob {
         if (!text.matches("[\\w.*-]{1,249}")) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
@@ -20,12 +25,17 @@ public record TopicGlob(String text) {
         return topic.contains("*");
     }
 
-    /** As {@code kafka_topic_list} has it. */
+    /** Returns the glob as a regular expression, in the form that the setting {@code kafka_topic_list} takes. */
     public String pattern() {
         return "^" + text.replace(".", "\\.").replaceAll("\\*+", ".*") + "$";
     }
 
-    /** What is left of a topic without the words that all topics of a pattern begin with. */
+    /**
+     * Returns a topic's name without the fixed prefix of the pattern that matches it, to name the topic's table. For the topic {@code
+     * shop.public.orders} and the pattern of {@code shop.public.*}, that is {@code orders}.
+     *
+     * @param patterns regular expressions, as {@link #pattern} makes them
+     */
     static String ownPart(String topic, List<String> patterns) {
         int length = patterns.stream()
                 .map(pattern -> pattern.replaceFirst("^\\^((?:[\\w-]+\\\\\\.)*).*", "$1").replace("\\", ""))

@@ -22,12 +22,22 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the oldest change of a mirror that is not committed (step 1). Used once, by one thread. */
+/**
+ * Finds the oldest change of a mirror that is not committed yet, by reading the first uncommitted change of each topic partition (step 1 in
+ * {@code package-info}). An instance is used once, by one thread.
+ */
 final class TopicHeads {
-    /** Tombstones and other messages without a row that are looked past, in each topic partition. */
+    /**
+     * How many messages without a row, such as tombstones, are skipped for each topic partition in the search for its first change. The
+     * limit applies to the sum over all topic partitions.
+     */
     private static final int MAX_SKIPPED_MESSAGES = 10_000;
 
-    /** @param event empty if a consumer can read it */
+    /**
+     * The first uncommitted change of one topic partition.
+     *
+     * @param event what the mirror's tables must follow before the change can be read; empty if a consumer can read the change as it is
+     */
     record Head(ChangePosition position, Optional<SourceEvent> event) {}
 
     private final KafkaEngine queue;
@@ -46,9 +56,9 @@ final class TopicHeads {
     }
 
     /**
-     * Empty if all are committed.
+     * Returns the oldest uncommitted change among all topic partitions of the mirror, or empty if all changes are committed.
      *
-     * @throws RetriableException the brokers or the registry do not answer
+     * @throws RetriableException if the brokers or the schema registry do not answer
      */
     Optional<Head> oldest() {
         try (HistoryReader topics = queue.access().newHistoryReader()) {
@@ -76,7 +86,10 @@ final class TopicHeads {
                         held.endOffsetExclusive()));
     }
 
-    /** Whether the head comes later. */
+    /**
+     * Decodes one message, and records it as the head of its topic partition if it is a change. Returns true if the message has no change,
+     * so that the search must go on with the next message.
+     */
     private boolean examine(String topic, Message message) {
         DebeziumDecoder changes = (DebeziumDecoder) decoder.rows();
         rows.clear();
@@ -89,7 +102,7 @@ final class TopicHeads {
             heads.add(new Head(changes.position(), Optional.of(changes.awaited().orElseThrow(() -> e))));
             return false;
         } catch (UserException _) {
-            // A broken message has no position. The consumer reports it.
+            // A broken message has no position, so it is skipped here. The consumer reports the error.
         }
         if (++skippedCount > MAX_SKIPPED_MESSAGES) {
             heads.add(new Head(ChangePosition.START, Optional.empty()));

@@ -1,31 +1,37 @@
 /**
- * Mirrors: tables that follow a source table through Debezium's messages, and databases of them. {@code formats.debezium} has the terms.
+ * Creates mirrors, and changes their tables when their source changes. A mirror is a table that follows a table of another database through
+ * Debezium's messages. A mirrored database gets a mirror for each topic that matches a pattern. The package {@code formats.debezium} defines
+ * the other terms.
  *
- * <h2>Terms</h2> An <i>event</i> is what a message waits for: a new layout, a value that does not fit, a TRUNCATE, or a bound of a
- * snapshot. The <i>head</i> of a topic partition is its first change that is not committed. A <i>plan</i> is what the tables must become.
+ * <h2>Terms</h2> An <i>event</i> is something that the mirror must follow before it can read a message: a new layout of the source, a value
+ * that does not fit its column, a TRUNCATE, or the start or end of a snapshot. The <i>head</i> of a topic partition is its first change that
+ * is not committed. A <i>plan</i> says which rows the mirror's table must lose, and which columns its tables must get.
  *
- * <h2>Layout</h2> All that is durable stands in the settings of the mirror's Kafka table, so it is part of the catalog and of backups.
+ * <h2>Layout</h2> All durable state is in the settings of the mirror's Kafka table, so it is part of the catalog and of backups.
  * <pre>
- * kafka_mirror_view      the name of the view
- * kafka_mirror_history   a SourceHistory, which the format reads
- * kafka_mirror_state     a MirrorState: the question, the plan, the snapshot, and what has happened
- * /leases/mirror-{uuid}  ephemeral   held while a node follows that table, or looks for the topics of that database
+ * kafka_mirror_view      the name of the view that writes to the mirror's table
+ * kafka_mirror_history   a SourceHistory, which the format Debezium reads
+ * kafka_mirror_state     a MirrorState: the open question, the plan, the progress of a snapshot, and a log
+ * /leases/mirror-{uuid}  ephemeral   held by the node that works on this Kafka table's mirror, or looks for its database's topics
  * </pre>
  *
- * <h2>Steps</h2> A node whose consumer waits at a message, or that finds a plan:
+ * <h2>Steps</h2> A node takes these steps when one of its consumers waits at a message, or when it finds a stored plan:
  * <ol>
- * <li>It takes the lease, and reads the heads. Only the oldest counts, so all earlier changes are committed before an event is followed.
- * <li>It plans. If the messages cannot tell what has happened, it stores a question, and stops until that is answered.
- * <li>One ALTER stores the new history and the plan. From then on the format reads no message.
- * <li>It detaches the view, changes the table, the Distributed table and the Kafka table, and attaches the view.
- * <li>One ALTER removes the plan.
+ * <li>The node takes the lease, and reads the heads of all topic partitions. Only the oldest head counts, so all earlier changes are
+ * committed before an event is followed.
+ * <li>The node plans how to follow the event. If the messages do not tell what has happened, it stores a question for the user, and stops
+ * until the question is answered.
+ * <li>One ALTER of the Kafka table stores the new history and the plan. While a plan is stored, the consumers read no message.
+ * <li>The node detaches the view, changes the table, the Distributed table and the Kafka table, and attaches the view again.
+ * <li>One ALTER of the Kafka table removes the plan, and the consumers go on.
  * </ol>
  *
- * <h2>Guarantees</h2> A statement is logged only while the Kafka table and the table are as its author saw them, and a copy replaces the
- * table only if that node has filled it. So a node that has lost its lease does no harm.
- * The ALTER of the table's columns also writes the plan's number into a comment, and so runs once.
+ * <h2>Guarantees</h2> Each statement is a {@code MirrorStep} with a guard. It enters the DDL log only while the Kafka table and the table
+ * with the rows have the definitions that the sending node saw. A copy replaces the table only if the same node has filled that copy. So a
+ * node that has lost its lease does no harm. The ALTER of the table's columns also writes the plan's number into a column's comment, which
+ * keeps that ALTER from running twice.
  *
- * <h2>After a crash</h2> Before step 3 nothing has changed. After it, any node finds the plan, and repeats step 4.
+ * <h2>After a crash</h2> Before step 3, nothing has changed. After step 3, any node finds the stored plan and repeats step 4.
  */
 @NullMarked
 package io.millrace.pipelines.mirror;

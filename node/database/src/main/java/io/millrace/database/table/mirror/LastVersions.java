@@ -30,15 +30,17 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Gives the rows of one mirror's Kafka table the values that they leave out. Any thread.
+ * Fills in the values that Debezium has left out of a mirror's changes, such as a large value that an update did not touch. Each value is
+ * looked up in the previous version of its row in the mirror's table. Thread-safe.
  *
- * @param key of the mirror
+ * @param queue the mirror's Kafka table
+ * @param key the columns of the mirror's key, by which the previous versions are found
  */
 public record LastVersions(TableEntry queue, List<String> key, Supplier<Catalog> catalog, TableResolver tables,
         TableServices services) {
     private static final String KEYS = "_cdc_keys";
 
-    /** Empty unless the table is that of a mirror with a key. */
+    /** Returns the look-up for a Kafka table. The result is empty unless the table feeds a mirror that has a key. */
     public static Optional<LastVersions> of(TableEntry queue, KafkaTableSettings settings, Supplier<Catalog> catalog,
             TableResolver tables, TableServices services) {
         return settings.reading()
@@ -49,12 +51,19 @@ public record LastVersions(TableEntry queue, List<String> key, Supplier<Catalog>
                 .map(key -> new LastVersions(queue, key, catalog, tables, services));
     }
 
-    /** For dead letters, which cannot wait: such rows stay incomplete. */
+    /**
+     * Fills in the omitted values of dead letters that are being replayed. A replay cannot wait for a change from another topic partition,
+     * so a row that would have to wait is returned incomplete.
+     */
     public Block complete(Block rows, Allowance allowance) {
         return complete(rows, allowance::hold, allowance).rows();
     }
 
-    /** @param checkBytes is told how many bytes it has read or made, and throws if that is too much */
+    /**
+     * Fills in the omitted values of a block that a consumer has read, and says which rows must wait for another topic partition.
+     *
+     * @param checkBytes is called with the number of bytes that the look-up has read or built so far, and throws if that is too much memory
+     */
     OmittedValues.Completed complete(Block rows, LongConsumer checkBytes) {
         try (Allowance allowance = Allowance.unlimited()) {
             return complete(rows, checkBytes, allowance);
@@ -80,7 +89,8 @@ public record LastVersions(TableEntry queue, List<String> key, Supplier<Catalog>
                     .contextOf(mirror.view())
                     .forTask(queue.database(), allowance, Map.of(KEYS, keyTable));
             mirror.requireUnfiltered(context.principal());
-            // A Distributed table does so by itself, but only if there are several shards.
+            // The local replica must have all committed rows before it is read. A Distributed table waits for that by itself, but only if
+            // there are several shards.
             ReplicaCatchUp.await(new TableOpener(tables, Principal.NODE).open(mirror.local().name())
                     .orElseThrow(() -> new RetriableException("table " + mirror.local().name() + " is detached")),
                     services.storage());
@@ -98,7 +108,10 @@ public record LastVersions(TableEntry queue, List<String> key, Supplier<Catalog>
         return blocks;
     }
 
-    /** The view may leave a column out of the table. */
+    /**
+     * Returns the SELECT that reads all stored versions of the wanted keys. The mirror's view may leave a column out of the target table,
+     * and the query gives the type's default for such a column.
+     */
     private String query(TableEntry target, Schema wanted) {
         return wanted.fields()
                 .stream()

@@ -14,16 +14,26 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * A mirror reads, alters and creates tables as the definer of a view, and by what its Kafka table says. So only who may act as that
- * definer may connect the two, or change what the Kafka table says. Pure.
+ * Refuses DDL that would let its author use another user's rights through a mirror. A mirror reads, alters and creates tables as the
+ * definer of its view, and the settings of its Kafka table decide which statements it runs. So only a user who may act as that definer may
+ * connect a Kafka table to the view, or change those settings. The class has no state.
  */
 public final class LentMirrors {
-    /** @param settings what decides the definer's statements */
+    /**
+     * A link by which a Kafka table causes statements to run with the rights of a view's definer.
+     *
+     * @param settings the parts of the Kafka table's definition that decide those statements
+     */
     private record DefinerLink(UUID queue, List<Object> settings, UUID view) {}
 
     private LentMirrors() {}
 
-    /** @throws UserException ACCESS_DENIED (497) */
+    /**
+     * Checks one DDL statement, given the catalogs before and after it. The author must be allowed to act as the definer of each view whose
+     * link to a mirror's Kafka table is new or has other settings.
+     *
+     * @throws UserException ACCESS_DENIED (497) if the author may not act as such a definer
+     */
     public static void check(Principal author, Catalog before, Catalog after) {
         Map<DefinerLink, TableEntry> views = linksIn(after);
         if (!views.isEmpty()) {

@@ -17,7 +17,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Completes the blocks of a mirror before its views get them. Any thread. */
+/**
+ * A sink that fills in the values which Debezium has left out of a mirror's block, and then passes the block on to the Kafka table's views.
+ * If a row must wait for a change from another topic partition, the row's own topic partition stops at that message. Thread-safe.
+ */
 public record LookupSink(BlockSink views, LastVersions versions) implements ForwardingSink {
 
     @Override

@@ -24,24 +24,35 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The objects of one mirrored table, in one catalog. Pure.
+ * The catalog entries that together mirror one source table, all taken from the same catalog. Immutable.
  *
- * @param target what the view writes to, and what users query
- * @param local  what stores the rows: the target, or the table behind it
+ * @param queue the Kafka table that reads Debezium's topic
+ * @param view the materialized view that writes the changes to the target
+ * @param target the table that users query
+ * @param local the table that stores the rows: the target itself, or the table behind it if the target is Distributed
  */
 public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target, TableEntry local) {
-    /** The Kafka table that lists the topics of a mirrored database. It reads nothing. */
+    /** The name of the Kafka table that says which topics a mirrored database follows. That table reads no messages itself. */
     public static final String TOPICS = "_topics";
-    /** The view of such a database whose definer creates its tables. */
+    /**
+     * The name of the view that shows the state of a mirrored database. The tables for new topics are created with the rights of this
+     * view's definer.
+     */
     public static final String STATUS = "_status";
-    /** For the end of a query that must see all committed rows of the target, whatever the definer's profile says. */
+    /**
+     * The SETTINGS clause to append to a query that must see all committed rows of a mirror's table. It overrides the settings in the
+     * definer's profile that could leave rows out.
+     */
     public static final String ALL_ROWS = AllRows.CLAUSE + ", wait_for_kafka = 0, apply_mutations_on_fly = 1";
 
     public static boolean isQueue(TableEntry table) {
         return table.kind() == TableKind.KAFKA && setting(table, DebeziumSettings.VIEW).isPresent();
     }
 
-    /** Empty unless it is a mirror's Kafka table, and the other objects are there. They may be detached. */
+    /**
+     * Finds the view and the tables that belong to a Kafka table. The result is empty if the Kafka table is not a mirror's, or if one of
+     * the other objects is missing. Detached objects count as present.
+     */
     public static Optional<MirrorTables> of(TableEntry queue, Catalog catalog) {
         return setting(queue, DebeziumSettings.VIEW).filter(_ -> queue.kind() == TableKind.KAFKA)
                 .flatMap(name -> catalog.entry(QualifiedName.of(queue.database(), name)))
@@ -54,7 +65,11 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
                                 .map(local -> new MirrorTables(queue, view, target, local))));
     }
 
-    /** @throws UserException UNKNOWN_TABLE (60) */
+    /**
+     * Finds the view and the tables that belong to a mirror's Kafka table.
+     *
+     * @throws UserException UNKNOWN_TABLE (60) if the view or its target is missing
+     */
     public static MirrorTables require(TableEntry queue, Catalog catalog) {
         return of(queue, catalog).orElseThrow(() -> new UserException(ErrorCode.UNKNOWN_TABLE, "The view that "
                 + DebeziumSettings.VIEW + " of " + queue.name() + " names is missing, or so is its target"));
@@ -64,19 +79,25 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
         return catalog.tables().flatMap(table -> of(table, catalog).stream());
     }
 
-    /** If the table lists the topics of a mirrored database, the view {@link #STATUS} of that database. */
+    /**
+     * Returns the view {@link #STATUS} of a mirrored database, given the Kafka table that lists the database's topics. The result is empty
+     * for any other table, and if the view is missing or has no rights of its own.
+     */
     public static Optional<TableEntry> statusViewOf(TableEntry topics, Catalog catalog) {
         return topics.kind() != TableKind.KAFKA || !topics.name().name().equals(TOPICS) ? Optional.empty()
                 : catalog.entry(QualifiedName.of(topics.database(), STATUS))
                         .filter(view -> view.kind() == TableKind.VIEW && view.hasOwnRights());
     }
 
-    /** The query of the view {@link #STATUS}. */
+    /** Returns the SELECT of the view {@link #STATUS}, which shows the rows of {@code system.mirrors} for one mirrored database. */
     public static String statusQuery(String database) {
         return "SELECT * FROM system.mirrors WHERE database = " + SqlText.string(database);
     }
 
-    /** Whether it is a view {@link #STATUS} with the query that it was made with. A restored one may name another database. */
+    /**
+     * Whether a view is the {@link #STATUS} view of a mirrored database and still has the query that it was created with. The query may
+     * name any database, because a database can be restored under another name.
+     */
     public static boolean isStatusView(TableEntry view) {
         return view.name().name().equals(STATUS) && view.query()
                 .filter(query -> SyntaxTrees.any(query, node -> node instanceof Literal.StringLiteral database
@@ -84,19 +105,25 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
                 .isPresent();
     }
 
-    /** The names under which the table is copied when its key changes: the Distributed table of the copy, and the copy. */
+    /**
+     * Returns the two temporary names that are used while the mirror's table is copied to give it another key. The first is for the
+     * Distributed table over the copy, and the second for the copy itself.
+     */
     public List<QualifiedName> copyNames() {
         return Stream.of("_all", "_copy")
                 .map(ending -> QualifiedName.of(local.database(), "_cdc_" + queue.uuid() + ending))
                 .toList();
     }
 
-    /** The name that a mirrored database gives the table behind a Distributed one. */
+    /** Returns the name that a mirrored database gives to the table which stores the rows behind the Distributed table {@code table}. */
     public static String localNameOf(String table) {
         return "_" + table + "_local";
     }
 
-    /** Of the table's own SETTINGS. */
+    /**
+     * Returns the value of a setting in the table's own SETTINGS clause, without looking at named collections or defaults. The result is
+     * empty if the setting is absent or an empty text.
+     */
     public static Optional<String> setting(TableEntry table, String name) {
         return table.storage()
                 .settings()
@@ -112,12 +139,20 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
                 SourceHistory.class);
     }
 
-    /** @throws UserException ACCESS_DENIED (497) if a row policy would keep rows from what the definer copies, deletes or looks up */
+    /**
+     * Checks that no row policy hides rows of the mirror's table from the definer. The mirror copies, deletes and looks up rows as that
+     * user, and would silently miss the hidden ones.
+     *
+     * @throws UserException ACCESS_DENIED (497) if a row policy filters the target or the table behind it
+     */
     public void requireUnfiltered(Principal definer) {
         Stream.of(target, local).forEach(table -> definer.requireUnfiltered(table.database(), table.name().name()));
     }
 
-    /** Whether it has a key, and was made before the cluster had several shards. */
+    /**
+     * Whether the mirror lacks a Distributed table that it needs. That is the case for a mirror with a key that was created on one shard,
+     * once the cluster has several shards.
+     */
     public boolean needsDistributedTable(Topology cluster) {
         return !isSharded() && !cluster.isOneShard() && !history().key().isEmpty();
     }

@@ -20,9 +20,18 @@ import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
-/** The columns that the rows of one block leave out, and that block with their values. Used once, by one thread. */
+/**
+ * Finds out which columns the rows of one block of changes leave out, and builds a copy of the block with those values filled in from
+ * earlier versions of the rows. An instance serves one block, on one thread.
+ */
 final class OmittedValues {
-    /** @param waiting the rows whose topic partitions must wait at them */
+    /**
+     * A block whose omitted values have been filled in.
+     *
+     * @param addedBytes the size of the values that were filled in
+     * @param waiting the rows that cannot be completed until a change from another topic partition has arrived; their topic partitions must
+     *     stop at them
+     */
     record Completed(Block rows, long addedBytes, BitSet waiting) {}
 
     private final Block block;
@@ -49,12 +58,17 @@ final class OmittedValues {
         return omitting.isEmpty();
     }
 
-    /** The keys to look up. */
+    /**
+     * Returns the key columns of the rows that omit a value. The caller reads the stored versions of these keys from the mirror's table.
+     */
     Block keys() {
         return selectColumns(block, key).gather(omitting.stream().toArray(), omitting.cardinality());
     }
 
-    /** What {@link #complete} needs of their stored versions. */
+    /**
+     * Returns the columns that {@link #complete} needs of the stored versions: the key, the version, the delete flag, and every column that
+     * some row omits.
+     */
     Schema wanted() {
         return selectColumns(block, Stream.concat(chainColumns().stream(), rowsByColumn.keySet().stream()).toList())
                 .schema();
@@ -69,7 +83,12 @@ final class OmittedValues {
                 names.stream().map(name -> Columns.full(rows.column(name))).toList(), rows.rowCount());
     }
 
-    /** @param checkBytes is told how many bytes it is about to add, and throws if that is too much */
+    /**
+     * Returns the block with each omitted value taken from the previous version of its row, which may be stored or earlier in the block.
+     *
+     * @param stored the stored versions of {@link #keys}, with the columns {@link #wanted}
+     * @param checkBytes is called with the number of bytes that the filled values will take so far, and throws if that is too much memory
+     */
     Completed complete(List<Block> stored, LongConsumer checkBytes) {
         Block all = Columns
                 .concat(Stream.concat(stored.stream(), Stream.of(selectColumns(block, wanted().names()))).toList());
@@ -102,7 +121,13 @@ final class OmittedValues {
         return shifted;
     }
 
-    /** Returns the waiting rows. */
+    /**
+     * Replaces the columns for the version, the delete flag and the omitted names in {@code columns} by what the look-up has decided for
+     * each row. Only a row that could not be completed keeps its list of omitted names.
+     *
+     * @param first the index that the block's first row has in {@code chains}
+     * @return the rows that must wait for a change from another topic partition
+     */
     private BitSet replaceChangeColumns(List<Column> columns, VersionChains chains, int first) {
         ColumnBuilder versions = builderOf(ChangeColumns.VERSION);
         ColumnBuilder deleted = builderOf(ChangeColumns.DELETED);

@@ -18,23 +18,27 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Finds for each change of a block the version whose values it has left out (step 2). Used once, by one thread. */
+/**
+ * Finds, for each change in a block that omits values, the earlier version of the row from which those values must be taken (step 2 in
+ * {@code package-info}). The stored versions and the block's changes are linked into one chain for each key, ordered by version. An
+ * instance serves one block, on one thread.
+ */
 final class VersionChains {
     private static final int NONE = -1;
 
-    /** What a row of the block becomes. */
+    /** What the look-up of omitted values has decided for one row of the block. */
     enum Outcome {
-        /** It omits nothing. */
+        /** The row omits no value, and stays as it is. */
         WHOLE,
-        /** It takes its omitted columns from its {@link #source}. */
+        /** The row takes its omitted values from the earlier version that {@link #source} names. */
         COMPLETED,
-        /** It is a delete marker, and gets no values. */
+        /** The row is a delete marker for which no earlier values were found. It is stored without them. */
         MARKER,
-        /** The table has it already, or something later. */
+        /** The table already has this change or a later one, so the row must not change the table. */
         NO_CHANGE,
-        /** No version has its values. */
+        /** No earlier version has the omitted values. The row stays incomplete, and becomes a dead letter. */
         LOST,
-        /** The delete of its old key has not arrived. */
+        /** The row has got a new key, and the delete of its old key, which carries the values, has not arrived yet. The row must wait. */
         WAITING
     }
 
@@ -43,10 +47,12 @@ final class VersionChains {
     private final Column deleted;
     private final BitSet omitting;
     private final BitSet moving;
-    /** For each row, its neighbours among those of its key. */
+    /**
+     * For each row, the index of the previous version with the same key, or {@link #NONE}. {@link #after} has the next version likewise.
+     */
     private final int[] before;
     private final int[] after;
-    /** The rows of which a later version is stored. */
+    /** The rows for which the table already stores a later version of the same key. */
     private final BitSet superseded = new BitSet();
     private final Outcome[] outcomes;
     private final int[] sources;
@@ -54,9 +60,13 @@ final class VersionChains {
     private int completedCount;
 
     /**
-     * @param rows     the stored versions and then the block: the key's columns, the version, and whether it is deleted
+     * Links the versions of each key, and decides the outcome of every row that omits values.
+     *
+     * @param rows the stored versions, followed by the rows of the block. The columns are those of the key, then the version, then the
+     *     delete flag
+     * @param storedCount how many of the rows are stored versions
      * @param omitting the rows that leave out columns
-     * @param moving   the markers whose values go to the next row
+     * @param moving the delete markers that only name the old key of the row after them, which has got a new key
      */
     VersionChains(Block rows, int storedCount, BitSet omitting, BitSet moving) {
         int keyCount = rows.columns().size() - 2;
@@ -82,7 +92,7 @@ final class VersionChains {
         }
     }
 
-    /** The places of these rows in the order of the keys, and then of the versions. */
+    /** Sorts rows by the key columns, and then by version. Returns the sorted order as indexes into {@code rows}. */
     private int[] sorted(List<SortColumn> keys, int[] rows) {
         Stream<SortColumn> words = IntStream
                 .of(ChangePosition.TIME_WORD, ChangePosition.PLACE_WORD, ChangePosition.OFFSET_WORD)
@@ -91,7 +101,11 @@ final class VersionChains {
                 () -> ColumnShapes.sequence(rows.length));
     }
 
-    /** The offset of a moving marker is of another topic partition, so it comes after the delete whatever that is. */
+    /**
+     * Returns one 64-bit word of the version of each row, as a column to sort by. A marker that names a row's old key has the offset of the
+     * new key's topic partition, which cannot be compared with the offset of the old key's delete. Such a marker gets the largest offset,
+     * so that it sorts after that delete.
+     */
     private LongColumn wordsOf(int[] rows, int word) {
         long[] words = new long[rows.length];
         for (int i = 0; i < rows.length; i++) {
@@ -117,23 +131,30 @@ final class VersionChains {
         return ChangePosition.of(versions, row);
     }
 
-    /** The last version before a row, or {@link #NONE}. */
+    /**
+     * Returns the nearest earlier version of a row's key that counts, or {@link #NONE}. Rows that change nothing, and markers that only
+     * name an old key, are skipped.
+     */
     private int previous(int row) {
         int previous = before[row];
         while (previous != NONE && (outcomes[previous] == Outcome.NO_CHANGE || moving.get(previous))) {
             previous = before[previous];
         }
-        before[row] = previous; // a long run of such rows is passed only once
+        before[row] = previous; // so that the skipped rows are walked only once
         return previous;
     }
 
-    /** Whether it is read again, or a restarted connector sends it again. The values of its last version may be later ones then. */
+    /**
+     * Whether the table already reflects a change, because the message is read a second time or a restarted connector has sent it again.
+     * Such a change must not be completed, since the version before it may hold values from later changes.
+     */
     private boolean isApplied(int row) {
         int previous = previous(row);
         if (previous == NONE || outcomes[previous] == Outcome.LOST || outcomes[previous] == Outcome.WAITING) {
             return superseded.get(row);
         }
-        // Several changes of a transaction may share a place, so an update there is applied again.
+        // Several changes of one transaction may have the same place in the source's log. So a plain update at the place of the previous
+        // version is applied again, and only a repeated delete or change of key counts as applied.
         boolean isSameKind = isDeleted(row) ? isDeleted(previous)
                 : row > 0 && moving.get(row - 1) && !isDeleted(previous);
         return superseded.get(row) || positionOf(row).isEarlierInLog(positionOf(previous))
@@ -153,7 +174,12 @@ final class VersionChains {
         }
     }
 
-    /** @param oldKey only names the key whose marker has the values for the next row */
+    /**
+     * Decides the outcome of a row that has got a new key and omits values. The values come from the delete marker of its old key. If that
+     * delete has not arrived yet, the row waits.
+     *
+     * @param oldKey the index of the marker that only names the old key; the row with the new key is the next one
+     */
     private void decideMove(int oldKey) {
         int row = oldKey + 1;
         ChangePosition at = positionOf(row);
@@ -198,7 +224,10 @@ final class VersionChains {
         return outcomes[row];
     }
 
-    /** Each after its source. */
+    /**
+     * Returns the rows that take values from an earlier version. A row comes after the row that it takes its values from, so the caller can
+     * fill them in this order.
+     */
     int[] completed() {
         return Arrays.copyOf(completedInOrder, completedCount);
     }
@@ -207,7 +236,11 @@ final class VersionChains {
         return sources[row];
     }
 
-    /** Little-endian. That of a completed marker says that it has values. */
+    /**
+     * Returns the version to store for a row, as little-endian bytes. A row that changes nothing gets the version 0, which the mirror's
+     * view filters out. A delete marker that has got the row's last values has its lowest bit set, so that later look-ups know that it has
+     * them.
+     */
     byte[] version(int row) {
         byte[] version = outcomes[row] == Outcome.NO_CHANGE ? new byte[versions.width()] : versions.copyBytesAt(row);
         version[0] = (byte) (version[0] | (outcomes[row] == Outcome.COMPLETED && isDeleted(row) ? 1 : 0));

@@ -1,17 +1,20 @@
 /**
- * The tables of a mirror, and the values that its changes leave out. {@code formats.debezium} has the terms, and {@code pipelines.mirror}
- * changes the tables.
+ * Finds the tables of a mirror in the catalog, and fills in the values that Debezium leaves out of a change. Debezium sends a placeholder
+ * for a large value that an update has not touched, so the value must come from the previous version of the row. The package
+ * {@code formats.debezium} defines the terms, and {@code pipelines.mirror} changes the tables when their source changes.
  *
- * <h2>Steps</h2> For a block with omitted columns, before its views:
+ * <h2>Steps</h2> For a block in which some rows omit columns, before the Kafka table's views get the block:
  * <ol>
- * <li>Catch up with the mirror's table in all shards, and read all versions of the block's keys.
- * <li>Give each omitted column the value of the version before it, which may be in the block.
- * <li>A row without such a version keeps its list of omitted columns, and the view makes a dead letter of it. A row with a new key waits
- * with its topic partition until the delete of the old key has arrived, whose marker has the values.
+ * <li>Wait until the replicas that are read have all committed rows of the mirror's table, and read all stored versions of the keys of
+ * those rows from all shards.
+ * <li>Give each omitted column the value that the previous version of its row has. That version may be stored, or earlier in the block.
+ * <li>A row without such a version keeps its list of omitted columns, and the view turns the row into a dead letter. A row that has got a
+ * new key takes its values from the delete marker of its old key. Until that delete has arrived, the row's topic partition waits.
  * </ol>
  *
- * <h2>Guarantees</h2> The changes of a key are in one topic partition, which has one block in flight. So the version before a change is
- * committed or in its block. If another node has taken over meanwhile, the block's commit fails.
+ * <h2>Guarantees</h2> All changes of one key are in one topic partition, and a topic partition has only one uncommitted block at a time. So
+ * the version before a change is either committed or in the same block. If another node has taken over the topic partition meanwhile, the
+ * block's commit fails, so values from a stale look-up are never stored.
  */
 @NullMarked
 package io.millrace.database.table.mirror;
