@@ -26,10 +26,10 @@
  * <li>One ALTER of the Kafka table removes the plan, and the consumers go on.
  * </ol>
  *
- * <h2>Guarantees</h2> Each statement is a {@code MirrorStep} with a guard. It enters the DDL log only while the Kafka table and the table
- * with the rows have the definitions that the sending node saw. A copy replaces the table only if the same node has filled that copy. So a
- * node that has lost its lease does no harm. The ALTER of the table's columns also writes the plan's number into a column's comment, which
- * keeps that ALTER from running twice.
+ * <h2>Guarantees</h2> Each statement of steps 3 to 5 is a {@code MirrorStep} with a guard. Except for a REBUILD TABLE, it enters the DDL
+ * log only while the Kafka table and the table with the rows have the definitions that the sending node saw. A copy replaces the table only
+ * if the same node has filled that copy. So a node that has lost its lease does no harm. The ALTER of the table's columns also
+ * writes the plan's number into a column's comment, which keeps that ALTER from running twice.
  *
  * <h2>After a crash</h2> Before step 3, nothing has changed. After step 3, any node finds the stored plan and repeats step 4.
  */
