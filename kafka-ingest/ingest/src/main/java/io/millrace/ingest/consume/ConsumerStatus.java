@@ -23,7 +23,6 @@ public record ConsumerStatus(String database, String table, int index, String co
         String stateReason, boolean isRefused, List<Assignment> assignments, List<ExceptionEntry> exceptions,
         @Nullable Instant lastPollTime, @Nullable Instant lastCommitTime, @Nullable Instant lastRebalanceTime,
         @Nullable Instant lastUsed, Counts counts, Optional<Stalled> stalled) {
-
     /** Begins the reason of a consumer that flushes less often than it would like to. */
     public static final String HELD_BACK = "flushes only every ";
 

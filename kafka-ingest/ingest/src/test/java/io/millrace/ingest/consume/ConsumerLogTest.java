@@ -24,6 +24,16 @@ final class ConsumerLogTest {
     }
 
     @Test
+    void aConsumerCountsAsRefusedOnlyUntilItsNextState() {
+        log.becomeRefused("wrong password");
+        assertThat(log.status().state()).isEqualTo(ConsumerState.BROKER_UNREACHABLE);
+        assertThat(log.status().isRefused()).isTrue();
+
+        log.become(ConsumerState.BROKER_UNREACHABLE, "no connection");
+        assertThat(log.status().isRefused()).isFalse();
+    }
+
+    @Test
     void whatTheSurroundingsRefuseIsToldWithItsCause() {
         IOException full = new IOException("No space left on device");
         assertThat(told(new RetriableException("the part cannot be written", full)))

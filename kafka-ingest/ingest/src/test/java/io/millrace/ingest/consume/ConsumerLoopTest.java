@@ -346,6 +346,10 @@ final class ConsumerLoopTest {
         assertThat(f.exceptions()).contains("while parsing Kafka message (topic: events, partition: 0, offset: 2)");
         long asked = f.log.status().exceptions().size();
         assertThat(asked).isEqualTo(1); // the same text does not push out others
+        ConsumerStatus status = f.log.status();
+        assertThat(status.assignments()).filteredOn(status.exceptions().getFirst()::blocks)
+                .map(ConsumerStatus.Assignment::topicPartition)
+                .containsExactly(0);
         f.seeks.ask(P0, 3);
         f.flush();
         f.flush();
