@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * @param others supplies more operations for the ZooKeeper multi. The committer calls the supplier before each attempt, and tries again if
  *     one of these operations conflicts
  * @param guard adds the checks that must hold when the multi is applied
- * @param spread the block hashes that deduplicate across shards, each with the paths of its table in all shards
+ * @param spread the block hashes that must be looked up in all shards to recognise a repeated insert, each with its table's paths there
  */
 public record BlockCommit(String token, List<LedgerAdvance> ledgers, List<TargetCommit> targets,
         Supplier<List<ZnodeOp>> others, CommitGuard guard, Map<BlockHash, List<TablePath>> spread) {
@@ -56,8 +56,9 @@ public record BlockCommit(String token, List<LedgerAdvance> ledgers, List<Target
     }
 
     /**
-     * Returns the value to store in the znode of the target's block hash. If the hash deduplicates across shards, the value lists the table
-     * partitions that the block has in any shard, so that each shard marks the hash when one of those partitions is dropped.
+     * Returns the value of the znode that records that a target table has had this block. If repeats of the block are recognised across
+     * shards, the value lists the table partitions that the block has in any shard, so that each shard notes it when one of those
+     * partitions is dropped.
      */
     BlockRecord recordOf(TargetCommit target) {
         if (target.hash().filter(spread::containsKey).isEmpty()) {

@@ -21,8 +21,8 @@ import java.util.Optional;
  * @param dropped the table partitions from which the block's rows have been dropped since
  * @param firstTxn the ZooKeeper transaction that inserted the block. It is stored only together with {@code dropped}, because recording a
  *     drop rewrites the znode and so changes the znode's own transaction id
- * @param viewPath set only for {@link GatheredHashes}, whose log entries carry no hash: the token and the view path identify the entry that
- *     has the block's rows
+ * @param viewPath the chain of materialized views that brought the rows to this table. It is set only for {@link GatheredHashes}, whose log
+ *     entries carry no hash: the token and this chain identify the entry that has the block's rows
  */
 public record BlockRecord(String token, List<String> partitions, List<String> dropped, long firstTxn, String viewPath) {
 
@@ -48,7 +48,10 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
         }
     }
 
-    /** Reads the record of a block hash. The result is empty if the hash is not in the table's deduplication window. */
+    /**
+     * Reads the record that a table has had the block with this hash. The result is empty if the hash is not among the recent ones that the
+     * table keeps to recognise repeated inserts.
+     */
     public static Optional<Witness> witness(Znodes znodes, TablePath table, BlockHash hash) {
         String path = path(table, hash);
         return znodes.read(path)
@@ -72,7 +75,7 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
         return table.blocks() + "/" + hash;
     }
 
-    /** Returns the ZooKeeper transaction that inserted the block, which orders the hashes of the deduplication window by age. */
+    /** Returns the ZooKeeper transaction that inserted the block, by which a table's block hashes are ordered from oldest to newest. */
     static long insertedTxn(Znode znode, String where) {
         return znode.version() == 0 ? znode.writtenTxn() : decode(znode.text(), where).firstTxn();
     }

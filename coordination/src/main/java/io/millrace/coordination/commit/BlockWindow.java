@@ -53,9 +53,10 @@ public final class BlockWindow {
     }
 
     /**
-     * Creates the window of one incarnation of a table.
+     * Creates the deduplication window of a table, which is the set of its recent block hashes.
      *
      * @param maxHashes how many of the newest hashes are kept, unless the table's settings give another number
+     * @param incarnation the identifier that the table was created with, which tells it from a later table at the same path
      */
     public BlockWindow(Znodes znodes, TablePath table, String incarnation, int maxHashes) {
         if (maxHashes < 0) {
@@ -69,8 +70,8 @@ public final class BlockWindow {
     }
 
     /**
-     * Deletes the oldest hashes that exceed the default size of the window. It is safe to repeat the call, and to run it on several nodes
-     * at once.
+     * Deletes the table's oldest block hashes, so that no more than the default number remain. It is safe to repeat the call, and to run it
+     * on several nodes at once.
      *
      * @return how many hashes this call deleted
      * @throws RetriableException if the connection was lost; the next call continues the work
@@ -80,7 +81,7 @@ public final class BlockWindow {
     }
 
     /**
-     * Deletes the hashes that exceed the count or the age that the limits allow, and returns how many were deleted.
+     * Deletes the table's block hashes that exceed the count or the age that the limits allow, and returns how many were deleted.
      *
      * @param nowMs the time by this node's clock. A hash is deleted for its age only if ZooKeeper's clock agrees
      */
@@ -197,7 +198,7 @@ public final class BlockWindow {
     private int delete(ZnodeOp sameLife, List<String> names) {
         List<ZnodeOp> ops = new ArrayList<>(List.of(sameLife));
         // A check of the version would not help: a hash that is deleted and created again just now has the same version as the old one.
-        // Such a hash leaves the window early.
+        // Such a hash is deleted too early, so a repeat of its block is not recognised.
         names.forEach(name -> ops.add(new ZnodeOp.Delete(path(name), Znodes.ANY_VERSION)));
         try {
             znodes.multi(ops);

@@ -26,8 +26,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the ZooKeeper multi that commits a block (step 3), and finds out after a lost reply whether the multi was applied. Only the
- * <i>wanted</i> targets get a log entry: those that have not been found to have the block already.
+ * Builds the ZooKeeper multi that commits a block to its target tables, and finds out after a lost reply whether the multi was applied.
+ * Only the <i>wanted</i> targets get a log entry: those that have not been found to have the block already.
  *
  * <p>The result is the log index of each wanted target's entry, in order. If an entry was truncated from its log before it could be found,
  * the result holds an upper bound of its index. An instance is used by one call on one thread.
@@ -72,7 +72,7 @@ final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
     private boolean isAnswered;
 
     /**
-     * Builds the operations for the ledgers and the targets.
+     * Builds the ZooKeeper operations that advance the block's Kafka offsets and add its parts to the log of each target table.
      *
      * @param results for each target of the commit, the earlier finding that it has the block already, or null if it is to get the block
      * @param headOf returns the log head of a table, and throws if the table is gone
@@ -169,8 +169,9 @@ final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
     @Override
     public Optional<List<TargetResult.Logged>> find() {
         if (wanted.isEmpty()) {
-            // There is no log entry to search for, so only the token in the ledger can prove the commit. If a new owner has written the
-            // ledger since, the next attempt is fenced. That answer is good enough for a caller that has no parts to keep.
+            // There is no log entry to search for, so only the commit's token in a ledger (the znode with a topic partition's offset) can
+            // prove the commit. If another consumer has written that ledger since, the next attempt ends as Fenced. That answer is good
+            // enough for a caller that has no parts to keep.
             return hasOwnLedgerToken() ? Optional.of(List.of()) : Optional.empty();
         }
         Map<TablePath, LogSearch.Found> byTable = new HashMap<>();
@@ -191,7 +192,7 @@ final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
                 throw new UnknownOutcomeException(
                         "the tables of commit " + commit.token() + " were dropped before its outcome was known", gone);
             }
-            return Optional.empty(); // the next attempt reports the dropped tables; the ledgers show what was consumed
+            return Optional.empty(); // the next attempt reports the dropped tables; the stored offsets show what was consumed
         }
         // If several targets are in one table, their log entries follow each other in the order of the targets.
         Map<TablePath, Integer> taken = new HashMap<>();
@@ -201,7 +202,8 @@ final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
         for (TargetCommit target : wanted) {
             LogSearch.Found found = byTable.get(target.table());
             if (found == null) {
-                // This table was dropped, so the other logs decide the outcome. Its result is the next index that its writer would apply.
+                // This table was dropped, so the logs of the other targets tell whether the commit was applied. For the dropped table,
+                // report the index after the last one that the writer knew.
                 indexes.add(new TargetResult.Logged(target.after().index() + 1));
                 continue;
             }
@@ -233,7 +235,10 @@ final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
                 decidedBy);
     }
 
-    /** Returns whether a ledger or a block hash still carries this commit's token, which proves that the commit was applied. */
+    /**
+     * Returns whether a znode that the commit writes, either a topic partition's offset or a block hash, still carries this commit's token.
+     * That proves that the commit was applied.
+     */
     private boolean hasOwnToken() {
         for (LedgerAdvance advance : commit.ledgers()) {
             String path = advance.key().path();
@@ -255,8 +260,9 @@ final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
     }
 
     /**
-     * Returns whether a ledger's version proves that the commit was not applied: the version is either still the expected one, or exactly
-     * one write later. The caller has checked that no ledger carries this commit's token, so that one write was somebody else's.
+     * Returns whether a ledger, the znode with a topic partition's offset, proves that the commit was not applied: its version is either
+     * still the expected one, or exactly one write later. The caller has checked that no ledger carries this commit's token, so that one
+     * write was somebody else's.
      */
     private boolean isSomeLedgerWithoutIt() {
         for (LedgerAdvance advance : commit.ledgers()) {

@@ -5,7 +5,10 @@ public sealed interface ChangeOutcome {
     /** The change was applied, and its entry has this index in the table's log. */
     record Appended(long logIndex) implements ChangeOutcome {}
 
-    /** Nothing was applied: the structure of a table partition has changed since it was read. */
+    /**
+     * Nothing was applied: the znode at this path has changed since it was read. Usually that is the znode whose version guards the parts
+     * of a table partition against concurrent merges and drops.
+     */
     record StructureMoved(String path) implements ChangeOutcome {}
 
     /** Nothing was applied: the schema has changed since it was read. */

@@ -1,6 +1,9 @@
 package io.millrace.coordination.commit;
 
-/** The points at which tests can pause or fail a commit. The number in each name is the step in this package's documentation. */
+/**
+ * The points at which tests can pause or fail a commit. The 3 in each name stands for the third step of a commit, which is its ZooKeeper
+ * multi.
+ */
 public final class CommitFailpoints {
     /** Before the multi of a block commit is sent, each time. */
     public static final String BEFORE_MULTI = "commit.3.before";

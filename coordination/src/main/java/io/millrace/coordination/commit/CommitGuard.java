@@ -18,7 +18,7 @@ public interface CommitGuard {
     /**
      * Returns the operations to add to the next attempt of the commit. No earlier attempt is in flight when this method is called.
      *
-     * @param heads the heads of the logs that the attempt writes to, at the versions that the attempt checks
+     * @param heads the head znode of each table log that the attempt writes to, at the versions that the attempt checks
      * @throws RetriableException to end the commit without applying it
      */
     List<ZnodeOp> ops(Map<TablePath, Versioned<LogHead>> heads);

@@ -17,10 +17,11 @@ public sealed interface CommitOutcome {
     }
 
     /**
-     * The commit was applied: the ledgers have advanced, and at least one target got the block, unless the commit had no targets.
+     * The commit was applied: the Kafka offsets have advanced, and at least one target table got the block, unless the commit had no
+     * targets.
      *
      * @param targets in the order of the commit's targets
-     * @param ledgerVersions the versions that the next commit of each ledger expects
+     * @param ledgerVersions for each topic partition, the new version of the znode with its offset, which the next commit must expect
      */
     record Committed(List<TargetResult> targets, Map<LedgerKey, Integer> ledgerVersions) implements CommitOutcome {
         public Committed {
@@ -30,10 +31,10 @@ public sealed interface CommitOutcome {
     }
 
     /**
-     * Every target table had the block already, so no rows were added. The ledgers, if any, have advanced.
+     * Every target table had the block already, so no rows were added. The Kafka offsets of the commit, if any, have advanced.
      *
      * @param targets in the order of the commit's targets
-     * @param ledgerVersions the versions that the next commit of each ledger expects
+     * @param ledgerVersions for each topic partition, the new version of the znode with its offset, which the next commit must expect
      */
     record Duplicate(List<TargetResult.AlreadyThere> targets, Map<LedgerKey, Integer> ledgerVersions)
             implements
@@ -44,7 +45,10 @@ public sealed interface CommitOutcome {
         }
     }
 
-    /** Nothing was applied, because another consumer has taken over these ledgers and has written to them. */
+    /**
+     * Nothing was applied, because another consumer has taken over these topic partitions, and has written their ledgers, the znodes that
+     * hold their offsets.
+     */
     record Fenced(Set<LedgerKey> ledgers) implements CommitOutcome {
         public Fenced {
             ledgers = Set.copyOf(ledgers);
@@ -52,12 +56,12 @@ public sealed interface CommitOutcome {
     }
 
     /**
-     * The outcome can no longer be read from ZooKeeper: other consumers have written all ledgers of the commit since it was sent, and the
-     * logs were truncated past the place where its entries would be.
+     * ZooKeeper can no longer tell whether the commit was applied. Other consumers have since overwritten all of its ledgers, the znodes
+     * with the offsets of its topic partitions, and the tables' logs no longer have the range in which its entries would be.
      *
-     * <p>The consumer treats the ledgers as it does after {@link Fenced}, since they record what was consumed either way. It must keep the
-     * prepared parts until each table's state has reached the log index in {@code decidedBy}. That state lists the parts if the commit was
-     * applied.
+     * <p>The consumer gives up these topic partitions as it does after {@link Fenced}, since the ledgers record what was consumed either
+     * way. It must keep the prepared parts until each table's state has reached the log index in {@code decidedBy}. That state lists the
+     * parts if the commit was applied.
      */
     record Overtaken(Set<LedgerKey> ledgers, Map<TablePath, Long> decidedBy) implements CommitOutcome {
         public Overtaken {

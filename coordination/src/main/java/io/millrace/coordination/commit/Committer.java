@@ -36,12 +36,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits blocks to ZooKeeper (step 3 of the commit), and appends other changes to the logs of tables. A process has one instance.
+ * Commits blocks of rows in ZooKeeper, each in one multi, and appends other changes to the logs of tables. A process has one instance.
  * Thread-safe; each call blocks its thread.
  *
  * <p>The committer keeps log heads and commits with an unknown outcome in memory only. Losing them harms nothing that is committed.
- * However, a commit that has neither a ledger nor a block hash must not be repeated after a restart, because nothing would recognise the
- * repeat. After a restart, the log shows whether such a commit was applied.
+ * However, a commit that has neither Kafka offsets nor a block hash must not be repeated after a restart, because nothing would recognise
+ * the repeat. After a restart, the log shows whether such a commit was applied.
  */
 public final class Committer {
     private static final Duration CONFLICT_PAUSE = Duration.ofMillis(2);
@@ -83,13 +83,13 @@ public final class Committer {
     }
 
     /**
-     * Commits a block to all of its target tables and advances its ledgers, atomically.
+     * Commits a block to all of its target tables and advances its Kafka offsets in ZooKeeper, atomically.
      *
      * @throws RetriableException if the commit was not applied and no attempt can still be; the same commit may be tried again
      * @throws UnknownOutcomeException if the outcome is still unknown after the timeout. Delete nothing, and call again with the same
      *     commit
-     * @throws io.millrace.coordination.fence.SupersededException if a newer run of this node has started. That run finds out the outcome,
-     *     and this process must stop
+     * @throws io.millrace.coordination.fence.SupersededException if a newer run of this node has started. That run finds out whether the
+     *     commit was applied, and this process must stop
      * @throws io.millrace.coordination.failure.RequestTooLargeException if the commit is too large for ZooKeeper and was not applied; split
      *     the block
      */
@@ -171,7 +171,7 @@ public final class Committer {
                     case SCHEMA -> {
                         return new ChangeOutcome.SchemaMoved();
                     }
-                    // The hash has left the deduplication window already, so the next attempt does not try to delete it.
+                    // The block hash is deleted already, so the next attempt does not try to delete it.
                     case HASH -> missingHashes.add(e.path());
                 }
                 requireTime(deadline, e);
@@ -189,7 +189,10 @@ public final class Committer {
         return Deadline.after(fence.ticker(), timeout);
     }
 
-    /** A short pause before the next attempt, so that a lagging server is not asked in a tight loop. */
+    /**
+     * Pauses briefly before the next attempt, so that a lagging ZooKeeper server is not asked in a tight loop. Throws a RetriableException
+     * if the deadline leaves no time for another attempt.
+     */
     private static void requireTime(Deadline deadline, RuntimeException cause) {
         if (!Retry.every(CONFLICT_PAUSE).pause(deadline)) {
             throw new RetriableException("not applied within the deadline", cause);
@@ -237,7 +240,8 @@ public final class Committer {
                     unresolved.put(commit.token(), new Unresolved(lowerBounds, results, usedHeads));
                     throw e;
                 }
-                // Other consumers have written the ledgers since and own them now. The ledgers record what was consumed either way.
+                // Other consumers have taken over the topic partitions and written their offsets since. Those offsets are right whether or
+                // not this commit was applied.
                 unresolved.remove(commit.token());
                 Set<LedgerKey> moved = new HashSet<>();
                 commit.ledgers().forEach(advance -> moved.add(advance.key()));
@@ -345,8 +349,9 @@ public final class Committer {
         }
 
         /**
-         * Decides the outcome after a ledger did not have the expected version. Either another consumer has taken the ledger over, or an
-         * earlier attempt of this commit was applied; the token in the ledger tells which.
+         * Returns whether the commit was fenced or applied, after a ledger (the znode with a topic partition's offset) did not have the
+         * expected version. If a ledger carries this commit's token, an earlier attempt was applied. Otherwise another consumer has taken
+         * the topic partition over, and the outcome is {@code Fenced}.
          */
         private CommitOutcome fencedOrCommitted() {
             Set<LedgerKey> moved = new HashSet<>();
@@ -375,7 +380,7 @@ public final class Committer {
             String path = e.path();
             Optional<Znode> existing = readSettled(path);
             if (existing.isEmpty()) {
-                // The hash has left the window since the conflict, or this ZooKeeper server does not see it yet. Try again.
+                // The block hash was deleted since the conflict, or this ZooKeeper server does not see it yet. Try again.
                 return Optional.empty();
             }
             BlockRecord found = BlockRecord.decode(existing.get().text(), path);
@@ -387,8 +392,8 @@ public final class Committer {
         }
 
         /**
-         * Returns the outcome of a commit whose token was found in a ledger or a block hash, which proves that an earlier attempt was
-         * applied. The indexes of its entries are not known, so each log is searched from its start.
+         * Returns the successful outcome of a commit that an earlier attempt has applied, as its token in the znode of an offset or a block
+         * hash proves. The indexes of its entries are not known, so each log is searched from its start.
          */
         private CommitOutcome appliedBefore() {
             lowerBounds.replaceAll((_, _) -> TableLog.START);

@@ -24,9 +24,9 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
- * Removes the hashes of dropped blocks from a table's deduplication window, so that their rows can be inserted again. Call it only after
- * the drop is in the log: if a hash went first, a repeated insert could store the rows twice. Every call is safe to repeat. Stateless and
- * thread-safe.
+ * Removes the hashes of dropped blocks from a table's deduplication window, the set of hashes by which it recognises repeated inserts, so
+ * that their rows can be inserted again. Call it only after the drop is in the log: if a hash went first, a repeated insert could store the
+ * rows twice. Every call is safe to repeat. Stateless and thread-safe.
  */
 public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, String incarnation) {
 
@@ -45,7 +45,7 @@ public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, S
 
     /**
      * The key that matches a block hash to the log entry of its insert: the commit's token and the path of the hash. An entry that several
-     * gathered inserts share carries no hash, so its view path takes the place of the hash.
+     * small inserts share carries no hash, so the chain of views that brought its rows is used instead.
      */
     private record EntryName(String token, String hashPath, String viewPath) {
         static EntryName of(TablePath table, LogEntry.PartsAdded entry) {
@@ -56,15 +56,16 @@ public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, S
     }
 
     /**
-     * Updates the deduplication window after one table partition, or the whole table, was dropped.
+     * Deletes or marks the block hashes of the inserts whose rows went with a dropped table partition, or with all of them. A repeat of
+     * such an insert then stores those rows again, instead of being skipped as a duplicate.
      *
      * @param partition the dropped table partition; empty if all were dropped
      * @param upToIndex the log index up to which all inserts into the partition were dropped
      * @param dropped the dropped parts, which may also hold inserts above {@code upToIndex}
-     * @throws RetriableException if the window was not updated, or only in part
+     * @throws RetriableException if the hashes were not updated, or only some of them
      */
     public void forgetPartition(Optional<String> partition, long upToIndex, List<PartFact> dropped) {
-        // Read the window before the log, so that no hash is newer than the log entries that are read.
+        // Read the block hashes before the log, so that no hash is newer than the log entries that are read.
         List<Hash> hashes = window();
         Map<EntryName, List<String>> later = droppedOfLogged(upToIndex, dropped);
         List<ZnodeOp> ops = new ArrayList<>();
@@ -83,16 +84,16 @@ public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, S
     }
 
     /**
-     * Updates the deduplication window after one part was dropped. Only the log tells which blocks the part held, so a hash stays if its
-     * log entry has been truncated.
+     * Deletes or marks the block hashes of the inserts whose rows went with a dropped part, so that those rows can be inserted again. Only
+     * the log tells which blocks the part held, so a hash stays if its log entry has been truncated.
      */
     public void forgetPart(PartFact part) {
         forgetPart(part, List.of(part));
     }
 
     /**
-     * Updates the deduplication window after a merged part was dropped, forgetting only the blocks of {@code origins}, the parts that it
-     * was merged from. An insert that lies between the origins, and whose part was dropped earlier, keeps its hash.
+     * Lets the rows of a dropped, merged part be inserted again, by deleting or marking only the block hashes of {@code origins}, the parts
+     * that it was merged from. An insert that lies between the origins, and whose part was dropped earlier, keeps its hash.
      */
     public void forgetPart(PartFact part, List<PartFact> origins) {
         List<Hash> hashes = window();

@@ -38,7 +38,7 @@ public final class GatheredHashes {
      * Adds the block hash of one insert for one table. No other insert of the commit may have the same hash in that table.
      *
      * @param insert the caller's number for the insert, by which {@link HashTakenException} reports a duplicate
-     * @param viewPath the view path of the log entry that has the insert's rows
+     * @param viewPath the chain of views that brought the rows to the table, which identifies their log entry within the commit
      * @param partitions the table partitions that get the insert's rows
      */
     public void add(int insert, TablePath table, String viewPath, BlockHash hash, List<String> partitions) {
@@ -47,8 +47,9 @@ public final class GatheredHashes {
     }
 
     /**
-     * Makes a hash that was added deduplicate across shards. {@code logs} has its table's path in each shard; see
-     * {@link BlockCommit#spread}.
+     * Makes the commit look up one of the added hashes in all shards, because a repeat of its insert may have gone to another shard.
+     *
+     * @param logs the path of the hash's table in each shard
      */
     public void spread(BlockHash hash, List<TablePath> logs) {
         spread.put(hash, logs);

@@ -4,8 +4,8 @@ import io.millrace.coordination.failure.RetriableException;
 import java.util.BitSet;
 
 /**
- * A commit of several gathered inserts was not applied, because some of the inserts are duplicates: their {@link GatheredHashes} exist
- * already. The caller writes new parts without the duplicates and commits again.
+ * A shared commit of several small inserts was not applied, because some of them repeat earlier inserts: their block hashes (see
+ * {@link GatheredHashes}) exist already. The caller writes new parts without the duplicates and commits again.
  */
 public final class HashTakenException extends RetriableException {
     private static final long serialVersionUID = 1L;

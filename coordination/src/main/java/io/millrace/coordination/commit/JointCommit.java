@@ -41,8 +41,8 @@ public record JointCommit(Znodes znodes, WriterFence fence, TablePath home, Stri
     /**
      * The log entries that a joint commit appends to one table.
      *
-     * @param structureVersions the expected version of each affected table partition's structure znode. The commit checks and increments
-     *     each
+     * @param structureVersions for each affected table partition, the expected version of the znode that guards its parts against
+     *     concurrent changes. The commit checks and increments each
      */
     public record Entries(TablePath table, UUID tableId, Map<String, Integer> structureVersions,
             List<LogEntry> entries) {
@@ -83,8 +83,10 @@ public record JointCommit(Znodes znodes, WriterFence fence, TablePath home, Stri
         }
 
         /**
-         * Returns the operations that append the entries on behalf of a job. The job marks that the log head has now forbid nothing here,
-         * and the same transaction replaces them with {@code marks}.
+         * Returns the ZooKeeper operations that append the entries on behalf of a job, such as a REPROCESS. Unlike the other overloads,
+         * this one does not refuse a table that a job is using.
+         *
+         * @param marks the state of jobs that the same transaction stores in the head znode of the table's log
          */
         public List<ZnodeOp> plan(Versioned<LogHead> head, JobMarks marks) {
             List<ZnodeOp> ops = new ArrayList<>();

@@ -16,7 +16,10 @@ import java.util.Objects;
  * @param consumedBefore the ledger's counter {@code consumed} at the expected version
  */
 public record LedgerAdvance(LedgerKey key, int expectedVersion, LedgerState next, long consumedBefore) {
-    /** Creates an update from {@code held}, the ledger's state and version after the caller's last write, to {@code next}. */
+    /**
+     * Creates an update of a ledger, the znode with a topic partition's offset, from {@code held} to {@code next}. {@code held} is the
+     * state and version after the caller's last write.
+     */
     public LedgerAdvance(LedgerKey key, Versioned<LedgerState> held, LedgerState next) {
         this(key, held.version(), next, held.value().counters().consumed());
     }
@@ -30,17 +33,17 @@ public record LedgerAdvance(LedgerKey key, int expectedVersion, LedgerState next
         }
     }
 
-    /** Returns a copy of this update that writes {@code other} as the ledger's next state. */
+    /** Returns a copy of this update that writes {@code other} to the znode with the topic partition's offset. */
     public LedgerAdvance to(LedgerState other) {
         return new LedgerAdvance(key, expectedVersion, other, consumedBefore);
     }
 
-    /** The ledger's version after the commit. */
+    /** Returns the version that the znode with the topic partition's offset has after the commit. */
     public int nextVersion() {
         return Znode.versionAfter(expectedVersion);
     }
 
-    /** Returns the position that the ledger has after the commit, in the form that log entries record. */
+    /** Returns how far the topic partition is consumed after the commit, in the form that the entries of a table's log record. */
     public LedgerPosition position() {
         return LedgerPosition.of(key, nextVersion(), next, consumedBefore);
     }

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Caches the log head of each table, to save a ZooKeeper read for each commit. A stale head is harmless, because the commit checks the
- * head's version and reads the head again if the check fails. Thread-safe.
+ * Caches the head of each table's log, the znode that every commit to the table checks, to save a ZooKeeper read for each commit. A stale
+ * head is harmless, because the commit checks the head's version and reads the head again if the check fails. Thread-safe.
  */
 final class LogHeads {
     private final Tables tables;
@@ -22,8 +22,8 @@ final class LogHeads {
     }
 
     /**
-     * Returns the head of the log at the wanted path, or empty if no table is there. The cache is used only if it has the wanted
-     * incarnation of the table, so a head of any other incarnation comes fresh from ZooKeeper.
+     * Returns the head of the log at the wanted path, or empty if no table is there. A dropped table's path may be used again, so a cached
+     * head counts only if it belongs to the wanted table; otherwise ZooKeeper is read.
      */
     Optional<Versioned<LogHead>> head(LogPosition wanted) {
         TablePath table = wanted.table();
@@ -36,7 +36,7 @@ final class LogHeads {
         return read;
     }
 
-    /** Forgets the head, so that it is read again. */
+    /** Removes the head znode of a table's log from the cache, so that the next commit reads it from ZooKeeper. */
     void forget(TablePath table) {
         known.remove(table);
     }

@@ -13,7 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Searches a table's log for the entries that carry a commit's token, to learn the outcome after a lost reply. Stateless and thread-safe.
+ * Searches a table's log for the entries that carry a commit's token, to learn after a lost reply whether the commit was applied. Stateless
+ * and thread-safe.
  */
 final class LogSearch {
     private static final int BATCH = 256;
@@ -35,7 +36,8 @@ final class LogSearch {
      *
      * @param logIndexes the indexes of the entries that carry the token, in order
      * @param isWhole false if a part of the searched range had been truncated, so that entries may have been missed
-     * @param decidedBy an index above which no entry carries the token. If the writer is fenced, no such entry can appear later either
+     * @param decidedBy an index above which no entry carries the token. If the writer's requests in flight can no longer succeed, no such
+     *     entry can appear later either
      */
     record Found(List<Long> logIndexes, boolean isWhole, long decidedBy) {
         Found {

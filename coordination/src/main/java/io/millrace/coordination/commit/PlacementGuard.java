@@ -22,11 +22,13 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /**
- * Keeps a block from being committed if its rows were routed to shards by an outdated placement, which is a table's map of slots to shards.
+ * Keeps a block from being committed if its rows were routed to shards by an outdated placement. A table's placement assigns each slot, a
+ * group of values of the sharding key, to a shard.
  *
  * <p>The guard adds a check of each placement's version to the commit. If a table has no placement, the commit's check of the log head is
  * enough, because creating a placement changes the head's version. If the block may have rows outside the shard of their slot, the same
- * commit marks the placement as no longer enforced. Not thread-safe; owned by the committing thread.
+ * commit records that the placement is no longer enforced, meaning that not every row is where it says. Not thread-safe; owned by the
+ * committing thread.
  */
 public final class PlacementGuard implements CommitGuard {
     private static final Duration THAW_TIMEOUT = Placements.LONGEST_FREEZE.plusSeconds(5);
@@ -47,10 +49,11 @@ public final class PlacementGuard implements CommitGuard {
     }
 
     /**
-     * Registers a table that gets rows of the block, or whose placement was used to route them.
+     * Makes the commit check a table's placement, its map from sharding key to shard. Call it for each table that gets rows of the block,
+     * or whose placement was used to route them.
      *
      * @param assumed the placement that the rows were routed by or checked against; empty if the table had none
-     * @param hasStrays whether some rows may be outside the shard that owns their slot
+     * @param hasStrays whether some rows may be in another shard than the placement assigns them to
      */
     public void add(UUID table, Optional<Placement> assumed, boolean hasStrays) {
         Use use = uses.computeIfAbsent(table, _ -> new Use());
@@ -61,7 +64,8 @@ public final class PlacementGuard implements CommitGuard {
     }
 
     /**
-     * Returns an operation for each registered table that has a placement, which fails the commit if the placement changes meanwhile.
+     * Returns an operation for each registered table that has a placement, a map from sharding key to shard. The operation fails the commit
+     * if that placement changes meanwhile.
      *
      * @throws StaleBlockException if a placement is no longer the one that the rows were routed by
      */
@@ -75,8 +79,8 @@ public final class PlacementGuard implements CommitGuard {
     }
 
     /**
-     * Returns the checks of the placements like {@link #ops}, but reads each placement from ZooKeeper instead of using a cached one. It
-     * serves a transaction that has just read its log heads.
+     * Like {@link #ops}, returns operations that fail the commit if a table's map from sharding key to shard changes. But it reads each map
+     * from ZooKeeper instead of the cache. It serves a transaction that has just read the head znodes of its tables' logs.
      */
     public List<ZnodeOp> freshOps() {
         return opsBy(placements::read);
@@ -99,8 +103,8 @@ public final class PlacementGuard implements CommitGuard {
                         && then.get().slots().equals(now.slots()))) {
             throw new StaleBlockException("the placement of table " + table + " has changed");
         }
-        // The placement became guarded after the block was routed. Writers check the slots of rows only for a guarded placement, so this
-        // block was not checked, and must be routed again.
+        // Since the block was routed, the table has begun to require that every row is in the shard of its sharding key. Writers check
+        // their rows only under that requirement, so this block was not checked, and must be routed again.
         if (use.hasStrays && now.isGuarded()
                 && use.assumed.stream().flatMap(Optional::stream).noneMatch(Placement::isGuarded)) {
             throw new StaleBlockException("the placement of table " + table + " is enforced again");

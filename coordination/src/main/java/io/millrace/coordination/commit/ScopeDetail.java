@@ -10,24 +10,25 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * How much a block's log entries record about their transaction: the number of logs that it wrote, and the new positions of its ledgers. If
- * a commit is too large for ZooKeeper, it is retried with the next constant, which records less.
+ * How much a block's log entries record about their transaction: the number of logs that it wrote, and the Kafka offsets that it committed.
+ * If a commit is too large for ZooKeeper, it is retried with the next constant, which records less.
  */
 enum ScopeDetail {
-    /** Every log entry carries the ledger positions. If that would exceed the byte budget, only as many entries as fit carry them. */
+    /** Every log entry of the commit records the committed Kafka offsets. If the copies would take too many bytes, only some entries do. */
     FULL,
-    /** Only one log entry carries the ledger positions, and the other entries name the log that has that entry. */
+    /** Only one log entry of the commit records the committed Kafka offsets, and the other entries name the log that has that entry. */
     LEAST,
     NONE;
 
     /**
-     * The most bytes that the copies of the ledger positions should take in one transaction. ZooKeeper's usual limit for a request is 1
-     * MiB.
+     * The most bytes that the copies of the committed Kafka offsets in log entries should take in one transaction. ZooKeeper's usual limit
+     * for a request is 1 MiB.
      */
     private static final int BUDGET_BYTES = 64 << 10;
 
     /**
-     * Returns what each target's log entry records about the transaction, at this level of detail.
+     * Returns what each target table's log entry records about the transaction at this level of detail: the number of logs written, and the
+     * committed Kafka offsets or the log that has them.
      *
      * @param targets the targets that get a log entry, in order
      */
@@ -41,7 +42,7 @@ enum ScopeDetail {
         if (positions.isEmpty() || targets.size() == 1) {
             return Collections.nCopies(targets.size(), carrier);
         }
-        // The targets of a shard are adjacent in the list, so evenly spaced copies of the positions reach as many shards as possible.
+        // The targets of a shard are adjacent in the list, so evenly spaced copies of the Kafka offsets reach as many shards as possible.
         int step = Math.ceilDiv(targets.size(), this == LEAST ? 1 : Math.max(1, BUDGET_BYTES / sizeBytes(positions)));
         return IntStream.range(0, targets.size())
                 .mapToObj(i -> i % step == 0 ? carrier
@@ -54,8 +55,9 @@ enum ScopeDetail {
     }
 
     /**
-     * Returns the next lower level of detail, or empty if there is none. The ledger positions may be dropped only if the parts record their
-     * Kafka offsets themselves, because the cut of a backup must see that rows came from Kafka.
+     * Returns the next lower level of detail for the log entries of a commit that was too large, or empty if there is none. The entries may
+     * omit the committed Kafka offsets only if their parts record offsets themselves, because a backup must see that the rows came from
+     * Kafka.
      */
     Optional<ScopeDetail> less(BlockCommit commit) {
         return switch (this) {

@@ -24,7 +24,7 @@ import java.util.TreeSet;
  * and increments that version.
  *
  * @param found the hashes that some shard has already
- * @param ops the operations that increment the stripes of the hashes that were not found
+ * @param ops the operations that increment the versions of the stripes of the hashes that were not found
  */
 record SpreadHashes(Map<BlockHash, Witness> found, List<ZnodeOp> ops) {
     static final SpreadHashes NONE = new SpreadHashes(Map.of(), List.of());
@@ -49,7 +49,8 @@ record SpreadHashes(Map<BlockHash, Witness> found, List<ZnodeOp> ops) {
     }
 
     /**
-     * Reads the stripes, and then looks up each hash in every shard.
+     * Looks up each block hash in every shard. Before that, it reads the versions of the shared znodes that these hashes map to, so that
+     * the commit fails if the same block is committed elsewhere in the meantime.
      *
      * @param logs for each hash, the paths of its table in all shards
      * @param token the commit's token. A hash that the commit has written itself does not count as a duplicate
@@ -71,7 +72,8 @@ record SpreadHashes(Map<BlockHash, Witness> found, List<ZnodeOp> ops) {
         long session = znodes.sessionId();
         List<Optional<Znode>> read = znodes.readAll(paths);
         if (znodes.sessionId() != session) {
-            // The new session may use a server that lags, so the hashes that were read may be older than the stripes.
+            // The new session may use a server that lags, so the hashes that were read may be older than the versions that were read before
+            // them.
             throw new RetriableException("the ZooKeeper session changed while reading: before=" + session);
         }
         Map<BlockHash, Witness> found = new HashMap<>();

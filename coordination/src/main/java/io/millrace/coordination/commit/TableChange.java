@@ -13,8 +13,8 @@ import java.util.OptionalInt;
  * The request to append an entry other than an insert, such as a merge, a drop or a schema change, to a table's log.
  *
  * @param entry the entry to append; never {@code PartsAdded}
- * @param structureVersions for each table partition that the change depends on, the version of its structure znode that was read before the
- *     change was decided. The multi checks and increments each
+ * @param structureVersions for each table partition that the change depends on, the version of the znode that guards its parts against
+ *     concurrent changes, as read before the change was decided. The multi checks and increments each
  * @param expectedSchemaVersion for a schema change, the version of the schema's znode that was read; the multi writes the new schema too.
  *     Empty for other entries
  * @param forgottenHashes the hashes of blocks whose rows this change removes. The multi deletes them, so that the rows can be inserted

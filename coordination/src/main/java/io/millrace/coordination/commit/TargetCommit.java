@@ -20,7 +20,7 @@ public record TargetCommit(LogPosition after, LogEntry.PartsAdded entry) {
         return after.table();
     }
 
-    /** The key in the table's dedup window; empty when the target does not deduplicate. */
+    /** Returns the hash by which the table recognises a repeat of this block; empty if the table is not to check for repeats. */
     public Optional<BlockHash> hash() {
         return entry.blockHash();
     }

@@ -5,9 +5,9 @@ import io.millrace.coordination.table.TablePath;
 import java.util.Map;
 
 /**
- * The outcome of a commit cannot be read from ZooKeeper: the logs were truncated past the place where its entries would be, and no ledger
- * or block hash gives the answer. No attempt can still be applied. Once a table's state has reached the index in {@link #decidedBy()}, that
- * state lists the commit's parts if the commit was applied.
+ * ZooKeeper can no longer tell whether a commit was applied: the tables' logs no longer have the range in which its entries would be, and
+ * no znode of a Kafka offset or a block hash gives the answer. No attempt can still be applied. Once a table's state has reached the index
+ * in {@link #decidedBy()}, that state lists the commit's parts if the commit was applied.
  */
 public final class TruncatedOutcomeException extends UnknownOutcomeException {
     private static final long serialVersionUID = 1L;
@@ -19,7 +19,7 @@ public final class TruncatedOutcomeException extends UnknownOutcomeException {
         this.decidedBy = Map.copyOf(decidedBy);
     }
 
-    /** For each table the log index at or below which the commit's entries were, if it was applied. */
+    /** Returns, for each table, the log index at or below which the commit's entries were, if it was applied. */
     public Map<TablePath, Long> decidedBy() {
         return decidedBy;
     }

@@ -21,18 +21,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a block out of a log that a job has frozen, and out of a log that has got a new view since the block went through its views. The
- * guard sends no request to ZooKeeper while neither is the case. Thread-safe.
+ * Keeps a block from being committed to a table in two cases. While a job, such as a POPULATE, has frozen the table's log to keep new rows
+ * out, the commit waits. If the table has got a materialized view that the block has not gone through, the commit fails. The guard also
+ * ends another job's claim to be the table's only writer. It asks ZooKeeper only in these cases. Thread-safe.
  *
- * @param ddlIndex the index of the catalog whose views the block has gone through
+ * @param ddlIndex the version of the catalog (an index of the DDL log) whose views the block has gone through
  * @param job the job that writes the block; empty for other writers
  */
 public record ViewsGuard(Znodes znodes, Ticker ticker, long ddlIndex, String job) implements CommitGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ViewsGuard.class);
 
     /**
-     * The guard adds no operations of its own. The commit already checks the version of each head, and calls this method again if one has
-     * changed.
+     * Waits while a job keeps new rows out of one of the tables, and throws if a table has a view that the block has missed. The result is
+     * always empty: the commit already checks the version of each log's head znode, and calls this method again if one has changed.
      */
     @Override
     public List<ZnodeOp> ops(Map<TablePath, Versioned<LogHead>> heads) {
@@ -49,7 +50,8 @@ public record ViewsGuard(Znodes znodes, Ticker ticker, long ddlIndex, String job
     }
 
     /**
-     * Waits while the log is frozen, and ends a freeze that lasts too long.
+     * Waits while a job has frozen the table's log, which keeps new rows out, and ends a freeze that lasts too long. Then it checks that
+     * the block has gone through all views that jobs have added to the table.
      *
      * @throws StaleViewsException the table has a view that the block has not gone through
      */
@@ -69,8 +71,9 @@ public record ViewsGuard(Znodes znodes, Ticker ticker, long ddlIndex, String job
     }
 
     /**
-     * Clears the mark that lets a job take back all rows of the log. The commit expects the version of the head from before this write. So
-     * it fails once and is retried, and never succeeds while the mark is there.
+     * Clears the mark which says that one job has written all rows of the table, and may delete them all if it fails. The mark is in the
+     * log's head znode, and the caller's commit expects that znode's version from before this write. So the commit fails once and is
+     * retried, and never succeeds while the mark is there.
      */
     private void removeOnlyWriter(TablePath log, Versioned<LogHead> head) {
         try {

@@ -3,26 +3,29 @@ package io.millrace.coordination.table;
 import java.util.Set;
 
 /**
- * What a job is doing in the log that has its {@link JobCursor}. The job reads the log in rounds. Each round takes the parts whose block
- * numbers lie above those of the earlier rounds, up to the end that the log had when the round began.
+ * What a job (POPULATE, REBUILD or REPROCESS) is doing in the log of one table, as its {@link JobCursor} there records. The job reads the
+ * log in rounds. Each round takes the parts whose block numbers lie above those of the earlier rounds, up to the end that the log had when
+ * the round began.
  */
 public sealed interface CursorPhase {
-    /** This number is below all block numbers. It is where the first round begins. */
+    /** This number is below all block numbers. A job that has read nothing of a table yet starts from it. */
     long NO_BLOCK = -1;
 
     /**
-     * A round has begun, and the job is about to read where the log ends. Until then no parts above {@code doneUpTo} may be merged, so that
-     * no part comes to span that end.
+     * The job has begun a round, which is one pass over the table's parts that it has not read yet, and is about to read the log's last
+     * index as the end of that round. Until then no parts above {@code doneUpTo} may be merged, so that no part comes to span that end.
      *
      * @param doneUpTo the last block number of the earlier rounds
      */
     record Opening(long doneUpTo) implements CursorPhase {}
 
     /**
-     * The job is reading the parts with block numbers above {@code doneUpTo}, up to and including {@code upTo}.
+     * The job is in a round, one pass over the table's unread parts: those with block numbers above {@code doneUpTo}, up to and including
+     * {@code upTo}.
      *
      * @param next the first granule that is not read yet
-     * @param freeze the job's freeze, if the log was frozen before the end of this round was read; otherwise empty
+     * @param freeze the id of the freeze by which the job kept new rows out of the table when {@code upTo} was read; empty if there was
+     *     none
      */
     record Reading(long doneUpTo, long upTo, JobCursor.Place next, String freeze) implements CursorPhase {
         public Reading {
@@ -31,33 +34,35 @@ public sealed interface CursorPhase {
             }
         }
 
-        /** Whether no earlier round has read any block. */
+        /** Whether this is the job's first pass over the table's parts, so that it has read none of them before. */
         public boolean isFirst() {
             return doneUpTo == NO_BLOCK;
         }
     }
 
     /**
-     * The job has read all parts up to {@code doneUpTo}, and has not begun another round.
+     * The job has read all parts up to the block number {@code doneUpTo}, and has not begun another round, a pass over newer parts.
      *
-     * @param freeze the freeze of the last round. While the log still has this freeze, the job has read all rows of the log
+     * @param freeze the id of the freeze by which the job kept new rows out during the last round, or empty. While the log still has this
+     *     freeze, the job has read all its rows
      */
     record BetweenRounds(long doneUpTo, String freeze) implements CursorPhase {}
 
     /**
-     * The log belongs to a target of REPROCESS, which is replacing the parts up to {@code upTo}. Until that is done, these parts keep their
-     * ids, so they are not even repaired.
+     * The log belongs to a table in which REPROCESS is replacing the parts up to the block number {@code upTo} by recomputed ones. Until
+     * that is done, the old parts must keep their ids, so they are not merged or dropped, and not even repaired if they are lost.
      */
     record Sealed(long upTo) implements CursorPhase {}
 
     /**
-     * The log belongs to a rebuilt table or to its former table, and both get every insert, so that the rebuild can be rolled back. This
-     * phase holds up no merge, but keeps out all changes of rows other than inserts.
+     * The log belongs to a table that REBUILD TABLE has made, or to the former table that it has replaced. Both get every insert, so that
+     * the rebuild can be rolled back. This phase holds up no merge, but keeps out all changes of rows other than inserts.
      */
     record DualWrite() implements CursorPhase {}
 
     /**
-     * The log belongs to a former table that has missed rows of an insert, so the rebuild must not be rolled back any more.
+     * The log belongs to the former table that a REBUILD TABLE has replaced, and that table has missed rows of a later insert. So the
+     * rebuild must not be rolled back any more.
      *
      * @param reason tells the user why the rows were missed; it is never empty
      */

@@ -11,18 +11,22 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * How far a job has read the parts of one log. The cursor is kept in the log's head, so every merge and drop sees which parts it must leave
- * alone. A method that moves the cursor throws {@link IllegalStateException} if the phase does not allow that move.
+ * How far a job (POPULATE, REBUILD or REPROCESS) has read the parts of one table's log. The job reads in rounds, each a pass over the parts
+ * that came since the last one. The cursor is kept in the log's head znode, so every merge and drop sees which parts it must leave alone. A
+ * method that moves the cursor throws {@link IllegalStateException} if the phase does not allow that move.
  *
- * @param isNearEnd whether a round was short since the job last froze the log. The next round will then be short too, so inserts can be made
- *     to wait for it
+ * @param isNearEnd whether the job has nearly caught up with the inserts, because it has finished a round quickly. Only then may it make
+ *     inserts wait for its last round. Doing so clears the flag, and so does the comparison of a rebuild
  * @param report is only shown to users, and no decision depends on it
  */
 public record JobCursor(String job, CursorPhase phase, boolean isNearEnd, Report report) {
     static final StoredAs<JobCursor, StoredCursor> STORED_AS = new StoredAs<>(JobCursor.class, StoredCursor.class,
             StoredCursor::of, StoredCursor::decoded);
 
-    /** Names a granule of a part. A round reads its parts in the order of their first block numbers, and then of their table partitions. */
+    /**
+     * The position from which a job goes on reading a table: a granule (a fixed-size run of rows) of the part with this first block number
+     * and table partition. The job reads parts in the order of their first block numbers, and then of their table partitions.
+     */
     public record Place(long minBlock, String partition, int granule) implements Comparable<Place> {
         public static final Place FIRST = new Place(CursorPhase.NO_BLOCK, "", 0);
 
@@ -40,7 +44,7 @@ public record JobCursor(String job, CursorPhase phase, boolean isNearEnd, Report
      * The progress of a job, as {@code system.jobs} shows it.
      *
      * @param node the node that wrote the report
-     * @param totalRows the rows that are read already, plus those that are left of the present round
+     * @param totalRows the rows that are read already, plus the unread ones of the parts or offsets that the job has taken on so far
      * @param waitsFor why the job does not go on; empty while it does
      */
     public record Report(String node, long readRows, long totalRows, long writtenRows, long writtenBytes,
@@ -64,8 +68,8 @@ public record JobCursor(String job, CursorPhase phase, boolean isNearEnd, Report
     }
 
     /**
-     * The block numbers above {@code above}, up to and including {@code upTo}, whose parts must stay as they are. If both are equal, there is
-     * no such number, but no merge may join parts from below and above that boundary.
+     * The block numbers above {@code above}, up to and including {@code upTo}, whose parts a job needs to stay as they are. If both are
+     * equal, there is no such number, but no merge may join parts from below and above that boundary.
      */
     public record HeldBlocks(long above, long upTo) {}
 
@@ -74,7 +78,10 @@ public record JobCursor(String job, CursorPhase phase, boolean isNearEnd, Report
         return new JobCursor(job, new Opening(CursorPhase.NO_BLOCK), false, Report.NONE.waiting(node, ""));
     }
 
-    /** Returns the cursor that a rebuilt table and its former table have after the cutover. */
+    /**
+     * Returns the cursor that marks both tables of a REBUILD TABLE once the new one has replaced the old. Both then get every insert, so
+     * that the rebuild can be rolled back.
+     */
     public static JobCursor dualWrite(String job) {
         return new JobCursor(job, new DualWrite(), false, Report.NONE);
     }
@@ -100,40 +107,54 @@ public record JobCursor(String job, CursorPhase phase, boolean isNearEnd, Report
         return heldBlocks().map(held -> maxBlock <= held.above()).orElse(true);
     }
 
-    /** Whether a part that begins at this block may be repaired or given up, either of which ends the id that a sealed job counts on. */
+    /**
+     * Whether a lost part that begins at this block number may be made again or given up. Either retires the part's id, so both are
+     * forbidden while a REPROCESS is replacing that part and counts on the id.
+     */
     public boolean allowsRepair(long minBlock) {
         return !(phase instanceof Sealed(long upTo) && minBlock <= upTo);
     }
 
-    /** Whether only inserts may change the rows of the log, because the cursor keeps a rebuilt table and its former table equal. */
+    /**
+     * Whether only inserts may change the rows of the log, because a rebuilt table and the table that it has replaced must stay equal for a
+     * rollback.
+     */
     public boolean allowsOnlyInserts() {
         return phase instanceof DualWrite || phase instanceof RollbackLost;
     }
 
-    /** Whether both cursors would read the same rows next. A batch may be committed only while the stored cursor is where its reader's was. */
+    /**
+     * Whether both cursors would read the same rows next. A job commits the rows that it has read only if the cursor in ZooKeeper is still
+     * where the reading began, so that no rows are written twice.
+     */
     public boolean isAtPlaceOf(JobCursor other) {
         return phase.equals(other.phase);
     }
 
-    /** Begins a round, whose end {@link #boundRound} sets later. */
+    /**
+     * Returns the cursor at the start of a new round, a pass over the parts that the job has not read yet. Those parts are not merged until
+     * {@link #boundRound} has set the round's end.
+     */
     public JobCursor openRound() {
         return become(new Opening(phaseAs(BetweenRounds.class).doneUpTo()), isNearEnd);
     }
 
     /**
-     * Records a round that had nothing to read, and so counts as short.
+     * Returns the cursor after the job has looked for new parts and found none. That sets {@link #isNearEnd}: the job has caught up, and
+     * may make inserts wait while it finishes.
      *
-     * @param freeze the job's freeze of the log at that time, or empty
+     * @param freeze the id of the freeze by which the job kept new rows out of the log at that time; empty if there was none
      */
     public JobCursor skipRound(String freeze) {
         return become(new BetweenRounds(phaseAs(BetweenRounds.class).doneUpTo(), freeze), true);
     }
 
     /**
-     * Sets the end of the open round. A round without blocks is over at once.
+     * Returns the cursor with an end for the round, the pass over unread parts, that the job has just begun. If there are no new block
+     * numbers up to that end, the round is over at once.
      *
      * @param end the index of the log's last entry
-     * @param freeze the job's freeze of the log before that index was read, or empty
+     * @param freeze the id of the freeze by which the job kept new rows out of the log before that index was read; empty if there was none
      */
     public JobCursor boundRound(long end, String freeze) {
         long doneUpTo = phaseAs(Opening.class).doneUpTo();
@@ -141,17 +162,21 @@ public record JobCursor(String job, CursorPhase phase, boolean isNearEnd, Report
                 : new BetweenRounds(doneUpTo, freeze), isNearEnd);
     }
 
-    /** Returns the round that the job is reading. */
+    /** Returns the range of parts that the job is reading, with its position in them. Throws if the job is in another phase. */
     public Reading round() {
         return phaseAs(Reading.class);
     }
 
-    /** Moves the cursor within its round. */
+    /** Returns the cursor with another position to read next, within the same range of parts. */
     public JobCursor at(Place next) {
         return become(new Reading(round().doneUpTo(), round().upTo(), next, round().freeze()), isNearEnd);
     }
 
-    /** Records that the last rows of the round are read. */
+    /**
+     * Returns the cursor after the job has read the last rows of a round, which is one pass over the table's unread parts.
+     *
+     * @param wasShort whether the round took so little time that inserts could wait for another like it. That sets {@link #isNearEnd}
+     */
     public JobCursor endRound(boolean wasShort) {
         return become(new BetweenRounds(round().upTo(), round().freeze()), isNearEnd || wasShort);
     }
@@ -161,12 +186,15 @@ public record JobCursor(String job, CursorPhase phase, boolean isNearEnd, Report
         return become(new Sealed(phaseAs(BetweenRounds.class).doneUpTo()), false);
     }
 
-    /** Records that the former table with this cursor has missed rows. */
+    /** Returns the cursor which says that the table replaced by a rebuild has missed inserted rows, so that a rollback is refused. */
     public JobCursor loseRollback(String reason) {
         return become(new RollbackLost(reason), false);
     }
 
-    /** Returns a cursor that needs another short round before the log is frozen. */
+    /**
+     * Returns the cursor with {@link #isNearEnd} cleared. The job must then catch up again, by one quick pass over the new parts, before it
+     * may make inserts wait.
+     */
     public JobCursor notNearEnd() {
         return new JobCursor(job, phase, false, report);
     }

@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What jobs keep in the head of a log that they read or write. Every transaction on the log checks the version of the head, so no commit,
- * merge or drop succeeds without having seen the newest marks. They belong to format level 8.
+ * The state that jobs (POPULATE, REBUILD, REPROCESS) keep in the head znode of the log of a table that they read or write. Every
+ * transaction on the log checks the version of the head, so no commit, merge or drop succeeds without having seen the newest marks. Nodes
+ * can read the marks from format level 8 (release 0.4) on.
  *
  * @param viewsSince a block may be committed only if it has gone through the views of a catalog with at least this index of the DDL log
  * @param freeze while this is not empty, no rows are added to the log. It is the id of a job, a slash, and a token that is unique to this
@@ -21,7 +22,10 @@ public record JobMarks(@Stored(orElse = "0", omitDefault = true) long viewsSince
         @Stored(orElse = "\"\"", omitDefault = true) String freeze,
         @Stored(orElse = "\"\"", omitDefault = true) String onlyWriter) {
     public static final JobMarks NONE = new JobMarks(0, List.of(), "", "");
-    /** Any writer may end a freeze that has lasted this long, so that a job whose node has died does not stop inserts. */
+    /**
+     * A job freezes a table's log to keep new rows out while it finishes. Any writer may end a freeze that has lasted this long, so that a
+     * job whose node has died does not stop inserts.
+     */
     public static final Duration LONGEST_FREEZE = Duration.ofSeconds(5);
 
     public JobMarks {
@@ -37,13 +41,19 @@ public record JobMarks(@Stored(orElse = "0", omitDefault = true) long viewsSince
                 onlyWriter);
     }
 
-    /** Returns these marks without the cursor, the freeze and the {@code onlyWriter} of one job. */
+    /**
+     * Returns these marks without anything of one job: its reading progress, its freeze that keeps new rows out, and its claim to be the
+     * table's only writer.
+     */
     public JobMarks without(String job) {
         return new JobMarks(viewsSince, others(job).toList(), freezeOf(job).isEmpty() ? freeze : "",
                 onlyWriter.equals(job) ? "" : onlyWriter);
     }
 
-    /** Returns marks that name this job as the only writer of the log. An empty name clears that mark. */
+    /**
+     * Returns marks that name this job as the only writer of the table, which lets the job delete all rows if it fails. An empty name
+     * clears that mark.
+     */
     public JobMarks withOnlyWriter(String job) {
         return new JobMarks(viewsSince, cursors, freeze, job);
     }
@@ -60,14 +70,14 @@ public record JobMarks(@Stored(orElse = "0", omitDefault = true) long viewsSince
         return !freeze.isEmpty();
     }
 
-    /** Returns the freeze if this job has frozen the log, and otherwise an empty text. */
+    /** Returns the id of the freeze by which this job keeps new rows out of the log. The result is empty if this job has no such freeze. */
     public String freezeOf(String job) {
         return freeze.startsWith(job + "/") ? freeze : "";
     }
 
     /**
-     * Freezes the log for the job of a cursor. The job needs another short round here before it can freeze again, so a shard that is down
-     * makes the inserts of other shards wait only once.
+     * Returns marks that freeze the log for the cursor's job, which keeps new rows out. The job must catch up with this log once more
+     * before it may freeze it again, so a shard that is down makes the inserts of other shards wait only once.
      */
     public JobMarks frozen(JobCursor by, String token) {
         return new JobMarks(viewsSince, cursors, by.job() + "/" + token, onlyWriter).with(by.notNearEnd());
@@ -89,7 +99,10 @@ public record JobMarks(@Stored(orElse = "0", omitDefault = true) long viewsSince
         return cursors.stream().allMatch(cursor -> cursor.allowsMerge(minBlock, maxBlock));
     }
 
-    /** Whether the cursors of all jobs allow a part that begins at this block to be repaired or given up. */
+    /**
+     * Whether all jobs allow a lost part that begins at this block number to be made again or given up. A REPROCESS that is replacing the
+     * part does not.
+     */
     public boolean allowsRepair(long minBlock) {
         return cursors.stream().allMatch(cursor -> cursor.allowsRepair(minBlock));
     }

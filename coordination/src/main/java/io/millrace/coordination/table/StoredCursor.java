@@ -1,13 +1,16 @@
 package io.millrace.coordination.table;
 
 /**
- * A {@link JobCursor} as the head of a log has stored it since format level 8. That format has no field for the phase, and uses special
- * values instead. No other class knows these values.
+ * A {@link JobCursor} in the form in which ZooKeeper has stored it since format level 8 (release 0.4). That format has no field for the
+ * phase, and uses special values instead. No other class knows these values.
  */
 record StoredCursor(String job, long doneUpTo, long upTo, JobCursor.Place next, String freeze, boolean isNear,
         JobCursor.Report report) {
     private static final long UNBOUNDED = Long.MAX_VALUE;
-    /** No real freeze has this name, because the name of a freeze begins with the id of its job. */
+    /**
+     * The value of the field {@code freeze} that stands for the phase {@link CursorPhase.Sealed}. Otherwise that field is empty or begins
+     * with the id of a job, so the two cannot be confused.
+     */
     private static final String SEALED = "sealed";
 
     static StoredCursor of(JobCursor cursor) {
@@ -28,8 +31,11 @@ record StoredCursor(String job, long doneUpTo, long upTo, JobCursor.Place next, 
     }
 
     /**
-     * During a dual write, any text in the report's {@code waitsFor} means that the rollback is lost. So the cursor's own report is not
-     * stored, whatever a node has put into it.
+     * Returns the stored form of the cursor of a rebuild that keeps its old table for a rollback. In this form, any text in the report's
+     * {@code waitsFor} means that the rollback is no longer possible. So the cursor's own report is not stored, whatever a node has put
+     * into it.
+     *
+     * @param lossReason why the rollback is no longer possible; empty while it is
      */
     private static StoredCursor ofDualWrite(JobCursor cursor, String lossReason) {
         return new StoredCursor(cursor.job(), UNBOUNDED, UNBOUNDED, JobCursor.Place.FIRST, "", false,

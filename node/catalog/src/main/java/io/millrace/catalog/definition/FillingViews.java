@@ -12,13 +12,16 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** The rules for materialized views that are being populated by a job, and that inserts do not run yet. All methods are pure functions. */
+/**
+ * Tells which tables the job of a CREATE MATERIALIZED VIEW … POPULATE reads and writes, refuses DDL that would disturb those tables, and
+ * makes the view live when the job ends. Until then the view is <i>filling</i>, and inserts do not run it. All methods are pure functions.
+ */
 public final class FillingViews {
     private FillingViews() {}
 
     /**
-     * Returns the MergeTree or Kafka table from which a job can read the earlier rows of a view's source. For a Distributed source that is
-     * the table behind it. The result is empty if there is no such table.
+     * Returns the MergeTree or Kafka table from which a job can read the earlier rows of a view's source. For a Distributed source, that is
+     * the MergeTree table which stores its rows. The result is empty if there is no such table.
      */
     public static Optional<TableEntry> storedSource(QualifiedName source, Catalog catalog) {
         Optional<TableEntry> named = catalog.attached(source);
@@ -38,21 +41,24 @@ public final class FillingViews {
                         .isPresent());
     }
 
-    /** Returns the tables that the view's job reads: the source, and the table to which that source passes its rows, if any. */
+    /**
+     * Returns the tables that the job which populates this view reads: the view's source and, if that source only forwards rows as a
+     * Distributed table does, its destination.
+     */
     public static List<QualifiedName> readBy(TableEntry view, Catalog catalog) {
         QualifiedName source = ViewSources.of(view).orElseThrow();
         return Stream.concat(Stream.of(source), catalog.entry(source).flatMap(TableEntry::passesTo).stream()).toList();
     }
 
     /**
-     * Returns the names through which the view's rows pass: the view itself, its target, and the table behind a target that only forwards
-     * rows.
+     * Returns the names through which the view's rows pass: the view itself, its target, and, if that target only forwards rows as a
+     * Distributed table does, its destination.
      */
     public static List<QualifiedName> writtenBy(TableEntry view, Catalog catalog) {
         return ForwardingTables.of(view.name(), catalog);
     }
 
-    /** Returns the tables and views that still lack rows, each with the view whose job is bringing those rows. */
+    /** Returns the tables and views that still lack rows because a POPULATE is running, each with the view that is being populated. */
     public static Map<QualifiedName, TableEntry> incomplete(Catalog catalog) {
         Map<QualifiedName, TableEntry> found = new HashMap<>();
         catalog.tables()
@@ -62,8 +68,8 @@ public final class FillingViews {
     }
 
     /**
-     * Returns the change of the catalog at the cutover of a POPULATE. Inserts run the view from then on, and it gets its final name.
-     * Another view that has this name is dropped.
+     * Returns the change of the catalog with which a POPULATE ends successfully. Inserts run the view from then on, and it gets its final
+     * name. Another view that has this name is dropped.
      */
     public static CatalogStep finish(Catalog catalog, UUID view, QualifiedName name) {
         TableEntry before = catalog.byUuid(view)

@@ -23,7 +23,7 @@ public final class ShadowDefinitions {
     private ShadowDefinitions() {}
 
     /**
-     * Returns the definition of a table's shadow.
+     * Returns the definition of a table's shadow, the hidden table that a REBUILD or REPROCESS fills with the table's future rows.
      *
      * @param retyped the columns that get another type, with those types
      * @param changes the engine and the keys that differ from the table's. A new sorting key also takes the place of the primary key
@@ -70,8 +70,8 @@ public final class ShadowDefinitions {
     }
 
     /**
-     * Gives the shadow a path in ZooKeeper of its own, because it must not share the log of its table. A path that the user has written
-     * gets the UUID put in front.
+     * Returns the engine for the hidden copy of a table, with a ZooKeeper path of its own, because the two must not share a replication
+     * log. A path that the user has written gets the UUID put in front.
      */
     private static DdlStatement.Engine withOwnPath(DdlStatement.Engine engine, TableEntry table) {
         List<Expression> replication = EngineArguments.of(engine).replication();

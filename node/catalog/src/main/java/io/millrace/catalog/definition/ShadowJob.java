@@ -11,9 +11,10 @@ import java.util.stream.Stream;
 
 /**
  * What the catalog has of a job that rebuilds a table or reprocesses a view: its hidden tables, called shadows. They are open on all nodes,
- * but no statement can name them. They belong to format level 8.
+ * but no statement can name them. Nodes can read this record from format level 8 (release 0.4) on.
  *
- * @param isSwapped whether a rebuild has made its cutover. The shadow is then the former table, and gets a copy of every insert
+ * @param isSwapped whether a rebuild has put the new table in the place of the old. The shadow is then the old table, and gets a copy of
+ *     every insert, so that the rebuild can be rolled back
  * @param uses the tables and views that must stay as they are, among them those that have a shadow. The first is the view of a REPROCESS,
  *     or the table of a rebuild
  */
@@ -23,7 +24,7 @@ public record ShadowJob(UUID id, boolean isSwapped, List<UUID> uses, List<Shadow
         shadows = List.copyOf(shadows);
     }
 
-    /** A hidden table, and the UUID of the table that it is the shadow of. Both have the same name. */
+    /** A hidden table of a job, and the UUID of the visible table whose new or former rows it holds. Both tables have the same name. */
     public record Shadow(UUID of, TableEntry table) {}
 
     public Optional<TableEntry> shadowOf(UUID table) {

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Decides which statements may run while a {@link ShadowJob} uses their tables, and what such a statement does to the job's shadows. All
- * methods are pure functions.
+ * Refuses DDL statements that would disturb a running REBUILD or REPROCESS (a {@link ShadowJob}), and carries the allowed ones over to the
+ * job's shadows, the hidden tables that it fills. All methods are pure functions.
  */
 public final class ShadowRules {
     private ShadowRules() {}
@@ -25,7 +25,10 @@ public final class ShadowRules {
                 .anyMatch(first -> first.kind().isView());
     }
 
-    /** Refuses a job that changes a table which another job uses, or the other way round. */
+    /**
+     * Refuses to start a REBUILD or REPROCESS that would change a table which another job uses, or use a table which another job changes.
+     * It also refuses to change a table whose rows a refreshable view replaces.
+     */
     static void requireAlone(ShadowJob job, Catalog catalog) {
         for (UUID id : job.uses()) {
             TableEntry table = catalog.byUuid(id)
@@ -49,7 +52,10 @@ public final class ShadowRules {
         }
     }
 
-    /** Whether a view reads or writes the table in another way than by being run for inserts. */
+    /**
+     * Whether a view would get in the way of a job on this table: either the view is being populated and reads or writes the table, or its
+     * refreshes replace all rows of the table.
+     */
     private static boolean disturbs(TableEntry view, TableEntry table, Catalog catalog) {
         return view.isFilling()
                 ? FillingViews.readBy(view, catalog).contains(table.name()) || catalog.reachedFrom(view).contains(table)
@@ -93,8 +99,8 @@ public final class ShadowRules {
     }
 
     /**
-     * Returns a change of the catalog together with its effects on shadows. A shadow gets the new columns of its table, and all shadows of
-     * a job are dropped when one of that job's tables is.
+     * Returns a change of the catalog together with its effects on shadows, the hidden copies of tables that jobs fill. A shadow gets the
+     * new columns of its table, and all shadows of a job are dropped when one of that job's tables is.
      */
     public static CatalogStep withShadows(CatalogStep step) {
         Catalog next = step.next();

@@ -11,10 +11,14 @@ import java.util.UUID;
  * catalog.
  */
 public sealed interface ShadowStep {
-    /** @throws UserException when the step is invalid; the catalog stays as it was */
+    /**
+     * Returns the catalog after this change, together with the effects on tables that a node must carry out.
+     *
+     * @throws UserException when the step is invalid; the catalog stays as it was
+     */
     CatalogStep apply(Catalog catalog);
 
-    /** Starts a job in the catalog, and creates its shadows. */
+    /** Adds a REBUILD or REPROCESS to the catalog, and creates the hidden tables that this job will fill. */
     record Add(ShadowJob job) implements ShadowStep {
         @Override
         public CatalogStep apply(Catalog catalog) {
@@ -24,7 +28,10 @@ public sealed interface ShadowStep {
         }
     }
 
-    /** Lets the table of a rebuild and its shadow change places. A second swap undoes the first, and so rolls the rebuild back. */
+    /**
+     * Exchanges the table of a rebuild with the job's hidden table, which so becomes the visible one. A second swap undoes the first, and
+     * so rolls the rebuild back.
+     */
     record Swap(UUID job) implements ShadowStep {
         @Override
         public CatalogStep apply(Catalog catalog) {
@@ -42,7 +49,7 @@ public sealed interface ShadowStep {
         }
     }
 
-    /** Removes a job from the catalog, and drops its shadows. It does nothing if they are gone already. */
+    /** Removes a job from the catalog, and drops its hidden tables. It does nothing if they are gone already. */
     record Drop(UUID job) implements ShadowStep {
         @Override
         public CatalogStep apply(Catalog catalog) {

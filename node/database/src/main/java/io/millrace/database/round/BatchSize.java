@@ -1,4 +1,7 @@
 package io.millrace.database.round;
 
-/** The size at which a batch ends. A batch has at least one granule or message, however large that is. */
+/**
+ * The limits of a batch, the rows that a job reads and commits at a time. The batch ends when it reaches either limit, but has at least one
+ * granule of a part or one Kafka message, however large that is.
+ */
 public record BatchSize(long rowCount, long sizeBytes) {}

@@ -20,35 +20,51 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Moves a cursor through the log of a table. A method writes nothing if the log's head has changed since it was read, so the caller always
- * looks again and decides anew. Thread-safe.
+ * Stores a job's cursor, its progress in reading a table, in the head znode of the table's log. The job reads in rounds, each a pass over
+ * the parts that came since the last one. A method writes nothing if the head has changed since it was read, so the caller always looks
+ * again and decides anew. Thread-safe.
  */
 public record LogRounds(ReplicaContext node) {
     private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Reads the head and the end of a log in any shard, once all earlier writes of this node have a known outcome. */
+    /**
+     * Reads the head znode and then the last index of a table's log in any shard, once all earlier writes of this node have a known
+     * outcome.
+     */
     public HeadAndEnd look(TablePath log) {
         return node.fence().readSettled(() -> new HeadAndEnd(log, head(log), new TableLog(node.znodes(), log).end()));
     }
 
-    /** @throws RetriableException the log does not exist, because its table is not open in that shard yet or was dropped */
+    /**
+     * Reads the head znode of a table's log, which holds the progress of jobs, together with its version.
+     *
+     * @throws RetriableException the log does not exist, because its table is not open in that shard yet or was dropped
+     */
     public Versioned<LogHead> head(TablePath log) {
         return new Tables(node.znodes()).head(log)
                 .orElseThrow(() -> new RetriableException("there is no log at " + log));
     }
 
-    /** Opens the next round, which is step 1. If the log has no new entries, the round is recorded as read at once. */
+    /**
+     * Begins a job's next round, a pass over the parts that it has not read yet, and so stops merges of those parts. If the log has no new
+     * entries, the cursor records instead that the job has caught up.
+     */
     public void open(HeadAndEnd position, JobCursor cursor) {
         boolean hasNewEntries = cursor.heldBlocks().orElseThrow().upTo() < position.end();
         write(position, hasNewEntries ? cursor.openRound() : cursor.skipRound(position.marks().freezeOf(cursor.job())));
     }
 
-    /** Sets the bound of an open round, which is step 2. No merge was committed above the cursor since it was opened, so no part spans that bound. */
+    /**
+     * Stores the log's last index as the end of the round, the pass over unread parts, that the job has just begun. No unread parts were
+     * merged since the round began, so no part spans that end.
+     */
     public void bound(HeadAndEnd position, JobCursor cursor) {
         write(position, cursor.boundRound(position.end(), position.marks().freezeOf(cursor.job())));
     }
 
-    /** Replaces a cursor that is in the log's head already. */
+    /**
+     * Replaces a job's cursor, its reading progress, in the log's head znode. It does nothing if the head has changed since it was read.
+     */
     public void write(HeadAndEnd position, JobCursor next) {
         if (position.marks().cursorOf(next.job()).equals(Optional.of(next))) {
             return;
@@ -60,7 +76,11 @@ public record LogRounds(ReplicaContext node) {
         }
     }
 
-    /** @throws RetriableException this replica does not know all parts of the round yet */
+    /**
+     * Waits briefly until the replica has applied its log up to the end of the range of parts that a job is about to read.
+     *
+     * @throws RetriableException this replica does not know all of those parts yet
+     */
     public void awaitParts(TableReplica replica, CursorPhase.Reading round) {
         if (!replica.awaitApplied(round.upTo(), Deadline.after(node.ticker(), APPLY_TIMEOUT))) {
             throw new RetriableException("this replica has not applied the log of the source up to " + round.upTo());
@@ -68,8 +88,9 @@ public record LogRounds(ReplicaContext node) {
     }
 
     /**
-     * Returns the operations of step 3, which move the cursor past a batch. The result is empty if the stored cursor is no longer where the
-     * batch began, and then the batch must not be committed.
+     * Returns the ZooKeeper operations that move a job's cursor, its reading progress, past a batch of rows. They belong in the transaction
+     * that commits the batch. The result is empty if the stored cursor is no longer where the batch began, and then the batch must not be
+     * committed.
      *
      * @param move gets the stored cursor, and returns the one after the batch
      */

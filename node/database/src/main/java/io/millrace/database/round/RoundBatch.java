@@ -31,7 +31,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The next rows of a round, read into memory.
+ * One batch of the rows that a job reads from a table, held in memory. It belongs to a round, which is one pass over a fixed range of the
+ * table's parts.
  *
  * @param next where the round goes on; empty if these are its last rows
  * @param storedRows how many rows of parts the batch stands for. It may have fewer, because mutations are applied while it is read
@@ -41,7 +42,8 @@ public record RoundBatch(BlockGatherer rows, Optional<JobCursor.Place> next, lon
     private static final Duration REPAIR_TIME = Duration.ofMinutes(30);
 
     /**
-     * Reads the next batch of a round, part by part.
+     * Reads a job's next batch of rows from a table, part by part. It begins at the position in {@code round}, the range of parts that the
+     * job is working through, and ends at the limits or at the end of that range.
      *
      * @param source must have applied its log up to the end of the round
      * @param schemaVersion the version of the source's definition when the caller chose the columns
@@ -83,8 +85,9 @@ public record RoundBatch(BlockGatherer rows, Optional<JobCursor.Place> next, lon
     }
 
     /**
-     * Works like {@link #read}, but reads the round with FINAL. That takes all parts of the round at once. So the granule of the cursor's
-     * place counts ranges of keys instead, and the place's block number stays below those of all parts.
+     * Reads a job's next batch of rows like {@link #read}, but with FINAL. That needs all parts of {@code round} at once, so progress is
+     * counted in ranges of the sorting key instead of in parts. The returned position has the number of the next range in its field
+     * {@code granule}, and a block number below those of all parts.
      */
     public static RoundBatch readFinal(MergeTreeSource source, int schemaVersion, CursorPhase.Reading round,
             List<String> columns,
@@ -133,7 +136,8 @@ public record RoundBatch(BlockGatherer rows, Optional<JobCursor.Place> next, lon
 
     /**
      * Returns the error for a part that this replica lacks. Usually the part arrives soon. But if no replica has it, its repair may need to
-     * replace it by other rows, which the cursor forbids. The reader must then give way, and gets an error that is final.
+     * replace it by other rows, which is forbidden while a job has still to read the part. The job must then give way, and gets an error
+     * that fails it.
      */
     private static RuntimeException missing(TableReplica replica, PartFact part) {
         return !replica.storage().index().wholeCover(part.partId()).isEmpty()
@@ -165,7 +169,7 @@ public record RoundBatch(BlockGatherer rows, Optional<JobCursor.Place> next, lon
         return unread(source.replica().storage().partSet().stream().map(PartRecord::fact).toList(), round);
     }
 
-    /** Returns the parts of the round that are not read to their end yet, in the order in which they are read. */
+    /** Returns the parts in the range {@code round} that the job has not read to their end yet, in the order in which they are read. */
     static List<PartFact> unread(List<PartFact> partSet, CursorPhase.Reading round) {
         List<PartFact> inRound = partSet.stream()
                 .filter(part -> part.maxBlock() > round.doneUpTo() && part.minBlock() <= round.upTo())
@@ -198,7 +202,12 @@ public record RoundBatch(BlockGatherer rows, Optional<JobCursor.Place> next, lon
         return new JobCursor.Place(part.minBlock(), part.tablePartition(), granule);
     }
 
-    /** Returns the cursor after this batch, with a report that counts the batch's rows and what was written of them. */
+    /**
+     * Returns the job's cursor moved past this batch, with a report that counts the batch's rows and what was written of them.
+     *
+     * @param isRoundShort whether the present pass over the table's new parts has been quick. If this batch ends that pass, the cursor then
+     *     records that the job has nearly caught up, and may make inserts wait while it finishes
+     */
     public JobCursor advanced(JobCursor before, long writtenRows, long writtenBytes, String node,
             boolean isRoundShort) {
         JobCursor.Report old = before.report();

@@ -18,10 +18,16 @@ import java.util.stream.Collectors;
  *
  * @param own the source's log in this node's shard
  * @param sourceLogs the source's logs in all shards that the cluster has now
- * @param heads of those logs, and of any other log in which the job has a cursor
+ * @param heads the head znodes, which hold the job's progress, of those logs and of any other log that the job has begun to read
  */
 public record LogDecision(Job job, HeadAndEnd own, List<TablePath> sourceLogs, JobHeads heads, Timeouts timeouts) {
-    /** @throws UserException INCORRECT_DATA (117) if the log has lost the job's cursor, so that the job cannot know what it has read */
+    /**
+     * Returns what this node does next for the job: read more of the source, compare, make inserts wait or let them go on, make the job
+     * take effect, or wait.
+     *
+     * @throws UserException INCORRECT_DATA (117) if the source's log has lost the job's progress, so that the job cannot know what it has
+     *     read
+     */
     public JobStep next() {
         JobCursor cursor = own.marks().cursorOf(job.mark()).orElse(null);
         if (cursor == null) {
@@ -35,7 +41,7 @@ public record LogDecision(Job job, HeadAndEnd own, List<TablePath> sourceLogs, J
             case CursorPhase.Opening _ -> new JobStep.BoundRound(own, cursor);
             case CursorPhase.Reading _ -> new JobStep.CopyParts(cursor);
             case CursorPhase.BetweenRounds last -> betweenRounds(cursor, last);
-            // The cutover has come since the job was read.
+            // The job has taken effect since its record was read, so there is nothing left to read.
             case CursorPhase.Sealed _,CursorPhase.DualWrite _,CursorPhase.RollbackLost _ -> new JobStep.Wait();
         };
     }
@@ -59,11 +65,14 @@ public record LogDecision(Job job, HeadAndEnd own, List<TablePath> sourceLogs, J
         return timeouts.isFreezeOverdue() ? new JobStep.Thaw(heads) : new JobStep.Wait();
     }
 
-    /** Returns the step that concerns all logs at once, if they are ready for one. The node that finishes last takes it for all shards. */
+    /**
+     * Returns the step that concerns the source in all shards at once: making inserts wait, letting them go on, or making the job take
+     * effect. The result is empty while some shard is not ready. The node that finishes last takes the step for all shards.
+     */
     private Optional<JobStep> stepOfAllLogs() {
         Set<String> freezes = heads.marks().map(marks -> marks.freezeOf(job.mark())).collect(Collectors.toSet());
         if (freezes.size() > 1) {
-            return Optional.of(new JobStep.Thaw(heads)); // a writer has ended the freeze of one log, or a shard was added
+            return Optional.of(new JobStep.Thaw(heads)); // inserts go on in one shard already, or a shard was added
         }
         if (sourceLogs.stream().anyMatch(this::awaitsComparison)) {
             return Optional.empty();
@@ -74,7 +83,10 @@ public record LogDecision(Job job, HeadAndEnd own, List<TablePath> sourceLogs, J
         return mayFreeze(heads) ? Optional.of(new JobStep.Freeze(heads)) : Optional.empty();
     }
 
-    /** Whether the job has had a short round in each of these logs, and no job has frozen any of them. */
+    /**
+     * Whether the job may freeze these logs, which makes inserts wait. It must have nearly caught up in each log, so that the wait is
+     * brief, and no job may have frozen one of them already.
+     */
     public static boolean mayFreeze(JobHeads logs) {
         return logs.marks()
                 .allMatch(marks -> !marks.isFrozen()

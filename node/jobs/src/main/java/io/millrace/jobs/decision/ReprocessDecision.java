@@ -16,10 +16,11 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Decides the next step of a REPROCESS. The heads must have been read after the job, and the job must not have changed meanwhile.
+ * Decides the next step of a REPROCESS. The head znodes of the tables' logs must have been read after the job's record, and that record
+ * must not have changed meanwhile.
  *
  * @param sources the logs of the source, which are none if that is a Kafka table
- * @param ownCursor the job's cursor in the source's log in this node's shard, if it has one there
+ * @param ownCursor the job's reading progress in the source's log in this node's shard, if it has one there
  */
 public record ReprocessDecision(Job job, Shards shards, Logs targets, Logs sources, Optional<JobCursor> ownCursor) {
     /** How many table partitions one transaction replaces at most, in all shards together. */
@@ -33,7 +34,7 @@ public record ReprocessDecision(Job job, Shards shards, Logs targets, Logs sourc
      */
     public record Shards(List<String> names, String own, boolean isOwnEmptied) {}
 
-    /** The logs that some tables should have in all shards, and the heads of those that exist. */
+    /** The logs that some tables should have in all shards, and the head znodes, which hold the state of jobs, of those that exist. */
     public record Logs(List<TablePath> paths, JobHeads heads) {
         boolean areOpen() {
             return heads.hasAll(paths);
@@ -74,8 +75,9 @@ public record ReprocessDecision(Job job, Shards shards, Logs targets, Logs sourc
     }
 
     /**
-     * The job first finds where the source and the targets stand at one moment. Their rows are committed together, so it is enough that the
-     * targets stand still. Any node may take either of the two steps.
+     * Returns the next step of a REPROCESS that has yet to fix which rows it recomputes. It needs the ends of the source and of the target
+     * tables at one moment. Their rows are committed together, so it is enough to make inserts into the targets wait, and then to record
+     * the ends. Any node may do either.
      */
     private JobStep beforeReading() {
         boolean readsTopics = sources.paths().isEmpty();
@@ -105,7 +107,7 @@ public record ReprocessDecision(Job job, Shards shards, Logs targets, Logs sourc
         return now.isEmpty() ? new JobStep.FinishReprocess() : new JobStep.ReplacePartitions(now, later);
     }
 
-    /** A target without table partitions would stand for all of them. */
+    /** Adds a target for these table partitions, unless there are none: a target with an empty set would stand for all partitions. */
     private static void addUnlessEmpty(UUID table, List<String> partitions, List<Job.Target> targets) {
         if (!partitions.isEmpty()) {
             targets.add(new Job.Target(table, Set.copyOf(partitions)));

@@ -21,14 +21,17 @@ import io.millrace.sql.syntax.JobStatement;
 import io.millrace.sql.syntax.Statement;
 import java.util.List;
 
-/** Adds POPULATE as an exact job, REBUILD TABLE and REPROCESS VIEW to a node. */
+/**
+ * Adds REBUILD TABLE, REPROCESS VIEW and an exact POPULATE to a node. Each runs as a background job that processes every stored row exactly
+ * once while inserts go on.
+ */
 public final class JobsFeature implements Feature {
     @Override
     public void register(FeatureContext node, FeatureRegistry registry) {
         register(JobServices.of(node.tables(), node.currentCatalog(), node.resources()), registry);
     }
 
-    /** Registers the jobs with a node that is wired without a {@link FeatureContext}, as the simulation wires its nodes. */
+    /** Registers the jobs with a node that is put together without a {@link FeatureContext}, as the nodes of the simulation tests are. */
     public static void register(JobServices services, FeatureRegistry registry) {
         JobRunners runners = new JobRunners(services);
         registry.provide(InsertCopies.class, new FormerTables(services));

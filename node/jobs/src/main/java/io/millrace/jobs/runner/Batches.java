@@ -43,37 +43,47 @@ import org.jspecify.annotations.Nullable;
  */
 final class Batches {
     private static final long MOST_BATCH_BYTES = 32 << 20;
-    /** A view that aggregates may get larger batches than others. It writes fewer rows for them, and its input is not copied into one block. */
+    /**
+     * The largest batch of a job whose view aggregates. Such a view may get larger batches than others. It writes fewer rows for them, and
+     * its input is not copied into one block.
+     */
     private static final BatchSize MOST_AGGREGATED = new BatchSize(4 << 20, 2 * MOST_BATCH_BYTES);
     /**
      * The most batches that are under way at a time. Below this limit there is one batch more than there are threads, so that no thread is
      * idle while a batch is read or committed.
      */
     private static final int MOST_AT_ONCE = 5;
-    /** After this time a step reads no further batch, so that the runner looks at the job, the disk and the consumers again. */
+    /**
+     * After this time, one call of {@code copy} reads no further batch and returns, so that the job's thread checks the job's state, the
+     * free disk and the load of the consumers again.
+     */
     private static final Duration STEP_TIME = Duration.ofSeconds(1);
     /**
-     * Threads are idle at the beginning and the end of each step. So in the first round a step may go on for this long, as long as the
-     * catalog, the free cores and the room on the disk do not call for a change.
+     * How long one call of {@code copy} may go on during a job's first pass over its source, as long as the catalog and the number of free
+     * cores stay the same and the disk has room. Threads are idle at the beginning and the end of each call, so long calls are faster.
      */
     static final Duration QUIET_STEP_TIME = Duration.ofSeconds(10);
     /** A job leaves a twentieth of the disk free for ingestion, but never more than this. */
     private static final long MOST_SPARED_BYTES = 4L << 30;
     /**
-     * A round counts as short if it takes less than this. Inserts wait during the last round, which takes about as long as the one before
-     * it.
+     * If a round, one pass over the source's new rows, takes less than this, the job has nearly caught up and may make inserts wait for a
+     * last round. That one takes about as long as the round before it, so this limit keeps the wait brief.
      */
     private static final Duration SHORT_ROUND = Duration.ofMillis(500);
     /**
-     * Where every commit is slow, no round is ever short enough. So the time that still counts as short grows by this much with each round
-     * that was too long, but stays well below the longest freeze.
+     * A job makes inserts wait for its last pass over new rows only after a pass was quick enough. Where every commit is slow, none would
+     * be. So the time allowed is this duration for each pass that was too slow, once that exceeds {@link #SHORT_ROUND}. It stays well below
+     * the longest time for which inserts wait.
      */
     private static final Duration GAIN_OF_LATE_ROUND = Duration.ofMillis(75);
     private static final Duration LONGEST_SHORT_ROUND = JobMarks.LONGEST_FREEZE.dividedBy(2);
 
     private final JobServices services;
     private final BooleanSupplier isStopping;
-    /** The present round counts as short if it ends before this time. A round that another node has begun never counts as short. */
+    /**
+     * If the present round, the job's pass over new rows, ends before this time, the job has nearly caught up and may make inserts wait
+     * while it finishes. Only a round that this node begins sets the time.
+     */
     private Deadline shortUntil;
     private long lateRoundCount;
     /** The earliest time at which {@code max_job_rows_per_second} allows the next batch. */
@@ -85,14 +95,15 @@ final class Batches {
     private long mostRows = Long.MAX_VALUE;
 
     /**
-     * The next rows of a round, read from parts or from Kafka.
+     * The rows that a job commits in one transaction, read from parts or from Kafka.
      *
-     * @param rows gives the rows, in one block unless the writer takes pieces. It may be called once, by any thread
+     * @param rows gives the rows, as several small blocks if the writer prefers that, and otherwise as one. It may be called once, by any
+     *     thread
      * @param readRows how many rows count towards the limit of the rate
-     * @param heldBytes how much of the allowance the reader has taken for the rows. It is given back after the commit
-     * @param advance gives the operations that move the cursor past the rows. Its result is empty once the stored cursor is no longer just
-     *     before them
-     * @param next reads the batch after this one; empty at the end of the round
+     * @param heldBytes how much of the job's memory budget the reader has taken for the rows. It is given back after the commit
+     * @param advance gives the operations that move the job's stored progress past the rows. Its result is empty once that progress is no
+     *     longer just before them
+     * @param next reads the batch after this one; empty at the end of the present pass over the source
      */
     record Batch(Supplier<List<Block>> rows, long readRows, long heldBytes,
             Function<HistoryWriter.Written, Optional<List<ZnodeOp>>> advance,
@@ -123,8 +134,8 @@ final class Batches {
     }
 
     /**
-     * Reads, writes and commits the next batches of a round, which is step 3. It does nothing while the limit of the rate forbids that.
-     * Returns how long the runner should pause afterwards.
+     * Reads, writes and commits the next batches of a round, which is one pass of the job over its source's unread rows. It does nothing
+     * while {@code max_job_rows_per_second} forbids that. Returns how long the job's thread should pause afterwards.
      *
      * @param storedRows how many rows the round has still to read from parts; 0 for a Kafka table
      */
@@ -135,7 +146,7 @@ final class Batches {
         lackOfRoom().ifPresent(why -> {
             throw new RetriableException("the rest of the disk is left to ingestion. " + why);
         });
-        // Only the first round has a limit on its rate. The job might otherwise never catch up with the inserts.
+        // Only the first pass over the source has a limit on its rate. The job might otherwise never catch up with the inserts.
         long limit = running.job().terms().rowsPerSecond();
         long rate = isInFirstRound && limit > 0 ? limit : Long.MAX_VALUE;
         QueryContext context = besideConsumers(services.contextOf(running.query(), running.job().subject().database()));
@@ -189,8 +200,8 @@ final class Batches {
     }
 
     /**
-     * Returns a test of whether the present step may read another batch. It need not look whether the job was cancelled, because that makes
-     * the next commit fail.
+     * Returns a test of whether the present call of {@code copy} has time for another batch. It need not look whether the job was
+     * cancelled, because that makes the next commit fail.
      */
     private BooleanSupplier whileStepLasts(RunningJob running, boolean isInFirstRound) {
         Deadline end = services.deadline(STEP_TIME);
@@ -218,7 +229,7 @@ final class Batches {
 
     /**
      * Writes up to {@code count} batches at a time, and commits them in their order. Returns how many rows count towards the limit of the
-     * rate. That is 0 at the end of the round, so that no pause holds up the next one.
+     * rate. That is 0 if the batches have finished a pass over the source, so that no pause holds up the next pass.
      */
     private long copy(RunningJob running, Reader first, HistoryWriter writer, int count, BatchSize limits,
             BooleanSupplier goesOn) {
@@ -272,7 +283,7 @@ final class Batches {
         parts.ifPresent(each -> each.commit(_ -> advance.get()
                 .orElseThrow(
                         () -> new StaleBlockException("the job has ended, or another node has gone on with it"))));
-        // If the batch had no parts, there was no transaction, and the cursor is moved by itself. Otherwise the cursor has moved already,
+        // If the batch had no parts, there was no transaction, and the job's progress is stored by itself. Otherwise it is stored already,
         // and this loop does nothing.
         for (Optional<List<ZnodeOp>> ops = advance.get(); ops.isPresent()
                 && !services.znodes().write(ops.get().stream());) {

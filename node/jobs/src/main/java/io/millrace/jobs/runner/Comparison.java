@@ -49,13 +49,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Compares a table with its shadow before they change places. Each shard takes its own {@link Totals}, and one node then judges those of
- * all shards. The job's thread uses this object.
+ * Compares a table with its shadow, the hidden table that a REBUILD or REPROCESS has filled, before the shadow's rows replace the table's.
+ * Each shard computes its own {@link Totals}, such as counts and sums, and one node then fails the job if those of all shards show lost or
+ * changed rows. The job's thread uses this object.
  */
 record Comparison(JobServices services, RunningJob running) {
     /**
-     * Rows that expire within this time are not counted, because the TTL removes rows from the table and from its shadow at different
-     * times.
+     * Rows that expire within this time are not counted, because the TTL removes rows from a table and from the job's hidden copy of it at
+     * different times.
      */
     private static final Duration EXPIRY_MARGIN = Duration.ofMinutes(10);
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(5);
@@ -66,8 +67,8 @@ record Comparison(JobServices services, RunningJob running) {
     private static final TotalQuery ROWS = new TotalQuery("the number of rows", Totals.Kind.SUM, "count()");
 
     /**
-     * Takes the totals of a table and of its shadow in this node's shard. For a rebuild, it first waits until the other live replicas have
-     * the shadow's parts.
+     * Computes counts and sums over a table and over its shadow, the hidden table that the job has filled to replace it, in this node's
+     * shard. For a rebuild, it first waits until the other live replicas have the shadow's parts.
      *
      * @param isReplaced tells which parts of the table the shadow takes the place of. Only those are counted
      */
@@ -78,7 +79,8 @@ record Comparison(JobServices services, RunningJob running) {
         services.tables().catchUp(shadow);
         if (running.job().kind() == Job.Kind.REBUILD) {
             awaitPeers(shadow);
-            new DetachedPartsCheck(services).requireNone(table, running.catalog()); // the check at the start has missed this shard if it was down
+            // The check at the start has missed this shard if it was down.
+            new DetachedPartsCheck(services).requireNone(table, running.catalog());
         }
         MergeTreeSource old = services.mergeTree(table);
         MergeTreeSource next = services.mergeTree(shadow);
@@ -144,8 +146,8 @@ record Comparison(JobServices services, RunningJob running) {
     }
 
     /**
-     * Waits until the other live replicas have the shadow's parts. After the swap, a replica would answer no query of the table until it
-     * has them.
+     * Waits until the other live replicas have the parts of the hidden table that a rebuild has filled. Once that table has replaced the
+     * old one, a replica would answer no query of the table until it has them.
      */
     private void awaitPeers(TableEntry shadow) {
         try {
@@ -189,8 +191,9 @@ record Comparison(JobServices services, RunningJob running) {
     }
 
     /**
-     * Returns the numbers that are taken of both tables. They are only such as merges do not change. The number of rows is used only if the
-     * table has no totals, because a new key or another shard changes how many rows a roll-up has.
+     * Returns the aggregates by which a table is compared with the job's hidden copy of it. Only aggregates that merges do not change are
+     * used. The number of rows is used only if the table has no summed columns, because a new key or another shard changes how many rows a
+     * summing table has.
      */
     private static List<TotalQuery> questions(TableEntry table, TableEntry shadow, MergeTreeDefinition keys) {
         Map<String, TotalQuery> totals = exactTotals(table, shadow, keys);
@@ -207,7 +210,10 @@ record Comparison(JobServices services, RunningJob running) {
         return questions;
     }
 
-    /** Returns, by the name of their column, the totals that do not depend on the order of merges. Sums of floats do, so they are left out. */
+    /**
+     * Returns, by column name, queries for the totals of the columns that a Summing or Aggregating engine adds up, if they do not depend on
+     * the order of merges. Sums of floats do, so they are left out.
+     */
     static Map<String, TotalQuery> exactTotals(TableEntry table, TableEntry shadow, MergeTreeDefinition keys) {
         EngineArguments engine = EngineArguments.of(shadow.engine().orElseThrow());
         Map<String, TotalQuery> totals = new HashMap<>();
@@ -226,7 +232,9 @@ record Comparison(JobServices services, RunningJob running) {
         return totals;
     }
 
-    /** Returns the aggregate function that adds up a column of counts, or of sums of integers or decimals. It is empty for any other type. */
+    /**
+     * Returns the aggregate function that adds up a column of counts, or of sums of integers or decimals. It is empty for any other type.
+     */
     private static Optional<String> addingFunction(DataType type) {
         return switch (type) {
             case StateType state when state.function().equals(COUNT) -> Optional.of("countMerge");
@@ -285,7 +293,7 @@ record Comparison(JobServices services, RunningJob running) {
                 .toList();
     }
 
-    /** Resolves every name of a table to one source. A query needs this to read a shadow, which has no name. */
+    /** Resolves every name of a table to one source. A query needs this to read a job's hidden table, which no name refers to. */
     private record OneTable(TableSource source, TableResolver tables) implements ForwardingResolver {
         @Override
         public Optional<TableSource> table(String database, String name) {
@@ -294,9 +302,10 @@ record Comparison(JobServices services, RunningJob running) {
     }
 
     /**
-     * Judges the totals of all shards, unless the job was told not to compare.
+     * Fails the job if the counts and sums of all shards show that its new rows differ from the old ones. For a rebuild any difference
+     * counts, and for REPROCESS only a possible loss. It does nothing if {@code compare_before_swap} is off.
      *
-     * @throws UserException INCORRECT_DATA (117) with the differences, if they speak against the swap
+     * @throws UserException INCORRECT_DATA (117) with the first few differences
      */
     void judge() {
         boolean isReprocessing = running.job().kind() == Job.Kind.REPROCESS;

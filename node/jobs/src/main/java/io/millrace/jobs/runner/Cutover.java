@@ -19,16 +19,24 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Carries out steps 4 and 5 of a POPULATE or a rebuild. Any node that is between two rounds may try them for all shards. Thread-safe. */
+/**
+ * Finishes a POPULATE or a rebuild. It freezes the source table, so that inserts wait while the job reads the last rows. Then it makes the
+ * cutover, the transaction in which the view goes live or the rebuilt table replaces the old one. Any node that has caught up may try
+ * either for all shards. Thread-safe.
+ */
 record Cutover(JobServices services, DdlService ddl) {
-    /** Freezes all logs of the source in one transaction. A rebuild first does all work that need not wait for the freeze. */
+    /**
+     * Makes inserts into the job's source table wait in all shards, by one transaction that freezes its logs. To keep that wait short, a
+     * rebuild first checks the comparison of its old and new table, and prepares their swap.
+     */
     void freeze(RunningJob running, JobHeads heads) {
         Job job = running.job();
         if (job.kind() == Job.Kind.REBUILD) {
             new Comparison(services, running).judge();
             new TableSwap(services, ddl, job.id()).prepare(running.catalog());
         }
-        // The other shards may have made more rounds meanwhile, and the freeze needs their newest heads.
+        // The other shards may have stored more progress in the head znodes of their logs meanwhile, and the write needs the newest
+        // versions.
         JobHeads now = services.znodes().heads(job.id(), heads.byLog().keySet());
         String token = services.node().newUuid().toString();
         if (LogDecision.mayFreeze(now) && services.znodes()
@@ -37,13 +45,17 @@ record Cutover(JobServices services, DdlService ddl) {
         }
     }
 
-    /** Ends this job's freeze in all logs. The freeze of another job stays. */
+    /** Lets inserts go on in all logs in which this job has made them wait. Where another job makes them wait, nothing changes. */
     void thaw(JobHeads heads) {
         var _ = services.znodes()
                 .write(heads.marking(marks -> marks.freezeOf(heads.job()).isEmpty() ? marks : marks.thawed()));
     }
 
-    /** Makes the cutover in one transaction. It does nothing if the shards, the catalog, the job or a head has changed since it was read. */
+    /**
+     * Makes the job take effect in one transaction: the populated view goes live, or the rebuilt table replaces the old one. It does
+     * nothing if the shards, the catalog, the job or one of the {@code frozen} head znodes of the source's logs has changed since it was
+     * read.
+     */
     void commit(RunningJob running, JobHeads frozen) {
         Job job = running.job();
         List<ZnodeOp> ops = new ArrayList<>();
@@ -81,8 +93,8 @@ record Cutover(JobServices services, DdlService ddl) {
     }
 
     /**
-     * Refuses to replace any other view than the one that had the name at the start, because the author's rights were checked only for that
-     * one.
+     * Fails a POPULATE if another table or view has taken the name of its view meanwhile. The job may replace only the view that had the
+     * name at the start, because the author's rights were checked only for that one.
      */
     private static void requireName(Job job, Catalog catalog) {
         Optional<UUID> replaces = ((Job.Populate) job.subject().work()).replaces();

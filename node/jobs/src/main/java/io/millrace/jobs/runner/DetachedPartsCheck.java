@@ -11,8 +11,8 @@ import io.millrace.values.error.UserException;
 import java.util.List;
 
 /**
- * Refuses to rebuild a table that has detached parts. They would stay with the former table, whose key and types they have, and would be
- * deleted with it. No part can be detached while the job runs. Thread-safe.
+ * Refuses to rebuild a table that has detached parts. They would stay with the old table that the rebuild replaces, whose key and types
+ * they have, and would be deleted with it. No part can be detached while the job runs. Thread-safe.
  */
 public record DetachedPartsCheck(JobServices services) {
     private static final QualifiedName LIST = QualifiedName.of(SystemTables.DATABASE, "detached_parts");

@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes every insert into a rebuilt table also feed its former table, for as long as the rebuild can be rolled back. A value that the former
- * table cannot hold must not stop the inserts. It ends the chance to roll back instead. Thread-safe.
+ * Makes every insert into a rebuilt table also feed its former table, the old one that the rebuild has replaced, for as long as the rebuild
+ * can be rolled back. A value that the former table cannot hold must not stop the inserts. It ends the chance to roll back instead.
+ * Thread-safe.
  */
 public record FormerTables(JobServices services) implements InsertCopies {
     private static final Logger LOG = LoggerFactory.getLogger(FormerTables.class);
@@ -42,7 +43,10 @@ public record FormerTables(JobServices services) implements InsertCopies {
                 .toList();
     }
 
-    /** Returns what error messages call the shadow or the former table of a rebuild, since neither has a name of its own. */
+    /**
+     * Returns what error messages call the hidden table of a rebuild, which has no name of its own. That is the new table before the swap,
+     * and the old one after it.
+     */
     static String nameOfOther(TableEntry table) {
         return "(the other table of REBUILD TABLE " + table.name() + ")";
     }
@@ -55,7 +59,10 @@ public record FormerTables(JobServices services) implements InsertCopies {
                 cause -> loseRollback(job, former, cause));
     }
 
-    /** Records in the head of one of the former table's logs that the table lacks rows. A rollback checks the heads of all its logs. */
+    /**
+     * Records that the old table of a rebuild has missed inserted rows, so that a rollback is refused. Writing that to the table's log in
+     * one shard is enough, because a rollback checks all shards.
+     */
     private void loseRollback(UUID job, TableEntry former, UserException cause) {
         try {
             Retry.every(Duration.ofMillis(10))
@@ -70,7 +77,10 @@ public record FormerTables(JobServices services) implements InsertCopies {
         }
     }
 
-    /** Returns false if the log has no cursor of the job, because its shard is new or the job is over. */
+    /**
+     * Records in one shard's log that the old table of a rebuild has missed rows, unless that is recorded already. Returns false if the log
+     * has no state of the job to record it in, because its shard is new or the job is over.
+     */
     private boolean recordLoss(UUID job, TableEntry former, TablePath log, UserException cause) {
         Optional<Versioned<LogHead>> head = new Tables(services.node().znodes()).head(log, former.uuid().toString());
         Optional<JobCursor> cursor = head.flatMap(found -> found.value().jobs().cursorOf(job.toString()));

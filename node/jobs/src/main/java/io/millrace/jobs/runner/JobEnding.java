@@ -77,8 +77,8 @@ public record JobEnding(JobServices services, DdlService ddl) {
     }
 
     /**
-     * Takes back the rows of a POPULATE that does not get done: it adds operations that empty each log which only this job has written to.
-     * Returns whether that removes all rows of the job.
+     * Takes back the rows of a POPULATE that has failed or is cancelled: it adds operations that empty, shard by shard, each target table
+     * which only this job has written to. Returns whether that removes all rows of the job.
      */
     private boolean takeBack(Job job, Job.Populate work, List<ZnodeOp> ops) {
         boolean isWhole = !work.sendsRows();
@@ -100,7 +100,10 @@ public record JobEnding(JobServices services, DdlService ddl) {
         return isWhole;
     }
 
-    /** Drops the view or the shadows of a job that has ended, and removes its cursors. */
+    /**
+     * Cleans up after a job that has ended: drops the unfinished view of a POPULATE, or drops the hidden tables of another job and removes
+     * its state from the tables' logs. Returns false if something has changed meanwhile, and must then be called again.
+     */
     public boolean remove(Versioned<Job> ended, Catalog catalog) {
         Job job = ended.value();
         JobHeads heads = services.znodes().heads(job);
@@ -129,8 +132,8 @@ public record JobEnding(JobServices services, DdlService ddl) {
     }
 
     /**
-     * Records a job as failed whose view or shadows the catalog has, while ZooKeeper has no record of it. That happens after a recovery of
-     * ZooKeeper.
+     * Records a job as failed whose view or hidden tables the catalog has, while ZooKeeper has no record of it. That happens after a
+     * recovery of ZooKeeper.
      */
     boolean recordLoss(UUID id, Catalog catalog) {
         Optional<ShadowJob> shadows = catalog.job(id);

@@ -49,13 +49,19 @@ import org.slf4j.LoggerFactory;
  */
 final class JobRunner implements Loop.Step {
     private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
-    /** The pause between two looks at a job that waits. It is also the pause between two rounds while other shards are behind. */
+    /**
+     * The pause between two looks at a job that waits. It is also the pause between two passes over the source's new rows in a shard that
+     * has caught up, while other shards have not.
+     */
     static final Duration INTERVAL = Duration.ofMillis(250);
     /** The pause at times when a statement or inserts may be waiting for the job. */
     private static final Duration SOON = Duration.ofMillis(10);
-    /** For this long after the runner has started, it looks often whether it has got the lease, so that a small job ends quickly. */
+    /**
+     * For this long after the runner has started, it looks often whether this node has got the lease, the right to do the job's work in its
+     * shard, so that a small job ends quickly.
+     */
     private static final Duration QUICK_START = Duration.ofSeconds(1);
-    /** The longest pause between two looks at a finished rebuild that only keeps its former table. */
+    /** The longest pause between two looks at a finished rebuild that only keeps the old table for a rollback. */
     private static final Duration KEEPING = Duration.ofSeconds(30);
     /** These errors do not go away by waiting, so they fail the job at once. So does any error that a value in the rows has caused. */
     private static final Set<ErrorCode> FINAL = EnumSet.of(ErrorCode.ACCESS_DENIED, ErrorCode.UNKNOWN_USER,
@@ -72,7 +78,10 @@ final class JobRunner implements Loop.Step {
             ErrorCode.TOO_MANY_PARTS, ErrorCode.UNKNOWN_STATUS_OF_INSERT,
             ErrorCode.UNSATISFIED_QUORUM_FOR_PREVIOUS_WRITE,
             ErrorCode.MEMORY_LIMIT_EXCEEDED);
-    /** An error that is neither final nor transient fails the job once a node has met it this often, with no successful step in between. */
+    /**
+     * An error that is not known to be either permanent or transient fails the job once a node has met it this often, with no successful
+     * step in between.
+     */
     private static final int MOST_TRIES = 5;
 
     private final JobServices services;
@@ -86,7 +95,7 @@ final class JobRunner implements Loop.Step {
     private final ReprocessSteps reprocessSteps;
     private final PartitionSwap swap;
     private final Deadline quickUntil;
-    /** The merges of these tables were told of the job's cursor, and must be told when the job ends. */
+    /** The merge schedulers of these tables were told which parts the job needs unmerged, and must be told when the job ends. */
     private final Set<TableMerges> notifiedMerges = new LinkedHashSet<>();
     private final List<Watch> watches = new ArrayList<>();
     private int failedTries;
@@ -164,7 +173,10 @@ final class JobRunner implements Loop.Step {
         }
     }
 
-    /** Reads what the job's kind needs, and decides the next step. The result is empty if the job has changed during that reading. */
+    /**
+     * Reads the state of the job's tables or topics, and returns what this node does next for the job. The result is empty if the job has
+     * changed during that reading.
+     */
     private Optional<JobStep> decide(RunningJob running) {
         Job job = running.job();
         return switch (job.kind()) {
@@ -175,7 +187,7 @@ final class JobRunner implements Loop.Step {
         };
     }
 
-    /** The next step follows at once, unless this one asks the loop for a pause. */
+    /** Carries out one step of the job. The next step follows at once, unless this one asks the loop for a pause. */
     private void carryOut(JobStep step, RunningJob running, Loop loop) {
         switch (step) {
             case JobStep.Wait _ -> loop.pauseFor(INTERVAL);
@@ -209,8 +221,9 @@ final class JobRunner implements Loop.Step {
     }
 
     /**
-     * Takes the next step for a job that is not at work. The catalog and the job change in one transaction, but cannot be read in one. So this
-     * acts only if the job is the same before and after the catalog is read. A write that fails is decided anew by the next call.
+     * Cleans up after a job that has ended, or handles one whose record in ZooKeeper and catalog disagree about whether it runs. The
+     * catalog and the job change in one transaction, but cannot be read in one. So this acts only if the job is the same before and after
+     * the catalog is read. A write that fails is decided anew by the next call.
      */
     private void tidyUp(Loop loop) {
         loop.pauseFor(SOON);
@@ -239,22 +252,28 @@ final class JobRunner implements Loop.Step {
         }
     }
 
-    /** Whether an error should fail the job. A try during a change of the tables does not count, because a DROP can take longer than all tries. */
+    /**
+     * Whether an error should fail the job. A try during a change of the tables does not count, because a DROP can take longer than all
+     * tries.
+     */
     private boolean isFinal(RunningJob running, UserException e) {
         return HistoryWriter.isOfValue(e) || FINAL.contains(e.code())
                 || (!TRANSIENT.contains(e.code()) && !services.tables().inserts().isOutdated(running.catalog())
                         && ++failedTries >= MOST_TRIES);
     }
 
-    /** Names what the lease is for. One node works in each shard, but a table with one log for all shards needs only one node in all. */
+    /**
+     * Returns the name of the shard or log for which this node competes for the job's lease, which picks the one node that does the work
+     * there. One node works in each shard, but a table with one log for all shards needs only one node in all.
+     */
     private String placeOf(RunningJob running) {
         return running.readsTopics() || running.job().kind() == Job.Kind.REPROCESS ? services.ownShard()
                 : services.ownLogOf(running.source()).path();
     }
 
     /**
-     * Does what every node must do for the job, with or without the lease: it watches the job and its logs, keeps its merges from starting work
-     * that the cursors would reject, and holds its consumers when the job asks for that.
+     * Does what every node must do for a job, even if another node copies the rows. It watches the job and its tables' logs, keeps this
+     * node from merging parts that the job needs as they are, and pauses this node's Kafka consumers when the job asks for that.
      */
     private void follow(Loop loop, RunningJob running) {
         Job job = running.job();
@@ -273,7 +292,8 @@ final class JobRunner implements Loop.Step {
             merges.follow(job.mark(), services.rounds().head(logs.get(i)).value().jobs().cursorOf(job.mark()));
         }
         if (job.phase() == JobPhase.REPLACING) {
-            // The parts of the shadows are being copied, so merging them now would be in vain. A cursor at the start stops all merges.
+            // The parts of the hidden tables are being copied, so merging them now would be in vain. Telling the merges that the job has
+            // read nothing yet stops them all.
             job.targets()
                     .forEach(target -> services.mergesOf(running.shadowOf(running.table(target)))
                             .follow(job.mark(), Optional.of(JobCursor.start(job.mark(), ""))));
@@ -284,8 +304,8 @@ final class JobRunner implements Loop.Step {
     }
 
     /**
-     * Prepares the job for a wait, and returns the cause for the caller to throw. It gives up the lease, since another replica may have the
-     * missing part or the room on its disk, and it stores the reason for {@code system.jobs}.
+     * Handles an error that the job will wait out, and returns it for the caller to throw. This node gives up its lease on the job's work,
+     * since another replica may have a missing part or more room on its disk, and it stores the reason for {@code system.jobs}.
      */
     private RuntimeException waiting(Loop loop, RunningJob running, RuntimeException cause) {
         loop.releaseLease();
@@ -298,8 +318,8 @@ final class JobRunner implements Loop.Step {
     }
 
     /**
-     * Returns an error as the definer of the job's view may see it. A view behind that one may run with more rights, and its error must not
-     * show their data to the readers of {@code system.jobs}.
+     * Returns an error as the definer of the job's view may see it. A view further down the chain may run with more rights, and its error
+     * must not show their data to the readers of {@code system.jobs}.
      */
     private UserException asDefiner(RunningJob running, UserException e) {
         return running.view()

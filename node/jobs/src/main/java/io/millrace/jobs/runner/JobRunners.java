@@ -25,7 +25,10 @@ public final class JobRunners implements AutoCloseable {
     // The lock of this object guards the next three fields.
     private final Map<UUID, Loop> loops = new HashMap<>();
     private @Nullable Loop search;
-    /** This is null before the start and after the close, and no runner is started then. */
+    /**
+     * The service by which jobs write to the DDL log. It is null before {@code start} and after {@code close}, and no job's thread is
+     * started then.
+     */
     private @Nullable DdlService ddl;
 
     public JobRunners(JobServices services) {
@@ -60,7 +63,9 @@ public final class JobRunners implements AutoCloseable {
                 .start();
     }
 
-    /** Wakes all runners, and starts one for each new job of the catalog. Call it once the tables of that catalog are open. It never waits. */
+    /**
+     * Wakes all runners, and starts one for each new job of the catalog. Call it once the tables of that catalog are open. It never waits.
+     */
     public synchronized void follow(Catalog catalog) {
         openedCatalog = catalog;
         loops.values().forEach(Loop::wake);
@@ -68,7 +73,10 @@ public final class JobRunners implements AutoCloseable {
         catalog.jobs().forEach(job -> join(job.id()));
     }
 
-    /** Makes this node take part in a job, unless it does already. That works even if the job's view or shadows are gone from the catalog. */
+    /**
+     * Makes this node take part in a job, unless it does already. That works even if the job's view or hidden tables are gone from the
+     * catalog.
+     */
     public synchronized void join(UUID job) {
         DdlService statements = ddl;
         if (statements != null) {

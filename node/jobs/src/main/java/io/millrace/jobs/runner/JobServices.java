@@ -141,8 +141,8 @@ public record JobServices(LiveTables tables, CurrentCatalog catalog, QueryResour
     }
 
     /**
-     * Returns a context that has the rights of the node itself, and the settings of the query. The caller must close the context's
-     * allowance.
+     * Returns a query context that has the rights of the node itself, and the settings of the query. The caller must close the context's
+     * allowance, which accounts for its memory.
      */
     QueryContext contextOf(Query query, String database) {
         return BackgroundInsert.context(StatementSettings.forJob(query), tables.services(), database, resources);

@@ -25,9 +25,16 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Carries out steps 2 and 3 of a job whose source is a MergeTree table, in the log of this node's shard. The job's thread owns this object. */
+/**
+ * Reads the MergeTree source of a job in this node's shard. It begins each round, a pass over the parts that came since the last one, fixes
+ * where the round ends, and copies its rows in batches. For a rebuild it also compares the old table with the new. The job's thread owns
+ * this object.
+ */
 record LogSteps(JobServices services, Batches batches, RoundTimers timers) {
-    /** Reads what the next step of a POPULATE or a rebuild depends on. */
+    /**
+     * Reads how far a POPULATE or a rebuild has got in the source's logs of all shards, and returns the object that decides the next step
+     * from that.
+     */
     LogDecision look(RunningJob running) {
         Job job = running.job();
         HeadAndEnd own = ownPosition(running);
@@ -42,8 +49,9 @@ record LogSteps(JobServices services, Batches batches, RoundTimers timers) {
     }
 
     /**
-     * Gives the log its cursor, unless the job has changed since it was read. The same write makes running INSERTs plan again. One of them
-     * could otherwise go on feeding the target through a view that was dropped, and the job would add the same rows a second time.
+     * Starts the job in this shard by storing its cursor, the record of its reading progress, in the source's log. It does nothing if the
+     * job has changed since it was read. The same write makes running INSERTs plan again. One of them could otherwise go on feeding the
+     * target through a view that was dropped, and the job would add the same rows a second time.
      */
     void start(RunningJob running, HeadAndEnd position) {
         Job job = running.job();
@@ -86,7 +94,10 @@ record LogSteps(JobServices services, Batches batches, RoundTimers timers) {
         services.rounds().bound(position, cursor);
     }
 
-    /** Writes and commits the next batches of the round. Returns how long the runner should pause afterwards. */
+    /**
+     * Reads the job's next batches of rows from the source's parts, writes them and commits them. Returns how long the job's thread should
+     * pause afterwards.
+     */
     Duration copy(RunningJob running, JobCursor cursor) {
         MergeTreeSource source = services.mergeTree(running.source());
         services.rounds().awaitParts(source.replica(), cursor.round());
@@ -96,14 +107,14 @@ record LogSteps(JobServices services, Batches batches, RoundTimers timers) {
 
     private Batches.Reader readerAt(RunningJob running, TablePath log, JobCursor cursor) {
         return (writer, limits, context) -> {
-            // The cursor keeps mutations from rewriting the parts of the round, so those that are pending are applied while reading.
+            // Mutations may not rewrite the parts that the job is reading, so the mutations that are pending are applied while reading.
             QueryContext mutating = context
                     .withSettings(context.settings().with(QuerySettings.APPLY_MUTATIONS_ON_FLY, "1"));
             MergeTreeSource source = services.mergeTree(running.source());
             int version = running.source().schemaVersion();
             CursorPhase.Reading round = cursor.round();
-            // FINAL holds only for the first round. Later rounds have rows that were inserted during the job, and the view gets all of those,
-            // as it will get all rows after the job.
+            // FINAL holds only for the first pass over the source. Later passes have rows that were inserted during the job, and the view
+            // gets all of those, as it will get all rows after the job.
             RoundBatch batch = round.isFirst() && running.job().subject().work() instanceof Job.Populate work
                     && work.isFinal()
                             ? RoundBatch.readFinal(source, version, round, writer.sourceColumns(), limits, mutating)
@@ -118,8 +129,9 @@ record LogSteps(JobServices services, Batches batches, RoundTimers timers) {
     }
 
     /**
-     * Compares the table of a rebuild with its shadow, which has exactly the rows up to the cursor. The result is stored only if the cursor has
-     * not moved meanwhile. The comparison takes time, so the job then needs another short round before it may freeze the log.
+     * Compares a table with the hidden copy that a rebuild is filling, which has exactly the rows that the job has read so far. The result
+     * is stored only if the job's progress has not moved meanwhile. The comparison takes time, so the job must then catch up again before
+     * it may make inserts wait.
      */
     void compare(RunningJob running, HeadAndEnd position, JobCursor cursor) {
         long doneUpTo = cursor.heldBlocks().orElseThrow().upTo();

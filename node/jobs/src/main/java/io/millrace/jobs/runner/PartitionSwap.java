@@ -42,9 +42,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the table partitions of a sealed REPROCESS. Each shard copies their parts from its shadows, and offers the log entries for the
- * copies. Any node then commits the offers of all shards in one transaction, which counts as a move between shards. So a query over all
- * shards sees each row once, even if the row changes its shard. The job's thread owns this object.
+ * Replaces table partitions by the rows that a REPROCESS has recomputed, once those have passed the comparison. Each shard copies the new
+ * parts out of the job's hidden tables, and stores an offer in the job: the log entries that would add the copies. Any node then commits
+ * the offers of all shards in one transaction, which counts as a move between shards. So a query over all shards sees each row once, even
+ * if the row changes its shard. The job's thread owns this object.
  */
 final class PartitionSwap implements AutoCloseable {
     /** How many parts one transaction adds at most, in all shards together. */
@@ -66,16 +67,17 @@ final class PartitionSwap implements AutoCloseable {
     }
 
     /**
-     * Returns how many block numbers the job reserves in each target while that is frozen. Each new part of a table partition needs a
-     * number of its own.
+     * Returns how many block numbers the job reserves in each table that a REPROCESS rewrites, for the recomputed parts. Each new part of a
+     * table partition needs a number of its own.
      */
     static int reservedBlocks(Job job) {
         return Math.clamp(MOST_PARTS / job.logs().size(), 1, MOST_PARTS_IN_PARTITION);
     }
 
     /**
-     * Takes this shard one step towards the transaction that replaces some table partitions: it copies their parts, offers the copies, or
-     * commits the offers of all shards. Returns how long the runner should pause afterwards.
+     * Takes this shard one step towards the transaction in which a REPROCESS replaces some table partitions. A call either copies their new
+     * parts out of the hidden tables, or stores in the job the log entries that would add the copies, or commits those entries of all
+     * shards. Returns how long the job's thread should pause afterwards.
      */
     Duration replace(RunningJob running, JobStep.ReplacePartitions step) {
         if (!step.now().equals(copied)) {
@@ -123,8 +125,10 @@ final class PartitionSwap implements AutoCloseable {
     }
 
     /**
-     * Makes this shard's offer. Each step makes it anew, because a raised fence outdates the earlier one. The token is taken before the
-     * entries, because making the entries proves that the tables were still open, and had the copies, when the token was valid.
+     * Returns this shard's offer: the log entries that would replace the old parts by this node's copies, and a fence token, which promises
+     * that the node keeps the copies while the token is valid. Each step makes the offer anew, because the node may have invalidated the
+     * earlier token. The token is taken before the entries, because making the entries proves that the tables were still open, and had the
+     * copies, when the token was valid.
      */
     private PartitionOffer offer(RunningJob running) {
         FenceToken fence = services.node().fence().renewedFenceToken();
@@ -141,7 +145,10 @@ final class PartitionSwap implements AutoCloseable {
         }).toList());
     }
 
-    /** Commits the offers of all shards in one transaction. Returns false if an offer is missing, or if something has changed. */
+    /**
+     * Replaces the next table partitions in one transaction, with the log entries that each shard has offered for its new parts. Returns
+     * false if a shard's offer is missing, or if something has changed since it was read.
+     */
     private boolean commit(RunningJob running, Job.Sealed sealed, List<Job.Target> later) {
         Topology topology = services.storage().topologies().current();
         Set<String> live = topology.shards()
@@ -151,8 +158,8 @@ final class PartitionSwap implements AutoCloseable {
                 .collect(Collectors.toSet());
         List<ZnodeOp> ops = new ArrayList<>();
         Map<TablePath, PartitionOffer.Change> byLog = new TreeMap<>();
-        // The offer of a node that is down does not count, because nobody could fetch its parts. If several shards share one log, the first
-        // offer for that log counts.
+        // The log entries that a node has offered do not count while that node is down, because nobody could fetch its parts. If several
+        // shards share one log, the first offer for that log counts.
         sealed.offers().values().stream().filter(offer -> live.contains(offer.fence().node())).forEach(offer -> {
             ops.add(offer.fence().check());
             offer.changes().forEach(change -> byLog.putIfAbsent(new TablePath(change.log()), change));
@@ -183,9 +190,9 @@ final class PartitionSwap implements AutoCloseable {
     }
 
     /**
-     * Returns the operation that counts the replacement as a move of the table's rows between shards. If a view writes to the table
-     * directly, and not through a Distributed table, its rows may be in any shard. The operation then also records that the sharding key is
-     * no longer enforced.
+     * Returns the operation that counts a replacement of table partitions as a move of rows between shards, so that a query over all shards
+     * sees each row once. If a view writes to the table directly, and not through a Distributed table, its rows may be in any shard. The
+     * operation then also records that the sharding key no longer tells where each row is.
      */
     private ZnodeOp countMove(RunningJob running, TableEntry table) {
         Placements placements = services.storage().placements();
@@ -197,7 +204,7 @@ final class PartitionSwap implements AutoCloseable {
                 .orElseGet(() -> placements.create(table.uuid(), next));
     }
 
-    /** Ends the job and drops its shadows, in one transaction. */
+    /** Ends the REPROCESS as done and drops its hidden tables, in one transaction. */
     void finish(RunningJob running) {
         close();
         Job job = running.job();
@@ -211,8 +218,8 @@ final class PartitionSwap implements AutoCloseable {
     }
 
     /**
-     * Deletes the copies that were not committed. That withdraws the offer, because the node raises its fence before it deletes a part that
-     * a log might still come to name.
+     * Deletes the copied parts that were not committed. No other node can commit them afterwards, because this node invalidates its fence
+     * token, which such a commit checks, before it deletes a part that a log might still come to name.
      */
     @Override
     public void close() {

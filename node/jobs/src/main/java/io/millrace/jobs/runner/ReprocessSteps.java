@@ -33,9 +33,15 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Carries out the steps that only REPROCESS has, up to the point where it begins to replace table partitions. The job's thread owns this object. */
+/**
+ * Carries out the steps that only REPROCESS has, before it replaces table partitions: fixing which rows it recomputes, comparing the new
+ * rows with the old, and deciding to go ahead. The job's thread owns this object.
+ */
 record ReprocessSteps(JobServices services, LogSteps log, TopicBatches topics) {
-    /** Reads what the next step depends on. The result is empty if the job has changed meanwhile, because the heads may then not fit it. */
+    /**
+     * Reads the state of the job in the logs of its source and target tables, and returns the object that decides the next step from that.
+     * The result is empty if the job's record has changed meanwhile, because the two may then not fit together.
+     */
     Optional<ReprocessDecision> look(RunningJob running) {
         Job job = running.job();
         ReprocessDecision.Logs targets = withHeads(job, targetLogs(running));
@@ -65,8 +71,9 @@ record ReprocessSteps(JobServices services, LogSteps log, TopicBatches topics) {
     }
 
     /**
-     * Freezes the targets, and gives the log of each some entries without parts. The log then ends with block numbers that no part has, and
-     * which the new parts can take later. Those parts rank before all rows that are inserted after this moment.
+     * Makes inserts into the tables that the REPROCESS will rewrite wait, and appends some entries without parts to the log of each. The
+     * log then ends with block numbers that no part has, and which the new parts can take later. Those parts rank before all rows that are
+     * inserted after this moment.
      */
     void freeze(RunningJob running, JobHeads targets, JobHeads sources) {
         if (hasClaimedMore(running)) {
@@ -94,16 +101,18 @@ record ReprocessSteps(JobServices services, LogSteps log, TopicBatches topics) {
     }
 
     /**
-     * Writes the ends of the targets and of the source into their cursors, and ends the freeze. The ends are read after the heads, and the
-     * transaction expects the versions of those heads. So it succeeds only if the targets were frozen all the time.
+     * Fixes which rows the REPROCESS recomputes, by storing where its source and its target tables end, and lets the waiting inserts go on.
+     * The ends are read after the head znodes of the logs, and the transaction expects the versions of those heads. So it succeeds only if
+     * inserts into the targets have waited all the time.
      */
     void bound(RunningJob running, JobHeads targets, JobHeads sources) {
         if (hasClaimedMore(running)) {
             return;
         }
-        Job job = running.job().withLogs(sources.byLog().keySet().stream()); // a shard may have come since the freeze
+        Job job = running.job().withLogs(sources.byLog().keySet().stream()); // a shard may have been added since the last step
         List<ZnodeOp> ops = new ArrayList<>();
-        // The job reads nothing of a target. Its cursor there only keeps the old parts apart from those that come later.
+        // The job reads nothing of a target table. Its progress is stored there only to keep the old parts from being merged with later
+        // ones.
         targets.byLog()
                 .forEach((path, head) -> ops.addAll(LogHead.mark(path, head,
                         head.value().jobs().thawed().with(roundToEnd(job, path).endRound(false)))));
@@ -124,12 +133,18 @@ record ReprocessSteps(JobServices services, LogSteps log, TopicBatches topics) {
         return JobCursor.start(job.mark(), "").boundRound(services.rounds().look(path).end(), "");
     }
 
-    /** Asks Kafka whether the topics have got more partitions. If so, the job is changed, and the runner must decide again. */
+    /**
+     * Returns whether the source's topics have partitions that were not assigned to any shard of the job yet. Those of this shard are then
+     * stored in the job, and the caller must leave the next step to be decided again.
+     */
     private boolean hasClaimedMore(RunningJob running) {
         return running.readsTopics() && !topics.isStillComplete(running);
     }
 
-    /** Compares each target with its shadow in this node's shard, and stores the totals in the job. */
+    /**
+     * Computes counts and sums over the old rows of each target table and over the recomputed rows in its hidden table, in this node's
+     * shard, and stores them in the job.
+     */
     void compare(RunningJob running) {
         String shard = services.ownShard();
         List<Totals> totals = running.job().targets().stream().map(target -> totalsOf(running, target)).toList();
@@ -159,7 +174,11 @@ record ReprocessSteps(JobServices services, LogSteps log, TopicBatches topics) {
                 part -> target.has(part.tablePartition()) && part.maxBlock() <= lastOldBlock);
     }
 
-    /** Fails the job if the comparisons speak against it, and otherwise seals it. Returns how long the runner should pause afterwards. */
+    /**
+     * Fails the REPROCESS if the comparisons of all shards suggest that the recomputed rows lack something. Otherwise it seals the job,
+     * which means that it begins to replace table partitions and can no longer be cancelled. Returns how long the job's thread should pause
+     * afterwards.
+     */
     Duration seal(RunningJob running) {
         Job job = running.job();
         List<ZnodeOp> ops = new ArrayList<>();
@@ -167,7 +186,7 @@ record ReprocessSteps(JobServices services, LogSteps log, TopicBatches topics) {
             return JobRunner.INTERVAL; // a shard was added that this node did not know of when it decided
         }
         new Comparison(services, running).judge();
-        // A cursor is sealed already if another node was quicker, and the job's version then fails this transaction.
+        // If another node was quicker, a log is marked as being replaced already, and the job's version then fails this transaction.
         services.znodes()
                 .heads(job.id(), targetLogs(running))
                 .marking(marks -> marks.cursorOf(job.mark())

@@ -25,13 +25,16 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Finds values that would change if they were stored with the column types of a table's shadow. It is immutable and thread-safe. */
+/**
+ * Finds values that would change if they were stored with the column types of the other table of a rebuild. It is immutable and
+ * thread-safe.
+ */
 final class RetypedColumns {
     private final Supplier<QueryContext> contexts;
     private final List<Retyped> columns;
 
     /**
-     * A column that has another type in the shadow.
+     * A column that has another type in the hidden table of a rebuild than in the visible one.
      *
      * @param cast converts the column to that type
      * @param isChanged gives a UInt64 for each row, which is not 0 if the conversion changes the value
@@ -39,7 +42,8 @@ final class RetypedColumns {
     private record Retyped(String name, DataType type, Expression cast, CompiledExpressions isChanged) {}
 
     /**
-     * Compiles the test for each column whose type differs between the table and its shadow.
+     * Compiles a test for changed values for each column whose type differs between a table and {@code shadow}, the hidden table of its
+     * rebuild.
      *
      * @param stored the schema of the table's rows
      */
@@ -89,7 +93,7 @@ final class RetypedColumns {
     }
 
     /**
-     * Checks that no value of these rows would change.
+     * Checks that no value of these rows would change when it is converted to the column types of the other table of a rebuild.
      *
      * @throws UserException INCORRECT_DATA (117) with the first value that would, or the error of a conversion
      */

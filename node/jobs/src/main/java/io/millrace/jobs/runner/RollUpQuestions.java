@@ -25,9 +25,9 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Says how REPROCESS compares the columns that merges compute from many rows. Such a column may hold history that the source has lost,
- * while the table keeps its number of rows. So each such column is either treated as a total, which must not shrink, or its values must
- * stay the same.
+ * Makes the queries by which REPROCESS compares old and recomputed rows in the columns that merges compute from many rows, such as
+ * aggregate states. Such a column may hold history that the source has lost, while the table keeps its number of rows. So each such column
+ * is either treated as a total, which must not shrink, or its values must stay the same.
  */
 public record RollUpQuestions(Supplier<QueryContext> contexts) {
     /** The functions whose result cannot fall when they get more rows, as long as no value is negative. */
@@ -37,8 +37,9 @@ public record RollUpQuestions(Supplier<QueryContext> contexts) {
     private static final int DIGEST_RANGE = 1 << 20;
 
     /**
-     * Returns one query for each column that the table's merges compute. The queries must be run with FINAL. Sums and counts of whole
-     * numbers are left out, because {@link Comparison} takes those for every job.
+     * Returns one aggregate query for each column that the table's merges compute, by which REPROCESS compares the old rows with the
+     * recomputed ones. The queries must be run with FINAL. Sums and counts of whole numbers are left out, because {@link Comparison} takes
+     * those for every job.
      */
     public List<TotalQuery> of(TableEntry table, MergeTreeSource parts) {
         Optional<KeyRule> rule = parts.keys().get().rule();

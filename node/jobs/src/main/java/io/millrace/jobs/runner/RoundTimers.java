@@ -5,7 +5,10 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.jobs.decision.Timeouts;
 import java.time.Duration;
 
-/** The timers that a runner's decisions depend on. The job's thread owns this object. */
+/**
+ * Keeps a node's two timers for a job: when to look for new rows of the source again, and when to stop making inserts or consumers wait.
+ * The job's thread owns this object.
+ */
 final class RoundTimers {
     private final JobServices services;
     private Deadline nextRound;
@@ -23,9 +26,10 @@ final class RoundTimers {
     }
 
     /**
-     * Returns when this node gives up on a freeze or a hold. The time counts from when the node first saw it.
+     * Returns when this node stops making inserts or Kafka consumers wait for the job. The time counts from when the node first saw this
+     * wait.
      *
-     * @param freeze the token of the present freeze or hold; empty if there is none
+     * @param freeze the token that identifies the present wait; empty if there is none
      */
     Deadline endOf(String freeze) {
         if (!freeze.equals(lastFreeze)) {

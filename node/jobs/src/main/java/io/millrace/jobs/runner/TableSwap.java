@@ -27,7 +27,10 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Lets the table of a rebuild and its shadow change places, either at the cutover or to roll the rebuild back. Thread-safe. */
+/**
+ * Exchanges the visible table of a rebuild with the job's hidden one, either to put the rebuilt table in place or to roll the rebuild back.
+ * Thread-safe.
+ */
 public record TableSwap(JobServices services, DdlService ddl, UUID job) {
     /** The table that is swapped out is kept at least this long, so that a query which has just found it still gets its parts. */
     private static final Duration SHORTEST_KEEP = Duration.ofSeconds(1);
@@ -40,7 +43,10 @@ public record TableSwap(JobServices services, DdlService ddl, UUID job) {
         return new Pair(catalog.byUuid(shadow.of()).orElseThrow(), shadow.table());
     }
 
-    /** Refuses a swap after which a view could not run, or rows would go to the wrong shard. Changes nothing. */
+    /**
+     * Refuses to exchange the two tables of a rebuild if afterwards a view could not run, or rows would go to the wrong shard. Changes
+     * nothing.
+     */
     public void check(Catalog catalog) {
         Pair pair = pairIn(catalog);
         var _ = new TablePlacements(services.storage(), catalog).handOver(pair.table(), pair.shadow());
@@ -49,13 +55,19 @@ public record TableSwap(JobServices services, DdlService ddl, UUID job) {
                 new CatalogStep.Effect.Altered(pair.table(), pair.shadow()))));
     }
 
-    /** Does most of the work of a swap beforehand, so that little is left to do while inserts wait. */
+    /**
+     * Checks that the two tables of a rebuild can be exchanged, and copies the hashes of recent inserts to the hidden one. That is done
+     * beforehand, so that little is left to do while inserts wait.
+     */
     void prepare(Catalog catalog) {
         check(catalog);
         copyHashes(pairIn(catalog));
     }
 
-    /** Copies the table's block hashes to the shadow, so that the repeat of an earlier INSERT is still recognized after the swap. */
+    /**
+     * Copies the visible table's block hashes to the hidden table of the rebuild, so that the repeat of an earlier INSERT is still
+     * recognized after the two are exchanged.
+     */
     private void copyHashes(Pair pair) {
         List<TablePath> from = services.logsOf(pair.table());
         List<TablePath> to = services.logsOf(pair.shadow());
@@ -76,9 +88,11 @@ public record TableSwap(JobServices services, DdlService ddl, UUID job) {
     }
 
     /**
-     * Swaps the two tables in one transaction. From then on a writer must have the new catalog, and so feeds both tables.
+     * Exchanges the visible and the hidden table of a rebuild in one transaction. From then on a writer must have the new catalog, and so
+     * feeds both tables.
      *
-     * @param frozen the heads of all logs of the table. The shadow must have all rows of these logs
+     * @param frozen the head znodes of the visible table's logs in all shards, in which inserts are waiting. The hidden table must have all
+     *     rows of these logs
      * @param keep how long the table that is swapped out is kept
      * @param alongside further operations for the same transaction
      * @return false if something has changed since it was read, and then nothing was done
@@ -120,15 +134,16 @@ public record TableSwap(JobServices services, DdlService ddl, UUID job) {
     }
 
     /**
-     * Swaps the former table back in. Both tables have all rows already, and inserts wait only so that no block hash is missed. Returns
-     * false if something has changed meanwhile, and the caller must try again.
+     * Rolls a rebuild back, by making the old table the visible one again. Both tables have all rows already. Inserts wait only so that all
+     * hashes by which repeated inserts are recognized get copied. Returns false if something has changed meanwhile, and the caller must try
+     * again.
      */
     public boolean rollBack(RunningJob running) {
         requireWhole(pairIn(running.catalog()), services.znodes().heads(running.job()));
         List<ZnodeOp> ops = new ArrayList<>();
         var _ = services.shardsFor(ops);
         List<TablePath> logs = services.logsOf(pairIn(running.catalog()).table());
-        if (!running.job().logs().containsAll(logs)) { // only a cursor keeps the two tables equal, and the new shard has none
+        if (!running.job().logs().containsAll(logs)) { // in a shard that was added since, nothing has kept the two tables equal
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "The former table of " + running.job().fullName()
                     + " cannot be brought back: a shard was added since the swap. COMMIT, and rebuild the table again");
         }

@@ -45,8 +45,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the topic partitions that a job has in this node's shard, which is step 3 for a Kafka table. It also finds out which topic
- * partitions those are. The job's thread owns this object.
+ * Copies the messages of a job whose source is a Kafka table, in batches, from the topic partitions that the job reads in this node's
+ * shard. It also finds out which topic partitions those are. The job's thread owns this object.
  */
 final class TopicBatches implements AutoCloseable {
     private final JobServices services;
@@ -78,7 +78,10 @@ final class TopicBatches implements AutoCloseable {
         return reader;
     }
 
-    /** Returns this shard's share, extended by the topic partitions that this shard consumes and that no share has yet. Nothing is stored. */
+    /**
+     * Returns the topic partitions that the job reads in this shard, extended by those that this shard consumes and that the job has not
+     * assigned to any shard yet. Nothing is stored.
+     */
     TopicShare claimed(RunningJob running) {
         KafkaTableSettings settings = access(running).settings();
         Ledgers ledgers = services.tableServices().kafka().ledgers();
@@ -122,8 +125,8 @@ final class TopicBatches implements AutoCloseable {
     }
 
     /**
-     * Stores any new topic partitions in this shard's share, and returns whether there were none and the share is complete. Call it just
-     * before the job fixes its end, because a topic may have got more partitions.
+     * Returns whether every topic partition was already assigned to a shard in which the job reads it. If not, it stores the new ones of
+     * this shard in the job. Call it just before the job fixes the offsets at which it ends, because a topic may have got more partitions.
      */
     boolean isStillComplete(RunningJob running) {
         TopicShare share = shareOf(running.job());
@@ -147,7 +150,10 @@ final class TopicBatches implements AutoCloseable {
                 .filter(topology.names()::contains);
     }
 
-    /** Reads the ledgers of the topic partitions in these shares, and returns them by their paths. */
+    /**
+     * Reads the ledgers, the znodes with the consumers' committed offsets, for the topic partitions that the job reads in the given shards.
+     * Returns them by their paths.
+     */
     Map<String, Versioned<LedgerState>> ledgersOf(Stream<TopicShare> shares) {
         List<String> paths = shares.flatMap(share -> share.cursors().stream()).map(TopicShare.Cursor::ledger).toList();
         Map<String, Versioned<LedgerState>> found = new HashMap<>();
@@ -159,7 +165,10 @@ final class TopicBatches implements AutoCloseable {
         return found;
     }
 
-    /** Stores this shard's share. If the job has changed since it was read, nothing is written, and the runner's next step decides anew. */
+    /**
+     * Stores which topic partitions the job reads in this shard, and how far it has got. If the job has changed since it was read, nothing
+     * is written, and the runner's next step decides anew.
+     */
     void write(RunningJob running, TopicShare next) {
         services.znodes().tryReplace(running.stored(), running.job().withShare(services.ownShard(), next));
     }
@@ -170,7 +179,10 @@ final class TopicBatches implements AutoCloseable {
         write(running, share.with(share.report().waiting(services.storage().nodeName(), reason)));
     }
 
-    /** Writes and commits the next batches of the round. Returns how long the runner should pause afterwards. */
+    /**
+     * Reads the job's next batches of messages from Kafka, writes their rows and commits them. Returns how long the job's thread should
+     * pause afterwards.
+     */
     Duration copy(RunningJob running) {
         TopicShare share = shareOf(running.job());
         return batches.copy(running, share.isInFirstRound(), 0, readerAt(running, share));
@@ -221,8 +233,8 @@ final class TopicBatches implements AutoCloseable {
     }
 
     /**
-     * Refuses changes of a mirror in which Debezium has left out unchanged values. A consumer looks those up in the row's last version, but
-     * that version may have been replaced by the time the job reads the change.
+     * Fails the job on a change event of a mirrored database table in which Debezium has left out unchanged values. A consumer looks those
+     * up in the row's last version, but that version may have been replaced by the time the job reads the change.
      */
     private static void requireWholeChanges(Block rows) {
         ArrayColumn omitted = (ArrayColumn) Columns.full(rows.column(ChangeColumns.OMITTED));
@@ -232,7 +244,10 @@ final class TopicBatches implements AutoCloseable {
         }
     }
 
-    /** Returns the operation that moves the share past a batch. The result is empty if the stored share is no longer where the batch began. */
+    /**
+     * Returns the operation that moves the job's stored offsets for this shard past a batch. The result is empty if the job has ended or
+     * those offsets are no longer where the batch began, and then the batch must not be committed.
+     */
     private Optional<List<ZnodeOp>> advance(UUID job, TopicShare before, List<TopicShare.Cursor> next, long skipped,
             HistoryWriter.Written written) {
         return services.znodes()

@@ -28,11 +28,21 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Carries out steps 2, 4 and 5 of a POPULATE from a Kafka table. The job's thread owns this object. */
+/**
+ * Lets a POPULATE from a Kafka table catch up with the table's consumers. It begins each pass over the messages that they have committed,
+ * pauses the consumers when little is left, and then makes the view go live. {@link TopicBatches} copies the messages. The job's thread
+ * owns this object.
+ */
 final class TopicSteps {
-    /** The pause between two looks at the ledgers while the held consumers commit their last blocks. */
+    /**
+     * The pause between two looks at the committed offsets while the consumers, which the job has told to stop fetching, commit their last
+     * blocks.
+     */
     private static final Duration HELD_INTERVAL = Duration.ofMillis(10);
-    /** How long consumers without a live view are held. The hold is renewed only between two steps, so it must outlast the longest one. */
+    /**
+     * How long the consumers of a Kafka table are paused at a time while all its views are still being populated. The pause is renewed only
+     * between two steps of the job, so it must outlast the longest step.
+     */
     private static final Duration HOLD_WITHOUT_VIEW = Batches.QUIET_STEP_TIME.plus(JobMarks.LONGEST_FREEZE);
 
     private final JobServices services;
@@ -40,7 +50,7 @@ final class TopicSteps {
     private final TopicBatches topics;
     private final RoundTimers timers;
     private final Cutover cutover;
-    /** The Kafka table whose consumers this object has held on this node. */
+    /** The Kafka table whose consumers this object has paused on this node. */
     private Optional<UUID> heldTable = Optional.empty();
 
     TopicSteps(JobServices services, Batches batches, TopicBatches topics, RoundTimers timers, Cutover cutover) {
@@ -51,7 +61,10 @@ final class TopicSteps {
         this.cutover = cutover;
     }
 
-    /** Reads what the next step of the POPULATE depends on. */
+    /**
+     * Reads the shards and, if they are needed, the consumers' committed offsets, and returns the object that decides the POPULATE's next
+     * step from them.
+     */
     TopicDecision look(Job job) {
         String shard = services.ownShard();
         return new TopicDecision(job, shard, services.storage().topologies().current().names(),
@@ -61,8 +74,9 @@ final class TopicSteps {
     }
 
     /**
-     * Holds this node's consumers of the source for as long as the job asks for that. The hold only gives the cutover a chance to succeed.
-     * Its safety rests on the versions of the ledgers.
+     * Pauses this node's consumers of the source while the job asks for that, or while the table has no live view, and lets them go on
+     * otherwise. The pause only gives the job a chance to catch up. Correctness does not depend on it, because the transaction that makes
+     * the view live fails if a consumer has committed meanwhile.
      */
     void followHold(RunningJob running) {
         String hold = running.job().progress().hold();
@@ -84,7 +98,10 @@ final class TopicSteps {
         heldTable = Optional.empty();
     }
 
-    /** Begins a round up to where the consumers are. Returns how long the runner should pause afterwards. */
+    /**
+     * Begins the job's next pass over this shard's topic partitions, up to the offsets that the consumers have committed. Returns how long
+     * the job's thread should pause afterwards.
+     */
     Duration openRound(RunningJob running) {
         TopicShare share = running.job().shareOf(services.ownShard());
         boolean isHeld = running.job().phase() == JobPhase.HOLDING;
@@ -96,7 +113,10 @@ final class TopicSteps {
         return round.equals(share) && isHeld ? HELD_INTERVAL : Duration.ZERO;
     }
 
-    /** Asks all nodes to hold their consumers. If the hold does not lead to the cutover, each shard needs another short round before the next. */
+    /**
+     * Asks all nodes to pause their consumers of the source, so that the job can catch up with them. If the job does not finish during this
+     * pause, each shard must nearly catch up again before the consumers are paused once more.
+     */
     void hold(RunningJob running) {
         Map<String, TopicShare> shares = new TreeMap<>(running.job().progress().shares());
         shares.replaceAll((_, share) -> share.withNearEnd(false));
@@ -111,8 +131,8 @@ final class TopicSteps {
     }
 
     /**
-     * Makes the cutover, unless a ledger has moved since it was read. The transaction takes every ledger away from its consumer, which gets
-     * the ledger back only once its node has the new view.
+     * Makes the populated view go live, unless a consumer has committed since the {@code ledgers}, the znodes with the consumers' offsets,
+     * were read. The transaction takes every ledger away from its consumer, which gets it back only once its node has the new view.
      */
     void cutOver(RunningJob running, Map<String, Versioned<LedgerState>> ledgers) {
         if (!topics.isStillComplete(running)) {

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 public record Job(UUID id, Subject subject, Terms terms, Progress progress, Optional<End> end) {
     static final JsonCodec<Job> CODEC = JsonCodec.of("job", 1, Job.class);
     /**
-     * This warning is the stored mark of a rollback. Release 0.4 writes it too, and would drop any new field when it rewrites the job, so
-     * the text must not change.
+     * The warning of a job whose rebuild was rolled back. No other field records the rollback, so the code compares with this text. Release
+     * 0.4 writes it too, and would drop any new field when it rewrites the job, so the text must not change.
      */
     private static final String ROLLED_BACK = "The rebuild was rolled back.";
 
@@ -52,16 +52,20 @@ public record Job(UUID id, Subject subject, Terms terms, Progress progress, Opti
     /**
      * Gives a new materialized view the rows that its source has had before.
      *
-     * @param replaces the old view of a CREATE OR REPLACE, which keeps the name and goes on running until the cutover
+     * @param replaces the old view of a CREATE OR REPLACE, which keeps the name and goes on running until the new view goes live
      * @param targetLogs the logs of the MergeTree tables that get rows, except the view's own hidden table. A failed job tries to empty
      *     them
      * @param sendsRows whether a table without a log gets rows, such as a topic or a lake. Those rows cannot be taken back
-     * @param isFinal whether the first round reads the source with FINAL. This needs format level 9
+     * @param isFinal whether the job's first pass over the source reads it with FINAL. All nodes must be at format level 9 (release 0.5)
+     *     for that
      */
     public record Populate(Optional<UUID> replaces, List<String> targetLogs, boolean sendsRows,
             @Stored(orElse = "false", omitDefault = true) boolean isFinal) implements Work {}
 
-    /** Copies a table into one with another key, engine or column types. The former table is kept for so many seconds after the swap. */
+    /**
+     * Copies a table into one with another key, engine or column types. After the new table has replaced the old, the old one is kept for
+     * {@code keepSeconds}, so that the rebuild can be rolled back.
+     */
     public record Rebuild(long keepSeconds) implements Work {}
 
     /** Computes the rows of a live view again, and puts them in the place of the old rows in its targets. */
@@ -81,9 +85,10 @@ public record Job(UUID id, Subject subject, Terms terms, Progress progress, Opti
     /**
      * Who has started the job and when, and the settings of that statement.
      *
-     * @param ddlIndex the index of the catalog just before the job was started
-     * @param rowsPerSecond limits how fast the first round is read; 0 means no limit
-     * @param compares the value of {@code compare_before_swap}
+     * @param ddlIndex the version of the catalog (an index of the DDL log) just before the job was started
+     * @param rowsPerSecond limits the speed of the job's first pass over its source; 0 means no limit
+     * @param compares the value of {@code compare_before_swap}: whether the job fails if its new rows differ from the old ones that they
+     *     replace
      */
     public record Terms(String user, long startedMs, long ddlIndex, long rowsPerSecond, boolean compares) {
         public static Terms of(Principal author, SettingValues settings, long nowMs, Catalog before) {
@@ -94,13 +99,15 @@ public record Job(UUID id, Subject subject, Terms terms, Progress progress, Opti
     }
 
     /**
-     * How far a running job has got. Its progress in each log is kept in the head of that log instead.
+     * How far a running job has got. Its progress in reading a MergeTree table, called its cursor, is not here but in the head znode of
+     * that table's log in each shard.
      *
      * @param logs the paths of the logs in which the job has a cursor
      * @param shares the topic partitions that each shard reads, if the source is a Kafka table
      * @param hold while this is not empty, the consumers of that Kafka table fetch nothing. Each hold has a token of its own, so that a
      *     node can tell how long one has lasted
-     * @param totals the results of comparing tables with their shadows, by log for REBUILD and by shard for REPROCESS
+     * @param totals the results of comparing tables with the hidden tables that are to replace their rows, by log for REBUILD and by shard
+     *     for REPROCESS
      * @param sealed present once REPROCESS has begun to replace table partitions
      */
     public record Progress(List<String> logs, Map<String, TopicShare> shares, String hold,
@@ -126,7 +133,7 @@ public record Job(UUID id, Subject subject, Terms terms, Progress progress, Opti
     /**
      * How and when a job has ended.
      *
-     * @param keptUntilMs the time at which the former table of a rebuild is dropped
+     * @param keptUntilMs the time at which a rebuild drops the old table that it keeps for a rollback
      * @param quoted the tables whose data the error may quote, as they were at the failure. The view of a failed POPULATE is dropped, so
      *     the catalog cannot tell them later. Release 0.4 ignores this field, and writes none
      */
@@ -212,7 +219,7 @@ public record Job(UUID id, Subject subject, Terms terms, Progress progress, Opti
         };
     }
 
-    /** Returns the name that stands for this job in the heads of logs. */
+    /** Returns the job's id as text, under which the head znodes of table logs store the job's state. */
     public String mark() {
         return id.toString();
     }
@@ -226,8 +233,8 @@ public record Job(UUID id, Subject subject, Terms terms, Progress progress, Opti
     }
 
     /**
-     * Whether the job is running or still has cursors in logs. A rebuild keeps its cursors after its end, until the former table is
-     * dropped.
+     * Whether the job is running, or is a finished rebuild that still keeps a hidden table. Such a rebuild has state in the tables' logs
+     * until that table is dropped.
      */
     public boolean isOpen() {
         return isRunning() || !progress.logs().isEmpty();
@@ -238,7 +245,9 @@ public record Job(UUID id, Subject subject, Terms terms, Progress progress, Opti
         return progress.shares().getOrDefault(shard, TopicShare.NONE);
     }
 
-    /** Whether each of these shards has seen that every topic partition is in the share of some shard. */
+    /**
+     * Whether each of these shards has seen that every topic partition of the source is assigned to some shard, in which the job reads it.
+     */
     public boolean areSharesComplete(List<String> shards) {
         return shards.stream().allMatch(shard -> shareOf(shard).isComplete());
     }
@@ -248,7 +257,7 @@ public record Job(UUID id, Subject subject, Terms terms, Progress progress, Opti
         return subject.work() instanceof Reprocess work ? work.targets() : List.of();
     }
 
-    /** Returns the progress of the job in all its logs and shares together. */
+    /** Returns the progress of the job, summed over all shards and all tables or topic partitions that it reads. */
     public JobCursor.Report report(JobHeads heads) {
         return end.map(End::report)
                 .orElseGet(() -> Stream
@@ -257,7 +266,7 @@ public record Job(UUID id, Subject subject, Terms terms, Progress progress, Opti
                         .reduce(JobCursor.Report.NONE, JobCursor.Report::plus));
     }
 
-    /** Returns the logs in which the job has a cursor. */
+    /** Returns the table logs in whose head znodes the job has stored its progress. */
     public List<TablePath> logs() {
         return progress.logs().stream().map(TablePath::new).toList();
     }

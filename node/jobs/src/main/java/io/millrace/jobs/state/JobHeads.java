@@ -14,17 +14,17 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The heads of some logs, as one job has read them. A log that does not exist is missing, for example because its table was dropped or its
- * shard has not opened the table yet.
+ * The head znodes of some table logs, in which jobs keep their progress, as one job has read them. A log that does not exist is missing,
+ * for example because its table was dropped or its shard has not opened the table yet.
  *
- * @param job the job's name in the marks of the heads
+ * @param job the id of that job, under which the heads store its state
  */
 public record JobHeads(String job, SortedMap<TablePath, Versioned<LogHead>> byLog) {
     public Stream<JobMarks> marks() {
         return byLog.values().stream().map(head -> head.value().jobs());
     }
 
-    /** Returns the job's cursors in these logs. A log without one is left out. */
+    /** Returns the job's cursor, its reading progress, in each of these logs. A log without one is left out. */
     public Stream<JobCursor> cursors() {
         return marks().flatMap(marks -> marks.cursorOf(job).stream());
     }
@@ -33,7 +33,10 @@ public record JobHeads(String job, SortedMap<TablePath, Versioned<LogHead>> byLo
         return byLog.keySet().containsAll(logs);
     }
 
-    /** Returns the operations that change the marks of all these logs. They fail if a head has changed since it was read. */
+    /**
+     * Returns the ZooKeeper operations that change the state of jobs in the head znodes of all these logs. They fail if a head has changed
+     * since it was read.
+     */
     public Stream<ZnodeOp> marking(UnaryOperator<JobMarks> change) {
         return byLog.entrySet()
                 .stream()
@@ -42,12 +45,12 @@ public record JobHeads(String job, SortedMap<TablePath, Versioned<LogHead>> byLo
                         .stream());
     }
 
-    /** Returns the operations that remove all marks of the job from these logs. */
+    /** Returns the ZooKeeper operations that remove the job's state from these logs, so that it no longer holds up merges or inserts. */
     public Stream<ZnodeOp> unmarking() {
         return marking(marks -> marks.without(job));
     }
 
-    /** Returns why the former table of a rebuild lacks rows, if one of these logs says that it does. */
+    /** Returns why a rebuild can no longer be rolled back, if one of these logs records that the old table has missed inserted rows. */
     public Optional<String> rollbackLoss() {
         return cursors()
                 .flatMap(cursor -> cursor.phase() instanceof CursorPhase.RollbackLost(String reason) ? Stream.of(reason)

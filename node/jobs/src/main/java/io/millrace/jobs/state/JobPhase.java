@@ -9,15 +9,18 @@ import java.util.Set;
  * record change only into a successor of its phase. Where the job stands in each single log is a {@link CursorPhase}.
  */
 public enum JobPhase {
-    /** The job reads its source in rounds. Every job begins in this phase. */
+    /** The job reads its source, in repeated passes over the rows that came since the last one. Every job begins in this phase. */
     READING,
-    /** A POPULATE from a Kafka table has asked the consumers to fetch nothing, so that it can catch up with their ledgers. */
+    /** A POPULATE from a Kafka table has asked the consumers to fetch nothing, so that it can catch up with their committed offsets. */
     HOLDING,
-    /** At least one shard has compared a table with its shadow. The other shards may still be reading, and a rebuild goes on with its rounds. */
+    /**
+     * At least one shard has compared a table with the hidden table that is to replace its rows. The other shards may still be reading, and
+     * a rebuild goes on copying new rows.
+     */
     COMPARING,
     /** A REPROCESS is replacing table partitions. It can no longer fail, and no statement can cancel it. */
     REPLACING,
-    /** A rebuild has swapped its tables. Inserts also feed the former table, so that the rebuild can be rolled back. */
+    /** A rebuild has replaced the old table by the new one. Inserts also feed the old table, so that the rebuild can be rolled back. */
     KEEPING_FORMER_TABLE,
     /** The tables of a rebuild are swapped back, and the rebuilt one is about to be dropped. */
     ROLLED_BACK,

@@ -19,7 +19,12 @@ public enum JobStage {
         return shownName;
     }
 
-    /** @param heads of the logs in which the job has a cursor */
+    /**
+     * Returns the stage that {@code system.jobs} shows for a job: first reading, then catching up or comparing, and at last replacing or
+     * ending.
+     *
+     * @param heads the head znodes of the table logs in which the job has stored its progress
+     */
     public static JobStage of(Job job, JobHeads heads) {
         return switch (job.phase()) {
             case READING, HOLDING, COMPARING -> !isFirstRoundOver(job, heads) ? READING
@@ -29,7 +34,10 @@ public enum JobStage {
         };
     }
 
-    /** Whether the job has finished a first round somewhere, and is nowhere still in one. A log or share without rows counts for neither. */
+    /**
+     * Whether the job has finished its first pass over the source in some shard, and is in the middle of that pass in none. A shard without
+     * rows to read counts for neither.
+     */
     private static boolean isFirstRoundOver(Job job, JobHeads heads) {
         Collection<TopicShare> shares = job.progress().shares().values();
         List<JobCursor.HeldBlocks> rounds = heads.cursors().flatMap(cursor -> cursor.heldBlocks().stream()).toList();

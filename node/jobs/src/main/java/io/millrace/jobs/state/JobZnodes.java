@@ -59,12 +59,12 @@ public record JobZnodes(Znodes znodes, WriterFence fence) {
         return new JobHeads(job.toString(), byLog);
     }
 
-    /** Reads the heads of all logs in which the job has a cursor. */
+    /** Reads the head znodes of all table logs in which the job has stored its progress. */
     public JobHeads heads(Job job) {
         return heads(job.id(), job.logs());
     }
 
-    /** Reads the progress of the job in all its logs and shares together. */
+    /** Reads the progress of the job, summed over all shards and all tables or topic partitions that it reads. */
     public JobCursor.Report reportOf(Job job) {
         return job.end().map(Job.End::report).orElseGet(() -> job.report(heads(job)));
     }
@@ -80,7 +80,8 @@ public record JobZnodes(Znodes znodes, WriterFence fence) {
                 .sorted(Comparator.comparingLong(old -> old.value().end().orElseThrow().atMs()))
                 .toList();
         for (Versioned<Job> old : ended.subList(0, Math.max(0, ended.size() - KEPT_ENDED + 1))) {
-            var _ = write(Stream.of(new ZnodeOp.Delete(path(old.value().id()), old.version()))); // if this fails, another node has deleted it
+            // If this fails, another node has deleted it.
+            var _ = write(Stream.of(new ZnodeOp.Delete(path(old.value().id()), old.version())));
         }
         Optional<Versioned<Job>> earlier = read(job.id());
         if (earlier.filter(old -> old.value().isOpen()).isPresent()) {

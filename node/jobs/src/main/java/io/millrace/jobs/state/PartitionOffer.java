@@ -9,12 +9,13 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * The log entries by which one shard would replace the next table partitions of a REPROCESS. Any node may commit the offers of all shards.
+ * One shard's offer for the next transaction of a REPROCESS: the log entries that would replace some table partitions by the parts that a
+ * node of this shard has prepared. Any node may commit the offers of all shards.
  *
  * @param fence the node that has made the offer keeps the new parts for as long as this token is valid
  */
 public record PartitionOffer(FenceToken fence, List<Change> changes) {
-    /** The entries for the log of one table, in their stored form. */
+    /** The log entries, encoded as text, by which a REPROCESS would replace table partitions of one table in one shard. */
     public record Change(String log, UUID table, Map<String, Integer> structureVersions, List<String> entries) {
         public static Change of(JointCommit.Entries entries) {
             return new Change(entries.table().path(), entries.tableId(), entries.structureVersions(),

@@ -15,18 +15,24 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A job together with its tables, as one step has read them.
+ * A job's record together with the catalog that has its tables, both as a node has read them before deciding what to do next.
  *
- * @param stored the job with the version of its znode, which every write of that step expects
- * @param catalog has the job's view or its shadows
+ * @param stored the job with the version of its znode. Writes that follow from the decision expect this version
+ * @param catalog has the job's view or its hidden tables
  */
 public record RunningJob(Versioned<Job> stored, Catalog catalog) {
-    /** Whether the catalog still has a view or a hidden table of the job. The former table of a finished rebuild counts too. */
+    /**
+     * Whether the catalog still has a view or a hidden table of the job. The old table that a finished rebuild keeps for a rollback counts
+     * too.
+     */
     public static boolean isIn(Catalog catalog, UUID job) {
         return isAtWorkIn(catalog, job) || catalog.job(job).isPresent();
     }
 
-    /** Whether the catalog is from the time between the start of the job and its cutover, or the end of a REPROCESS. */
+    /**
+     * Whether the catalog shows the job as started and unfinished: its view is still being populated, or it has hidden tables that were not
+     * swapped in by a rebuild.
+     */
     public static boolean isAtWorkIn(Catalog catalog, UUID job) {
         return catalog.byUuid(job).filter(TableEntry::isFilling).isPresent()
                 || catalog.job(job).filter(shadows -> !shadows.isSwapped()).isPresent();
@@ -63,7 +69,9 @@ public record RunningJob(Versioned<Job> stored, Catalog catalog) {
         return catalog.job(job().id()).flatMap(shadows -> shadows.shadowOf(table.uuid())).orElseThrow();
     }
 
-    /** Returns the query whose SETTINGS clause holds for the job. That is the view's query, or for a rebuild a plain SELECT of the table. */
+    /**
+     * Returns the query whose SETTINGS clause holds for the job. That is the view's query, or for a rebuild a plain SELECT of the table.
+     */
     public Query query() {
         return view().flatMap(TableEntry::query)
                 .orElseGet(() -> SmallRows.select(List.of(Literal.IntegerLiteral.of(1)),

@@ -17,8 +17,9 @@ import java.util.Optional;
 /**
  * The topic partitions that a job reads in one shard, and how far it has got in them.
  *
- * @param isComplete whether every topic partition that this shard knows of is in the share of some shard
- * @param isNearEnd whether a round was short since the consumers were last held
+ * @param isComplete whether every topic partition that this shard knows of is assigned to some shard of the job
+ * @param isNearEnd whether the job has nearly caught up here: since it last paused the consumers, it has finished a pass over the new
+ *     messages quickly. It pauses them only when this holds in all shards
  * @param skippedCount the number of broken messages that were left out
  */
 public record TopicShare(List<Cursor> cursors, boolean isComplete, boolean isInFirstRound,
@@ -29,10 +30,10 @@ public record TopicShare(List<Cursor> cursors, boolean isComplete, boolean isInF
     /**
      * How far the job has read one topic partition.
      *
-     * @param ledger the path of the ledger that the table's consumers have for this topic partition
+     * @param ledger the path of the znode in which the Kafka table's consumers commit their offset for this topic partition
      * @param first the first offset that the job reads
      * @param next the first offset that is not read yet
-     * @param upTo the offset before which the present round ends
+     * @param upTo the offset before which the job's present pass over the messages ends
      */
     public record Cursor(String ledger, String topicId, long first, long next, long upTo) {
         public LedgerKey key() {
@@ -52,9 +53,9 @@ public record TopicShare(List<Cursor> cursors, boolean isComplete, boolean isInF
         }
 
         /**
-         * Picks the ledger of this topic partition.
+         * Returns this topic partition's ledger, the znode with the offset that the consumers have committed, out of the given ones.
          *
-         * @param ledgers by their paths
+         * @param ledgers the ledgers of several topic partitions, by their paths
          * @throws UserException INCORRECT_DATA (117) if the ledger is gone, or counts the offsets of another topic by now
          */
         public Versioned<LedgerState> ledgerIn(Map<String, Versioned<LedgerState>> ledgers) {
@@ -65,15 +66,16 @@ public record TopicShare(List<Cursor> cursors, boolean isComplete, boolean isInF
         }
 
         /**
-         * Returns the cursor with a round that ends before this offset. After a seek backwards, the offset of the ledger is below the
-         * cursor for a while, and the round is then empty.
+         * Returns this position with a new end: the job's next pass reads up to this offset, which is the one that the consumers have
+         * committed. After a seek backwards that offset is below the job's for a while, and the pass then reads nothing.
          */
         public Cursor roundUpTo(long offset) {
             return new Cursor(ledger, topicId, first, next, Math.max(next, offset));
         }
 
         /**
-         * Fits the cursor to the offsets that Kafka still has. A cursor that has read nothing yet skips what retention has deleted.
+         * Fits the job's position in a topic partition to the offsets that Kafka still has, which {@code holdings} lists. If the job has
+         * read nothing there yet, it skips what retention has deleted.
          *
          * @throws UserException INCORRECT_DATA (117) if the topic is gone, or if deleted messages would leave a hole after those that were
          *     read
@@ -102,12 +104,16 @@ public record TopicShare(List<Cursor> cursors, boolean isComplete, boolean isInF
         return restCount() == 0;
     }
 
-    /** Returns how many offsets are left to read in the present round. */
+    /** Returns how many offsets the job has still to read in its present pass over these topic partitions. */
     long restCount() {
         return cursors.stream().mapToLong(cursor -> cursor.upTo() - cursor.next()).sum();
     }
 
-    /** Returns the share with a new round, which ends where the consumers' ledgers are. */
+    /**
+     * Returns this progress with a new pass over the topic partitions, which ends at the offsets that the consumers have committed.
+     *
+     * @param ledgers the znodes with those offsets, by their paths
+     */
     public TopicShare roundUpTo(Map<String, Versioned<LedgerState>> ledgers) {
         return with(cursors.stream()
                 .map(cursor -> cursor.roundUpTo(cursor.ledgerIn(ledgers).value().nextOffset()))
@@ -126,7 +132,13 @@ public record TopicShare(List<Cursor> cursors, boolean isComplete, boolean isInF
         return new TopicShare(cursors, isComplete, isInFirstRound, isNear, report, skippedCount);
     }
 
-    /** Returns the share after a batch has moved its cursors. The report counts each offset as one row. */
+    /**
+     * Returns this shard's progress after a batch of messages has moved the job to the positions {@code next}. The report counts each
+     * offset as one row.
+     *
+     * @param isRoundShort whether the present pass over the new messages has been quick. If this batch ends that pass, the job has nearly
+     *     caught up here, and may pause the consumers to finish
+     */
     public TopicShare advanced(List<Cursor> next, long skipped, HistoryWriter.Written written, String node,
             boolean isRoundShort) {
         long rest = with(next).restCount();

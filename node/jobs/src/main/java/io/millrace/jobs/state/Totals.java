@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The result of comparing a table with its shadow in one shard. The totals of all shards are judged together, because rows may change their
- * shard.
+ * Counts and sums, in one shard, of a table and of its shadow, the hidden table that a job has filled to replace the table's rows. The
+ * totals of all shards are judged together, because rows may change their shard.
  *
  * @param emptied the table partitions in which only the table has rows
  * @param filled the table partitions in which the shadow has rows
@@ -36,15 +36,23 @@ public record Totals(UUID id, String table, List<Measure> measures, List<String>
         /** The earliest time in a column, in seconds since 1970. The least value of all shards counts. */
         FIRST_TIME,
         FIRST_OFFSET,
-        /** A sum of floats, whose last digits depend on the order of the rows. This kind and the next two need format level 9. */
+        /**
+         * A sum of floats, whose last digits depend on the order of the rows. Only nodes from format level 9 (release 0.5) on can read this
+         * kind, {@link #ROUNDED_VALUES} and {@link #DIGEST}.
+         */
         ROUNDED_SUM,
-        /** The sum of floats that do not grow with more rows, such as averages. A change in either direction may mean that rows are lost. */
+        /**
+         * The sum of floats that do not grow with more rows, such as averages. A change in either direction may mean that rows are lost.
+         */
         ROUNDED_VALUES,
-        /** The sum of the hashes of other values that do not grow with more rows. Any change may mean that rows are lost. */
+        /**
+         * The sum of the hashes of a column's values, for a column that is neither a total nor a float, such as an integer maximum. Any
+         * change may mean that rows are lost.
+         */
         DIGEST
     }
 
-    /** Returns the table partitions in which a table or its shadow has rows in some shard. These are the ones that REPROCESS replaces. */
+    /** Returns the table partitions that have old or recomputed rows in some shard. These are the ones that REPROCESS replaces. */
     public static List<Job.Target> partitionsOf(List<Totals> all) {
         Map<UUID, Set<String>> found = new TreeMap<>();
         all.forEach(each -> Stream.concat(each.emptied().stream(), each.filled().stream())
@@ -52,7 +60,10 @@ public record Totals(UUID id, String table, List<Measure> measures, List<String>
         return found.entrySet().stream().map(each -> new Job.Target(each.getKey(), each.getValue())).toList();
     }
 
-    /** One number that was taken of the table, {@code before}, and of its shadow, {@code after}. */
+    /**
+     * One number, such as a count or a sum, computed over a table's old rows ({@code before}) and over the rows that a job would put in
+     * their place ({@code after}).
+     */
     public record Measure(String name, Kind kind, double before, double after) {
         Measure plus(Measure other) {
             return kind == Kind.FIRST_TIME || kind == Kind.FIRST_OFFSET
@@ -92,9 +103,10 @@ public record Totals(UUID id, String table, List<Measure> measures, List<String>
     }
 
     /**
-     * Describes the differences between the tables and their shadows, in all shards together. Any difference speaks against the swap.
+     * Describes how the rows that a job has computed differ from the old rows that they would replace, in all shards together. The job
+     * fails on any such difference, unless it was told not to compare.
      *
-     * @param mayGrow whether a shadow may have more than its table, so that only a loss counts as a difference
+     * @param mayGrow whether the new rows may have more than the old, so that only a possible loss counts as a difference
      */
     public static List<String> differences(List<Totals> all, boolean mayGrow) {
         List<String> found = new ArrayList<>();
@@ -118,8 +130,8 @@ public record Totals(UUID id, String table, List<Measure> measures, List<String>
     }
 
     /**
-     * Describes, for each table, the first total that is larger in the shadow. Such growth can hide rows that the source has lost, so the
-     * user is warned of it.
+     * Describes, for each table, the first total that is larger in the recomputed rows than in the old ones. Such growth can hide rows that
+     * the source has lost, so the user is warned of it.
      */
     public static List<String> grown(List<Totals> all) {
         return byTable(all).entrySet()

@@ -22,13 +22,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Looks for dead letters whose rows a job would store, and which a later replay would then store a second time. Thread-safe.
+ * Looks for dead letters (stored Kafka messages that have failed) whose rows a job would store, and which a later replay would then store a
+ * second time. Thread-safe.
  *
- * @param isRun tells by the full name of a view whether the job runs it, as its own view or as one behind that
+ * @param isRun tells by the full name of a view whether the job runs it, as its own view or as one further down the chain
  */
 record DeadLetterCheck(JobServices services, QualifiedName view, TableEntry source, Predicate<String> isRun) {
     /**
-     * Keeps a job from starting while there are such dead letters.
+     * Keeps a job from starting while there are dead letters (stored Kafka messages that have failed) whose rows it would store, because
+     * their replay would store those rows again.
      *
      * @throws UserException HAVE_DEPENDENT_OBJECTS (630) if there are any
      */
@@ -42,8 +44,8 @@ record DeadLetterCheck(JobServices services, QualifiedName view, TableEntry sour
     }
 
     /**
-     * Warns the user after a job has replaced a view. The former view ran until the cutover, and may have made dead letters whose rows the
-     * new view has got from the job.
+     * Warns the user after a job has replaced a view. The old view ran until the job ended, and may have stored messages that it failed on
+     * as dead letters. The new view has got their rows from the job, so a replay would add them again.
      */
     void warnOfNewOnes(QueryContext context) {
         String advice = "The new view has the rows of dead letters that the former one has made during the job. Delete these, or a replay adds them again.";
@@ -57,8 +59,8 @@ record DeadLetterCheck(JobServices services, QualifiedName view, TableEntry sour
     }
 
     /**
-     * Whether such dead letters wait for a replay in any shard. A message that still cannot be parsed does not count, because the job
-     * leaves it out too.
+     * Whether any shard has dead letters that wait for a replay, and whose rows the job would store too. A message that still cannot be
+     * parsed does not count, because the job leaves it out too.
      */
     private boolean exist() {
         Catalog catalog = services.catalog().applied().get();

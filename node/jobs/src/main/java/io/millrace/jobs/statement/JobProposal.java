@@ -34,7 +34,8 @@ import java.util.stream.Stream;
  * anything.
  *
  * @param written the tables that get rows or lose them
- * @param leftAlone the tables behind the written ones that REPROCESS does not change, and that so keep what the old rows have given them
+ * @param leftAlone the tables that views fill from the written ones, but that REPROCESS does not change. They keep what the old rows have
+ *     given them
  * @param shadows the hidden tables that the job would fill; empty for POPULATE
  */
 record JobProposal(Job.Subject subject, TableEntry source, List<TableEntry> written, List<TableEntry> leftAlone,
@@ -76,8 +77,8 @@ record JobProposal(Job.Subject subject, TableEntry source, List<TableEntry> writ
     }
 
     /**
-     * Returns the MergeTree table that stores the rows of a materialized view. That is its target, or the table behind a Distributed
-     * target.
+     * Returns the MergeTree table that stores the rows of a materialized view. That is its target, or the table to which a Distributed
+     * target forwards its rows.
      */
     static TableEntry targetOf(TableEntry view, Catalog catalog) {
         if (ViewSources.of(view).isEmpty()) {

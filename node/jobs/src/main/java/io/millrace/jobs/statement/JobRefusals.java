@@ -24,9 +24,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Refuses statements that would change or remove rows which a job reads or writes, with a message that names the job. The head of the
- * source's log keeps out what this misses: a statement that began before the job, or one that names the source as its second table.
- * Thread-safe.
+ * Refuses statements that would change or remove rows which a job reads or writes, with a message that names the job. The job's state in
+ * ZooKeeper, which every change of the source checks, keeps out what this misses: a statement that began before the job, or one that names
+ * the source as its second table. Thread-safe.
  */
 public record JobRefusals(Supplier<Catalog> catalog) implements StatementTask<DdlStatement> {
     @Override
@@ -57,8 +57,8 @@ public record JobRefusals(Supplier<Catalog> catalog) implements StatementTask<Dd
         Catalog now = catalog.get();
         return written.filter(name -> context.temporaryTable(name).isEmpty())
                 .map(name -> name.inDatabase(context.currentDatabase()))
-                // A job that reads a Kafka table looks up repeats in its key table. So a change of the key table counts as one of the Kafka
-                // table.
+                // A job that reads a Kafka table looks up repeated messages in the key table, where the Kafka table's deduplication records
+                // them. So a change of the key table counts as one of the Kafka table.
                 .map(name -> KafkaKeyTables.ownerOf(name, now)
                         .filter(_ -> !keepsRows)
                         .map(TableEntry::name)

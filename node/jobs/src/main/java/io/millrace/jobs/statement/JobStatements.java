@@ -126,8 +126,8 @@ public record JobStatements(JobServices services, LoggedDdl logged,
     }
 
     /**
-     * Writes the shadows to the DDL log and creates the job in one transaction, which is step 1. Then it waits for the job, unless the
-     * settings say otherwise.
+     * Starts a REBUILD or REPROCESS: one transaction writes the job's hidden tables to the DDL log and creates its record in ZooKeeper.
+     * Then it waits for the job, unless the settings say otherwise.
      */
     private void start(JobStatement statement, QueryContext context) {
         UUID id = services.node().newUuid();

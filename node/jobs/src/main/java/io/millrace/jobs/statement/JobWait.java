@@ -47,7 +47,7 @@ final class JobWait {
         this.context = context;
     }
 
-    /** Waits until no live node has the view or the shadows of a job that has ended. */
+    /** Waits until no live node has the unfinished view or the hidden tables of a job that has ended. */
     static void awaitGone(JobServices services, LoggedDdl logged, UUID job, QueryContext context) {
         if (!Retry.every(Duration.ofMillis(10))
                 .await(services.deadline(logged.timeout(context)),
@@ -159,7 +159,7 @@ final class JobWait {
     }
 
     private void show(JobCursor.Report report) {
-        if (report.readRows() >= shown.readRows()) { // the cursors are removed at the end, and the progress must not fall back
+        if (report.readRows() >= shown.readRows()) { // an ending job deletes its counts; the shown progress must not fall
             JobCursor.Report before = shown;
             shown = report;
             context.usage().expectRows(Math.max(0, report.totalRows() - context.usage().expectedRows()));

@@ -46,7 +46,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs CREATE MATERIALIZED VIEW … POPULATE as a job: it does step 1, and then waits for the job's end. Thread-safe.
+ * Runs CREATE MATERIALIZED VIEW … POPULATE as a background job that gives the view each row of its source exactly once. It creates the view
+ * and the job's record in one transaction, and then waits for the job's end, unless {@code wait_for_job} is off. Thread-safe.
  *
  * @param join makes this node take part in a job, even in one whose view was not created after all
  * @param inexact runs the statements that this task does not {@linkplain #takes take}
@@ -78,8 +79,8 @@ public record PopulateByJob(JobServices services, LoggedDdl logged, Consumer<UUI
     }
 
     /**
-     * Whether the author may read the parts of the table behind a Distributed source, as the job would. {@link DefinerNeeds} asks the same
-     * of the view's definer. A query of the Distributed table needs fewer rights.
+     * Whether the author may read the parts of the table that stores the rows of a Distributed source, as the job would.
+     * {@link DefinerNeeds} asks the same of the view's definer. A query of the Distributed table needs fewer rights.
      */
     private static boolean mayReadParts(Principal author, TableEntry table) {
         return author.may(DefinerNeeds.toFeed(table.name())) && author.seesWhole(table.database(), table.name().name());
@@ -253,8 +254,8 @@ public record PopulateByJob(JobServices services, LoggedDdl logged, Consumer<UUI
     }
 
     /**
-     * Returns whether a table has no rows, and if so marks the job as its only writer. The table is checked again after the mark is set. A
-     * row that this check misses is committed after the mark, and so removes it.
+     * Returns whether a table has no rows, and if so marks the job as its only writer, which lets the job empty the table again if it
+     * fails. The table is checked again after the mark is set. A row that this check misses is committed after the mark, and so removes it.
      */
     private boolean markIfEmpty(UUID job, TableEntry table) {
         if (hasRows(table)) {

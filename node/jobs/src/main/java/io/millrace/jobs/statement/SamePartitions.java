@@ -12,9 +12,9 @@ import io.millrace.sql.syntax.SyntaxTrees;
 import java.util.List;
 
 /**
- * Tells whether a row of a view's target always ends up in the table partition of the same name in a table behind that target. Only then is
- * it enough for REPROCESS to replace the chosen table partitions there. The same PARTITION BY does not suffice: a weekly roll-up moves the
- * first days of April into a week of March.
+ * Tells whether a row of a view's target always ends up in the table partition of the same name in a table that further views fill from
+ * that target. Only then is it enough for REPROCESS to replace the chosen table partitions there. The same PARTITION BY does not suffice: a
+ * weekly roll-up moves the first days of April into a week of March.
  */
 record SamePartitions(TableEntry target, Catalog catalog) {
     boolean holdIn(TableEntry table) {

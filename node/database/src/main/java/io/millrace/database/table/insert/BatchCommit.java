@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Commits a batch of small asynchronous inserts together, in shared parts: steps 3 to 5 of the package {@code table.asyncinsert}. An insert
- * that needs special handling, such as a duplicate, is committed alone like a normal INSERT. An instance is used once, by one thread.
+ * Commits a batch of small asynchronous inserts together, in shared parts and one ZooKeeper transaction. An insert that needs special
+ * handling, such as a duplicate, is committed alone like a normal INSERT. An instance is used once, by one thread.
  */
 public final class BatchCommit {
     private static final Logger LOG = LoggerFactory.getLogger(BatchCommit.class);
@@ -59,7 +59,7 @@ public final class BatchCommit {
             seen.addAll(insert.hashes());
         }
         batch.commit(firsts);
-        // Step 5: an insert that repeats an earlier one of the batch is committed afterwards, alone.
+        // An insert that repeats an earlier one of the batch is committed afterwards, alone (step 5 of an asynchronous insert).
         repeats.forEach(insert -> batch.commit(List.of(insert)));
         return batch.failures;
     }
@@ -119,7 +119,8 @@ public final class BatchCommit {
                 .toList();
         PreparedWrites prepared;
         try {
-            // Step 3. Rows of different inserts are not merged here: if they cancelled out, no commit would store their hashes.
+            // Write the shared parts (step 3). Rows of different inserts are not merged here: if they cancelled out, no commit would store
+            // their block hashes.
             prepared = writer.prepare(token,
                     InsertPlan.Routed.joined(pieces, each -> List.of(each.viewPath(), each.route())),
                     (_, _) -> Optional.empty(), false);
@@ -129,7 +130,7 @@ public final class BatchCommit {
         }
         try (prepared) {
             prepared.alsoCommit(hashes);
-            writer.commit(prepared); // step 4
+            writer.commit(prepared); // step 4: one transaction for the parts and the block hashes of all inserts
             return true;
         } catch (RequestTooLargeException e) {
             return false;

@@ -10,7 +10,8 @@ final class BlockHashes {
     private BlockHashes() {}
 
     /**
-     * Returns the hash of one block of an INSERT, for the table that the block reaches through {@code viewPath}.
+     * Returns the hash of one block of an INSERT, for the table that the block reaches through the chain of materialized views
+     * {@code viewPath}.
      *
      * @param source identifies the data: the user's deduplication token, or else the content of the rows as they came in
      */

@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.util.function.Supplier;
 
 /**
- * Fixes the value of {@code now()} for all views and all pieces of one Kafka block, however long they run. The repair of a lost part
- * replays the block and has to guess that value, which works only if there was a single one.
+ * Gives {@code now()} one value for all views that process a Kafka block, however long and however often they run. A lost part is repaired
+ * by reading the block's messages again and guessing that value, which works only if there was a single one.
  */
 final class BlockTime {
     private static final ScopedValue<Instant> NOW = ScopedValue.newInstance();

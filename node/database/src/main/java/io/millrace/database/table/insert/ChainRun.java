@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one block down the views of an {@link InsertPlan}. Behind a Distributed table the block is in pieces, one for each shard. A table
- * gets all its pieces before its views run on any of them, so that a view which reads the table in all shards finds the whole block.
- * Used once, by one thread.
+ * Runs one block through the chains of materialized views of an {@link InsertPlan}. A Distributed table splits the block into pieces, one
+ * for each shard. A table gets all its pieces before its views run on any of them, so that a view which reads the table in all shards finds
+ * the whole block. Used once, by one thread.
  *
  * @param failures gets each view that fails on a value, and the other views go on; null if that fails the block
  */
@@ -27,7 +27,7 @@ record ChainRun(OwnRows ownRows, Consumer<Routed> out, @Nullable List<ViewFailur
     private record Piece(Route route, Block rows) {}
 
     /**
-     * The way by which the block has come to a table.
+     * The chain of materialized views by which a block has come to a table.
      *
      * @param passed the rows that the block gives to each earlier table on that way
      */
@@ -48,17 +48,23 @@ record ChainRun(OwnRows ownRows, Consumer<Routed> out, @Nullable List<ViewFailur
         }
     }
 
-    /** Stores the rows in the plan's table, and sends them through its views. */
+    /**
+     * Fills in the defaults of the rows, hands them to {@code out} for the plan's table, and runs that table's views on them. Nothing is
+     * written yet.
+     */
     void insert(InsertPlan plan, Block given, @Nullable OmittedMask omitted) {
         keep(plan, List.of(Way.START.routed(plan, plan.complete(given, omitted), new Route.Direct())), Way.START);
     }
 
-    /** Sends the rows only through the views, because they come from a topic or the table has them already. */
+    /**
+     * Runs the table's views on the rows without adding the rows to the table itself, because they come from a topic or the table has them
+     * already.
+     */
     void pass(InsertPlan plan, Block rows) {
         pass(plan, List.of(new Piece(new Route.Direct(), rows)), Way.START);
     }
 
-    /** Works like {@link #pass} for the block that these slices make together. */
+    /** Runs the table's views on one block that is given as consecutive slices, without adding the rows to the table itself. */
     void passPieces(InsertPlan plan, List<Block> slices) {
         for (View view : plan.views()) {
             try {
@@ -97,7 +103,10 @@ record ChainRun(OwnRows ownRows, Consumer<Routed> out, @Nullable List<ViewFailur
         }
     }
 
-    /** A hidden copy gets either all rows of the piece or none, and its failure does not fail the insert. */
+    /**
+     * Gives one shard's rows to a hidden table that gets a copy of their table's inserts, such as the old table of a rebuild. The hidden
+     * table gets all of these rows or none. If it cannot take them, that is reported to {@code copy}, and the insert goes on.
+     */
     private void copy(View view, InsertCopies.Copy copy, Piece piece, Way way) {
         List<Routed> routed = new ArrayList<>();
         try {
@@ -115,9 +124,9 @@ record ChainRun(OwnRows ownRows, Consumer<Routed> out, @Nullable List<ViewFailur
     }
 
     /**
-     * Runs one view on all pieces, and inserts the results into its target.
+     * Runs one view on each piece of a block, which is the block's rows for one shard, and passes the results on to the view's target.
      *
-     * @param parsed the rows of each piece, together with what the table's views share of their parsed JSON texts
+     * @param parsed the rows of each piece, with an extra column of JSON texts that were parsed once for all views of the table
      */
     private void run(View view, List<Piece> pieces, List<Block> parsed, Way way) {
         Block input = pieces.getFirst().rows();

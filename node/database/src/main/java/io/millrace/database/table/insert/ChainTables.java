@@ -23,8 +23,8 @@ import java.util.function.Predicate;
  * to this view shows the block's rows too, although they are not committed yet. That matches ClickHouse, where the rows are stored by then.
  * Tables on other branches do not show them. Used by the thread that runs the view.
  *
- * @param passed the rows that the block gives to each table on the way, in one piece for each shard
- * @param route the route to a shard of the piece that the view is processing
+ * @param passed the rows that the block gives to each table on the way, divided by shard
+ * @param route tells to which shard the rows go that the view is processing
  */
 record ChainTables(TableResolver tables, List<List<InsertPlan.Routed>> passed, Route route, OwnRows ownRows)
         implements
@@ -47,8 +47,8 @@ record ChainTables(TableResolver tables, List<List<InsertPlan.Routed>> passed, R
     }
 
     /**
-     * Returns whether a piece of rows goes to the same shard as the piece that the view is processing. Rows that have passed no Distributed
-     * table always count, because they belong to the writer's shard, whose tables the view reads.
+     * Returns whether these rows go to the same shard as the rows that the view is processing. Rows that have passed no Distributed table
+     * always count, because they belong to the writer's shard, whose tables the view reads.
      */
     private boolean isOfSameShard(InsertPlan.Routed piece) {
         return piece.route() instanceof Route.Direct || piece.route().shardOr("").equals(route.shardOr(""));

@@ -22,16 +22,20 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Writes rows that a table or topic has had for some time through a view, or into a hidden table. The caller commits each batch together
- * with its own progress, so the rows need no block hashes. This is the one way by which a job writes rows. Thread-safe.
+ * Writes old rows, which a table or topic has already, through a materialized view or into a hidden table. This is the one way by which a
+ * job (POPULATE, REBUILD, REPROCESS) writes rows. The caller commits each batch together with its own progress, so the rows need no block
+ * hashes to be stored only once. Thread-safe.
  *
- * @param name stands for this writer in the heads of logs. A log that names it as its only writer keeps that mark
+ * @param name the job's id. A table that is marked as written only by this job keeps that mark, which any other writer would clear
  * @param plan comes from {@link InsertPlanner#planHistory} or {@link InsertPlanner#planCopy}
  * @param redirects by the id of a table, where its rows go instead. If there are any redirects, no other table gets rows
  */
 public record HistoryWriter(String name, InsertPlan plan, Map<UUID, Redirect> redirects, ShardWrites shards,
         QueryContext profile) {
-    /** How much a commit gives to the view's own target, or to the hidden tables. Rows for further views behind those do not count. */
+    /**
+     * How many rows and bytes one batch of a job gives to the target of the job's view, or to the job's hidden tables. Rows that further
+     * views make of them do not count.
+     */
     public record Written(long rowCount, long sizeBytes) {}
 
     /**
@@ -54,7 +58,10 @@ public record HistoryWriter(String name, InsertPlan plan, Map<UUID, Redirect> re
         return List.copyOf(plan.columnsOfViews());
     }
 
-    /** Whether the views aggregate, and so are faster with the granules of a batch than with one joined block. */
+    /**
+     * Whether all views aggregate, so that {@link #prepare} is faster with a batch in the small blocks in which it was read. Otherwise the
+     * caller joins them into one block.
+     */
     public boolean takesPieces() {
         return plan.views().stream().allMatch(view -> view.program().takesPieces());
     }
@@ -64,7 +71,10 @@ public record HistoryWriter(String name, InsertPlan plan, Map<UUID, Redirect> re
         return ViewFailure.isOfValue(e);
     }
 
-    /** The parts of one batch, which are written but not yet in any log. The object may be handed from one thread to another. */
+    /**
+     * The parts of one batch of a job, which are written to disk but not committed yet. The object may be handed from one thread to
+     * another.
+     */
     public static final class Prepared implements AutoCloseable {
         private final PreparedWrites writes;
         private final Written written;
@@ -98,7 +108,10 @@ public record HistoryWriter(String name, InsertPlan plan, Map<UUID, Redirect> re
         }
     }
 
-    /** Runs the views over the block that these pieces make together, and writes the parts. */
+    /**
+     * Runs the views over one batch of rows, given as one or more consecutive blocks, and writes the resulting parts without committing
+     * them.
+     */
     public Prepared prepare(List<Block> pieces) {
         List<InsertPlan.Routed> routed = new ArrayList<>();
         ThreadPool pool = shards.storage().context().store().pool();

@@ -15,10 +15,13 @@ import java.util.function.Consumer;
  */
 @FunctionalInterface
 public interface InsertCopies {
-    /** For plans that take no rows. */
+    /** Gives no table a copy. It serves insert plans that are only checked and never get rows. */
     InsertCopies NONE = (_, _) -> List.of();
 
-    /** For a node without the feature. It refuses the inserts that the other nodes count on being copied. */
+    /**
+     * Serves a node that runs without the jobs feature. It refuses inserts into a rebuilt table whose old table is kept for a rollback,
+     * because the other nodes count on that old table getting every row.
+     */
     InsertCopies UNAVAILABLE = (table, catalog) -> {
         if (catalog.jobs()
                 .stream()
@@ -34,14 +37,17 @@ public interface InsertCopies {
      *
      * @param name stands in error messages where the name of a view would
      * @param check throws a {@link UserException} for rows that the hidden table would not store as they are
-     * @param onMiss learns why the hidden table goes without some rows. It is called before the insert is committed, and fails the insert if
-     *     it throws
+     * @param onMiss learns why the hidden table goes without some rows. It is called before the insert is committed, and fails the insert
+     *     if it throws
      */
     record Copy(String name, TableEntry target, Consumer<Block> check, Consumer<UserException> onMiss) {}
 
     List<Copy> of(TableEngine table, Catalog catalog);
 
-    /** Returns the same copies for rows that are only computed again, and never committed. Nobody is told if a copy misses such rows. */
+    /**
+     * Returns the same hidden tables, but with an {@code onMiss} that does nothing. It serves rows that are only computed again and never
+     * committed, so it does not matter if a hidden table cannot take them.
+     */
     default InsertCopies withoutReports() {
         return (table, catalog) -> of(table, catalog).stream()
                 .map(copy -> new Copy(copy.name(), copy.target(), copy.check(), _ -> {}))

@@ -39,8 +39,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param columns fills in defaults and converts types; null for a Kafka table that is consumed, whose blocks have all columns already
  * @param constraints null for rows that the table has accepted before, and that are only read again
- * @param ddlIndex the index of the catalog that the plan was made of
- * @param ownRows decides what a view sees of the block's rows in an earlier table. Only the value of the outermost plan counts
+ * @param ddlIndex the version of the catalog (an index of the DDL log) that the plan was made of
+ * @param ownRows makes a view that reads an earlier table of its own chain see the block's rows there exactly once. Only the value of the
+ *     outermost plan counts
  */
 public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nullable Constraints constraints,
         List<View> views, long ddlIndex, OwnRows ownRows) {
@@ -59,7 +60,8 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
     }
 
     /**
-     * One way by which rows leave a table: a materialized view, or something that works like one, together with the plan of its target.
+     * One way by which inserted rows go on from a table to another, together with the plan of that target. It is a materialized view, the
+     * forwarding of a Distributed or Buffer table, or the copying into a hidden table.
      *
      * @param distributed present only on the way from a Distributed table to its destination, where the splitter divides the rows by shard
      * @param isFilled whether the target has got the older rows of the source without their block hashes, as POPULATE gives them
@@ -73,8 +75,8 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
         }
 
         /**
-         * Divides the rows by shard if this is the way out of a Distributed table. Otherwise all rows keep the route that they have come
-         * by.
+         * Divides the rows by shard if this step forwards them from a Distributed table to its destination. Otherwise all rows stay with
+         * the shard that {@code route} names.
          */
         Map<Route, Block> split(Block rows, Route route) {
             Map<Route, Block> pieces = distributed.map(table -> splitter.split(table, rows)).orElse(Map.of());
@@ -89,9 +91,11 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
     /**
      * The rows that one block gives to one table in one shard, with all stored columns.
      *
-     * @param ddlIndex the index of the catalog whose views the rows have gone through
-     * @param witness present if views go without these rows because the table has them already. It makes the commit check that this is
-     *     still so
+     * @param ddlIndex the version of the catalog (an index of the DDL log) whose views the rows have gone through
+     * @param witness present if the table has had these rows before, so that some of its views were skipped. This operation fails the
+     *     commit if the table's record of that earlier insert has changed
+     * @param viewPath the ids of the views that brought the rows here, joined by slashes; empty for the table that the block was inserted
+     *     into
      */
     record Routed(TableEngine table, Block block, String viewPath, int viewVersion, Route route, long ddlIndex,
             Optional<ZnodeOp> witness) {
@@ -121,7 +125,10 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
             return new Routed(other, block, viewPath, viewVersion, route, ddlIndex, witness);
         }
 
-        /** Joins the pieces that have the same key into one block each. The results are in the order in which their keys first occur. */
+        /**
+         * Groups the given sets of rows by {@code key}, and concatenates each group into one block. The results are in the order in which
+         * their keys first occur.
+         */
         static List<Routed> joined(List<Routed> pieces, Function<Routed, Object> key) {
             return pieces.stream()
                     .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()))
@@ -137,9 +144,10 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
         }
 
         /**
-         * Computes the keys of the rows, and returns the rows unchanged.
+         * Checks that the table would accept the rows, by computing their partition and sorting keys. With {@code optimize}, it also merges
+         * them as {@code optimize_on_insert} would. Returns the rows unchanged.
          *
-         * @throws UserException the table would refuse a key or a sign
+         * @throws UserException a key cannot be computed, or the table's engine refuses a value, such as one in its sign column
          */
         Routed checked(boolean optimize) {
             if (table.write(block, List.of(), 0) instanceof TableWrite.Parts parts && optimize) {
@@ -174,10 +182,18 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
         return plans().map(InsertPlan::table);
     }
 
-    /** A table whose rows are copied into a hidden table, and the path of views by which it gets them. */
+    /**
+     * A table whose rows are copied into a hidden table, and the ids of the materialized views through which the inserted rows reach it,
+     * joined by slashes.
+     */
     record Original(String viewPath, TableEngine table) {}
 
-    /** If a path of views ends at a {@linkplain InsertCopies copy}, returns the table that is copied. Otherwise the result is empty. */
+    /**
+     * Returns the original table if these rows go to a hidden table that gets a {@linkplain InsertCopies copy} of its inserts. The result
+     * is empty for any other table.
+     *
+     * @param viewPath the ids of the views, or of the steps like views, that the rows have gone through, joined by slashes
+     */
     Optional<Original> originalOf(String viewPath) {
         int slash = viewPath.lastIndexOf('/');
         String last = viewPath.substring(slash + 1);
@@ -216,17 +232,23 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
         return names;
     }
 
-    /** Returns the quorums of all tables that the rows can reach. */
+    /** Returns, for all tables that the rows can reach, the objects by which an insert waits for a quorum of replicas. */
     Stream<TableQuorum> quorums() {
         return tables().flatMap(each -> each.quorum().stream());
     }
 
-    /** Inserts a block: {@code out} gets the rows for the table itself, and then those for the targets of its views. */
+    /**
+     * Computes what a block inserts, without writing anything: {@code out} gets the rows for the table itself, and then those for the
+     * targets of its views.
+     */
     void insert(Block given, @Nullable OmittedMask omitted, Consumer<Routed> out) {
         new ChainRun(ownRows, out, null).insert(this, given, omitted);
     }
 
-    /** Inserts a block like the method above. But a view that fails on a value is added to {@code failures}, and the other views go on. */
+    /**
+     * Computes what a block inserts, and gives {@code out} the rows for the table and for the targets of its views. A view that fails on a
+     * value does not fail the block: it is added to {@code failures}, and the other views go on.
+     */
     void insert(Block given, @Nullable OmittedMask omitted, Consumer<Routed> out, List<ViewFailure> failures) {
         new ChainRun(ownRows, out, failures).insert(this, given, omitted);
     }
@@ -246,8 +268,8 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
     }
 
     /**
-     * Works like {@link #pass} for a block that is given in pieces. It is only for the plans of a {@link HistoryWriter}, whose first views
-     * neither split rows by shard nor may fail alone.
+     * Runs the table's views on one block that is given as consecutive slices, without storing it in the table itself. It is only for the
+     * plans of a {@link HistoryWriter}: the views of this table must not split rows by shard, and any failure fails the whole block.
      */
     void passPieces(List<Block> pieces, Consumer<Routed> out) {
         new ChainRun(ownRows, out, null).passPieces(this, pieces);

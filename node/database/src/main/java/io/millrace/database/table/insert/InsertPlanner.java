@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes the {@link InsertPlan}s of one catalog, with the tables that are open under that catalog. Only one thread at a time may use it. */
 public final class InsertPlanner {
-    /** A chain of views longer than this is taken for a circle. */
+    /** A chain of views longer than this is refused, because it most likely is a cycle. */
     private static final int MAX_DEPTH = 100;
 
     private final Catalog catalog;
@@ -78,7 +78,10 @@ public final class InsertPlanner {
         return this;
     }
 
-    /** Makes the plans also feed the hidden copies of their tables. Every plan that takes rows needs this. Returns this planner. */
+    /**
+     * Makes the plans also copy inserted rows into hidden tables, such as the old table that a rebuild keeps for a rollback. Every plan
+     * that will get rows needs this. Returns this planner.
+     */
     public InsertPlanner withCopies(InsertCopies hiddenTables) {
         copies = hiddenTables;
         return this;
@@ -102,7 +105,11 @@ public final class InsertPlanner {
         return this;
     }
 
-    /** @throws UserException ACCESS_DENIED (497) or UNKNOWN_USER (192) if the definer of a materialized view cannot run it */
+    /**
+     * Checks that the definer of a materialized view, the user with whose rights it runs, has the rights that the view needs.
+     *
+     * @throws UserException ACCESS_DENIED (497) or UNKNOWN_USER (192) if the definer of a materialized view cannot run it
+     */
     public void checkRights(TableEntry view) {
         Principal definer = definers.of(view);
         try {
@@ -112,12 +119,20 @@ public final class InsertPlanner {
         }
     }
 
-    /** @throws UserException when a view does not fit its source or target, a target does not exist, or a definer lacks a right */
+    /**
+     * Returns the plan for inserts into a table, with all materialized views that the rows go through and all tables that they reach.
+     *
+     * @throws UserException when a view does not fit its source or target, a target does not exist, or a definer lacks a right
+     */
     public InsertPlan plan(TableEntry table) {
         return plan(table, 0);
     }
 
-    /** @throws UserException when a materialized view has a column that its target lacks, or cannot be planned */
+    /**
+     * Checks that the target table of a materialized view has the columns that the view's query outputs.
+     *
+     * @throws UserException when a materialized view has a column that its target lacks, or cannot be planned
+     */
     public void checkColumns(TableEntry view) {
         if (view.refresh().isPresent()) {
             requireColumns(view, refreshColumns(view), planRefresh(view));
@@ -126,7 +141,12 @@ public final class InsertPlanner {
         }
     }
 
-    /** @throws UserException what every row of a materialized view would meet, in its target or in the views behind it */
+    /**
+     * Checks, from types and constants alone, that the rows of a materialized view can be inserted into its target and pass the views that
+     * read from that target.
+     *
+     * @throws UserException the error that every row of the view would cause
+     */
     public void checkRows(TableEntry view) {
         boolean isStopping = !contexts.get().settings().get(QuerySettings.MATERIALIZED_VIEWS_IGNORE_ERRORS);
         if (view.refresh().isPresent()) {
@@ -137,7 +157,11 @@ public final class InsertPlanner {
         }
     }
 
-    /** The columns that a materialized view writes. @throws UserException when it cannot be planned */
+    /**
+     * Returns the names of the columns that a materialized view writes.
+     *
+     * @throws UserException when the view cannot be planned
+     */
     public List<String> columnsOf(TableEntry view) {
         return view.refresh().isPresent() ? refreshColumns(view).names()
                 : triggered(view).map(planned -> planned.program().schema().names()).orElse(List.of());
@@ -148,7 +172,10 @@ public final class InsertPlanner {
                 columns -> columns);
     }
 
-    /** Analyzes the query of a view as its definer, who must be allowed to write what it gives. */
+    /**
+     * Analyzes the query of a view with the rights of its definer, the user as whom it runs. That user must also be allowed to write the
+     * query's columns into the target.
+     */
     private <T> T asDefiner(TableEntry view, Function<Supplier<QueryContext>, T> analysis, Function<T, Schema> output) {
         Principal definer = definers.of(view);
         try {
@@ -244,7 +271,10 @@ public final class InsertPlanner {
                 Stream.of(onward.stream(), views.stream(), copied).flatMap(each -> each).toList(), catalog.ddlIndex());
     }
 
-    /** A hidden table is fed like the target of a view that selects all stored columns. It has no constraints and no views of its own. */
+    /**
+     * Plans the copying of a table's rows into a hidden table, as if a view selected all stored columns. The hidden table has no
+     * constraints and no views of its own.
+     */
     private InsertPlan.View copy(TableEngine source, TableEntry hidden, String name, Optional<InsertCopies.Copy> copy) {
         TableEntry table = source.entry();
         TableEngine target = live.apply(hidden);
@@ -255,7 +285,7 @@ public final class InsertPlanner {
                 Optional.empty(), Optional.empty(), Splitter.NONE, true, copy);
     }
 
-    /** A Buffer or Distributed table passes its rows on like a view that selects the columns which its destination takes. */
+    /** Plans how a Buffer or Distributed table passes its rows on: as if a view selected the columns which the destination takes. */
     private InsertPlan.View forward(TableEngine source, QualifiedName destination, int depth) {
         TableEntry table = source.entry();
         InsertPlan target = plan(catalog.require(destination), depth + 1);

@@ -34,7 +34,7 @@ final class KeeperWrites {
         return puts.values().stream().flatMap(put -> put.plan(isStrict).stream()).toList();
     }
 
-    /** Commits the parts, the ledgers and the KeeperMap rows in one transaction. Throws as {@link PreparedParts#commit} does. */
+    /** Commits the parts, the Kafka offsets and the KeeperMap rows in one transaction. Throws as {@link PreparedParts#commit} does. */
     CommitOutcome commitWith(PreparedParts parts, List<LedgerAdvance> ledgers) {
         if (puts.isEmpty()) {
             return parts.commit(ledgers);
@@ -52,7 +52,7 @@ final class KeeperWrites {
         boolean hasNoParts = outcome instanceof CommitOutcome.Duplicate
                 || (outcome instanceof CommitOutcome.Committed committed && committed.targets().isEmpty());
         if (ledgers.isEmpty() && hasNoParts) {
-            // Without ledgers and new parts no transaction was applied, so the KeeperMap rows are written by themselves.
+            // Without Kafka offsets and new parts no transaction was applied, so the KeeperMap rows are written by themselves.
             puts.values().forEach(put -> put.write(isStrict));
         }
         return outcome;

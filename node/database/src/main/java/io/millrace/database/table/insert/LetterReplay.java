@@ -66,13 +66,17 @@ import org.jspecify.annotations.Nullable;
  * Runs SYSTEM REPLAY DEAD LETTERS for one Kafka table and this shard: passes the stored messages that failed through the views again. An
  * instance is used once, by the statement's thread.
  *
- * <p>The replay takes ownership of a ledger that belongs to no topic, so that no earlier replay can commit any more. It waits until this
- * node has all parts of the system tables of dead letters and of replayed letters, and selects the letters that are not listed as replayed.
- * Each batch of letters is committed like a consumer's block, with the same steps and failpoints: its rows, the ids of its letters and the
- * ledger are one transaction. A crash leaves only whole batches, so the statement can always be sent again.
+ * <p>A consumer owns a topic partition through a ledger, a znode whose version each of its commits checks. The replay takes over such a
+ * ledger that belongs to no topic, so that no earlier replay can commit any more. It waits until this node has all parts of the system
+ * tables of dead letters and of replayed letters, and selects the letters that are not listed as replayed. Each batch of letters is
+ * committed like a consumer's block, and reaches the same failpoints: its rows, the ids of its letters and the ledger are one transaction.
+ * A crash leaves only whole batches, so the statement can always be sent again.
  */
 public final class LetterReplay {
-    /** The consumer group name in the keys of the ledgers that replays use to fence each other. These ledgers belong to no Kafka topic. */
+    /**
+     * The made-up consumer group under which replays of dead letters keep a ledger, the kind of znode that holds a consumer's offset. It
+     * belongs to no Kafka topic. A new replay takes it over, so that an older replay can no longer commit.
+     */
     public static final String GROUP = ".dead-letters";
 
     private static final int BATCH_LETTERS = PoisonSearch.MAX_REJECTIONS;
@@ -98,8 +102,8 @@ public final class LetterReplay {
     private final NewFields newFields;
     private final Optional<LastVersions> lastVersions;
     /**
-     * The unknown fields of the first batch that needs new columns in the Kafka table. Once the list is not empty, no more letters are
-     * replayed.
+     * The fields of messages for which the Kafka table must get new columns, from the first batch of dead letters that has such fields.
+     * Once the list is not empty, no more letters are replayed.
      */
     private List<UnknownField> awaited = List.of();
     private @Nullable Versioned<LedgerState> ledger;
@@ -128,7 +132,7 @@ public final class LetterReplay {
         try {
             WriterFence fence = services.storage().context().fence();
             String owner = fence.node() + "/" + fence.instanceId();
-            ledger = services.kafka().ledgers().takeOwnership(key, owner, "", 0); // step 0
+            ledger = services.kafka().ledgers().takeOwnership(key, owner, "", 0); // an earlier replay can no longer commit
             Stream.of(DeadLetterTables.LETTERS, DeadLetterTables.REPLAYS)
                     .forEach(name -> ReplicaCatchUp.await(plans.apply(name).table().rows(), services.storage()));
             Stream.of(plan, plans.apply(DeadLetterTables.REPLAYS)).forEach(shards::readPlacements);
@@ -241,8 +245,8 @@ public final class LetterReplay {
     }
 
     /**
-     * Returns the plan reduced to the given path of views, and to all views that follow the last of them. The result has no views if a view
-     * of the path no longer exists.
+     * Returns the plan reduced to one chain of materialized views, whose names {@code path} lists in order, and to all views downstream of
+     * the last one. The result has no views if a view of that chain no longer exists.
      */
     private static InsertPlan along(InsertPlan from, List<String> path) {
         return path.isEmpty() ? from
@@ -281,7 +285,10 @@ public final class LetterReplay {
                 + " letters. It is safe to send it again. Cause: " + cause.getMessage(), cause);
     }
 
-    /** Writes the rows of a batch of letters, and commits them together with the replay's ledger (steps 1 to 4 of the commit). */
+    /**
+     * Writes the rows of a batch of dead letters as parts, and commits them. The commit checks the znode that this replay took over at its
+     * start, so it fails if a newer replay has begun.
+     */
     private void commit(List<InsertPlan.Routed> routed, boolean optimize) {
         if (context.allowance().isTimeUp()) {
             // With timeout_overflow_mode = 'break', scans end early without an error, so the rows may be incomplete.

@@ -24,10 +24,12 @@ final class OutboxWrites {
     private final List<Write> writes = new ArrayList<>();
 
     /**
-     * Adds messages for one outbox, and returns them as a target of the commit. They are deduplicated like the rows of their source table.
+     * Adds messages for one outbox, a table that holds them until they are sent to Kafka or a data lake, and returns them as a target of
+     * the commit. They are deduplicated like the rows of the nearest table with parts that they came through.
      *
-     * @param earlier the view paths of the tables with parts that were added so far, each with whether its rows have a block hash
-     * @param hashes computes the block hash from a view path and from whether the table deduplicates
+     * @param earlier the tables with parts that the block has reached so far, each named by the chain of views that leads to it, and with
+     *     whether its rows have a block hash
+     * @param hashes computes the block hash from such a chain of views and from whether the table deduplicates
      */
     InsertTarget add(Outbox outbox, Outbox.Admitted messages, InsertPlan.Routed routed, Map<String, Boolean> earlier,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
@@ -43,8 +45,8 @@ final class OutboxWrites {
     }
 
     /**
-     * Returns the messages that an outbox skipped as duplicates although their source table took the rows again, as it does after a
-     * TRUNCATE. The returned writes have no block hash, so that a second commit stores them.
+     * Returns the outgoing messages that the commit skipped as duplicates although the table that they came through took the rows again, as
+     * it does after a TRUNCATE. The returned writes have no block hash, so that a second commit stores them.
      */
     OutboxWrites missed(Map<String, TargetResult> results) {
         OutboxWrites missed = new OutboxWrites();
@@ -70,8 +72,8 @@ final class OutboxWrites {
     }
 
     /**
-     * Waits until the outboxes have delivered the block's messages. Rows that a view writes to a lake table are not waited for: each INSERT
-     * would make a snapshot of its own, and would fail while the lake is unreachable.
+     * Waits until the block's outgoing messages are delivered outside the cluster. Rows that a view writes to a data lake, such as an
+     * Iceberg table, are not waited for: each INSERT would make a snapshot of its own, and would fail while the lake is unreachable.
      */
     void awaitSent(Map<String, TargetResult> results) {
         writes.stream()

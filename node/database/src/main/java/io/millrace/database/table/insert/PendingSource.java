@@ -27,8 +27,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A table as a view further down the chain reads it: the committed rows, followed by the <i>pending</i> rows that the same block is about
- * to add. It offers no granules, projections or row count, because these would cover only the committed rows. Thread-safe.
+ * A table as a materialized view reads it while that view processes a block which has passed through the table: the committed rows,
+ * followed by the <i>pending</i> rows that the same block is about to add. It offers no granules, projections or row count, because these
+ * would cover only the committed rows. Thread-safe.
  *
  * @param stored the source of the committed rows: the table itself, or a table that reads it in all shards
  * @param table the table that gets the pending rows
@@ -71,7 +72,7 @@ record PendingSource(TableSource stored, TableEngine table, Block pending) imple
     public TableSource openedFor(Principal principal) {
         if (stored.spread().isPresent()) {
             // Require the right to read all rows. The analyzer takes this source for a plain table, and the row policies on the shards
-            // cannot filter the pending rows.
+            // cannot filter the block's uncommitted rows.
             principal.requireWhole(table.entry().database(), table.entry().name().name());
         }
         return new PendingSource(stored.openedFor(principal), table, pending);
@@ -89,7 +90,7 @@ record PendingSource(TableSource stored, TableEngine table, Block pending) imple
     }
 
     /**
-     * Returns the pending rows as their new part will store them, which is merged by the table's engine if {@code optimize_on_insert} is
+     * Returns the block's uncommitted rows as their new part will store them: merged by the table's engine if {@code optimize_on_insert} is
      * on.
      */
     private Block asStored(QueryContext context) {
@@ -99,8 +100,8 @@ record PendingSource(TableSource stored, TableEngine table, Block pending) imple
     }
 
     /**
-     * Returns the named columns of the pending rows. These rows are in no part and on no shard yet, so a virtual column gets its type's
-     * default.
+     * Returns the named columns of the block's uncommitted rows. These rows are in no part and on no shard yet, so a virtual column gets
+     * its type's default.
      */
     private Block pick(Block rows, List<String> names) {
         List<Field> fields = new ArrayList<>();

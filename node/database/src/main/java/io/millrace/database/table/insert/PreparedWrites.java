@@ -46,17 +46,18 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The rows that one block gives to all targets of a plan. Their parts are written, but nothing is visible until the commit. One thread at a
- * time owns this object.
+ * The rows that one inserted block gives to its table and to the targets of all materialized views. Their parts are written, but nothing is
+ * visible until the commit. One thread at a time owns this object.
  */
 final class PreparedWrites implements PreparedInsert {
     private static final Duration COPIES_TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * How a block is written.
+     * The settings under which a block's parts are written and committed.
      *
-     * @param limits gives the limits as they are at the time of the call
-     * @param passed the tables that the block may leave without rows, while its offsets still pass their earlier blocks
+     * @param limits gives the current limits of inserts, such as the number of parts and the quorum
+     * @param passed further tables whose quorum the commit checks even if they get no rows, because the block's Kafka offsets move past
+     *     those tables' earlier blocks too
      * @param writer the name of the {@link HistoryWriter} that writes the block; empty for other writers
      * @param sideTables the ids of tables whose parts are worth writing on a second thread, at the same time as the others
      */
@@ -80,7 +81,10 @@ final class PreparedWrites implements PreparedInsert {
     private final PreparedParts parts;
     private final QuorumInsert quorum;
     private final CommitGuard guard;
-    /** Has the view path of each table that gets parts, and tells whether the rows of that path have a block hash. */
+    /**
+     * For each table that gets parts, whether its rows have a block hash to recognise a repeat by. The key is the chain of views that leads
+     * to the table.
+     */
     private final Map<String, Boolean> hashed = new HashMap<>();
     /** The block hashes that must be looked up in all shards, each with the logs of its table. */
     private final Map<BlockHash, List<TablePath>> spread = new HashMap<>();
@@ -90,9 +94,10 @@ final class PreparedWrites implements PreparedInsert {
     private Runnable onVisible = () -> {};
 
     /**
-     * Writes the parts, both on this node and on the participants in other shards.
+     * Writes the parts of a block without committing them. Rows for other shards are sent to a node there, which writes their parts.
      *
-     * @param hashes gets a view path and whether its table deduplicates, and returns the block hash for those rows; empty for none
+     * @param hashes gets the chain of views that leads to a table and whether that table deduplicates, and returns the block hash for the
+     *     table's rows; empty for none
      * @throws ShardAwayException a shard takes no rows now
      * @throws StaleBlockException the rows must be routed again
      */
@@ -123,7 +128,10 @@ final class PreparedWrites implements PreparedInsert {
         this.quorum = quorumOf(parts, tables, rules);
     }
 
-    /** Prepares further rows for this shard's tables, after the first commit of the same insert has left them out. */
+    /**
+     * Prepares a second commit for rows of this shard that the first commit skipped as duplicates, although the rows of the original insert
+     * were dropped since.
+     */
     private PreparedWrites(PreparedWrites first, OutboxWrites outboxes, List<InsertTarget> targets) {
         StorageServices storage = first.shards.storage();
         String token = storage.context().newUuid().toString();
@@ -151,7 +159,10 @@ final class PreparedWrites implements PreparedInsert {
         };
     }
 
-    /** The participants in other shards prepare their parts while this node does. */
+    /**
+     * Writes the block's parts in all shards at the same time: it sends the other shards their rows, writes this node's parts, and then
+     * waits until the others have written theirs.
+     */
     private PreparedParts prepare(String token, ShardedBlock block, Shipment.Terms terms,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
         PreparedParts own;
@@ -233,12 +244,12 @@ final class PreparedWrites implements PreparedInsert {
         quorum.begin(ledgers);
         holders.beginQuorum(() -> rules.limits().get().quorum(), ledgers);
         if (!isSent) {
-            beforeCommit.forEach(Runnable::run); // step 2
+            beforeCommit.forEach(Runnable::run); // step 2: send the rows that cannot be part of the transaction
             isSent = true;
         }
         CommitOutcome outcome;
         try {
-            outcome = keeper.commitWith(parts, ledgers); // steps 3 and 4
+            outcome = keeper.commitWith(parts, ledgers); // steps 3 and 4: commit in ZooKeeper, and apply that on this node
         } catch (UnknownOutcomeException e) {
             if (parts.isCommitted()) {
                 writeLocalTargets(); // the caller may give up, and a repeat of the INSERT would be dropped
@@ -257,10 +268,11 @@ final class PreparedWrites implements PreparedInsert {
                 // An earlier commit has stored the rows.
             }
             case CommitOutcome.Fenced f -> {
-                // Nothing was written; the consumer knows what to do.
+                // Another consumer has taken over a topic partition, so nothing was written. The caller handles that.
             }
             case CommitOutcome.Overtaken o -> {
-                // Another consumer owns the ledgers now, and their offsets count.
+                // Other consumers own the topic partitions now, and go on from the offsets in ZooKeeper, whether or not this commit was
+                // applied.
             }
             case CommitOutcome.TableGone g -> throw new UserException(ErrorCode.UNKNOWN_TABLE,
                     "Tables " + g.tables()
@@ -299,7 +311,8 @@ final class PreparedWrites implements PreparedInsert {
 
     /**
      * For a repeated block that is spread over shards, returns the table partitions that were dropped since the first insert, each with the
-     * view paths that lack it. This node does not have all prepared rows of such a block, so the caller must prepare them again.
+     * tables that lack it. A table is named by the chain of views that leads to it. This node does not have all prepared rows of such a
+     * block, so the caller must prepare them again.
      */
     Map<String, Set<String>> droppedInShards(CommitOutcome outcome) {
         Map<String, Set<String>> dropped = new TreeMap<>();
@@ -316,7 +329,7 @@ final class PreparedWrites implements PreparedInsert {
         return dropped;
     }
 
-    /** Records the messages that views have skipped. */
+    /** Records the Kafka messages that views have failed on and left out of this block. Returns this object. */
     PreparedWrites without(List<Rejection> rejected) {
         rejections = rejected;
         return this;
@@ -333,7 +346,10 @@ final class PreparedWrites implements PreparedInsert {
         return this;
     }
 
-    /** Waits until the parts that an INSERT waits for have left their outboxes. A consumer does not wait. */
+    /**
+     * Waits until the committed rows for destinations outside the cluster, such as a Kafka topic, are delivered. Rows that a view writes to
+     * a data lake are not waited for. Only an INSERT calls this; a Kafka consumer does not wait.
+     */
     void awaitSent(CommitOutcome outcome) {
         outboxes.awaitSent(parts.resultsByViewPath(outcome));
     }
@@ -343,7 +359,10 @@ final class PreparedWrites implements PreparedInsert {
         parts.alsoCommit(hashes::nextTry);
     }
 
-    /** Adds a guard to the commit. The guard is asked only if the block has parts, since there is no transaction otherwise. */
+    /**
+     * Adds a guard, whose ZooKeeper operations join the commit's transaction and can fail it. The guard is asked only if the block has
+     * parts, since there is no transaction otherwise.
+     */
     void alsoGuardBy(CommitGuard further) {
         parts.guardBy(guard.and(further));
     }

@@ -12,9 +12,10 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * The {@link OwnRows} of one batch of a {@link HistoryWriter} with redirects, which computes rows again that the tables of the chain have
- * already. A view must not see both versions. So in the table partitions that are being replaced, the view reads the hidden table and the
- * batch instead of the table. One thread uses this object, and closes it when the views have run.
+ * Decides what a materialized view sees of an earlier table in its chain during one batch of a REPROCESS. That job computes rows again
+ * which the table has already, and collects them in a hidden table. A view must not see both versions. So in the table partitions that are
+ * being replaced, the view reads the hidden table and the batch instead of the table. One thread uses this object, and closes it when the
+ * views have run.
  */
 final class RedirectedOwnRows implements OwnRows, AutoCloseable {
     private final Map<UUID, HistoryWriter.Redirect> redirects;

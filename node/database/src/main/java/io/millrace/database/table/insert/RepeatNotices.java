@@ -30,7 +30,8 @@ final class RepeatNotices {
     }
 
     /**
-     * Returns the notices that the outcome of a commit calls for, which are usually none.
+     * Returns the warnings for the client of an INSERT whose block was taken for a repeat, if that may have left rows out or stored them
+     * twice. Usually there are none.
      *
      * @param contentEnding the result of {@link #contentEndingOf} for the block, or empty if the block has no deduplication token
      */

@@ -28,9 +28,10 @@ import java.util.function.BiFunction;
  */
 record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
     /**
-     * Returns the rows without those that populated views have made of a repeated block. ZooKeeper is asked only for a deduplicated block
-     * that reaches such a view. If the first insert of the block commits after that question, it has run the view, and the view's target
-     * recognizes the repeat by itself.
+     * Returns the rows of a block without those that views created with POPULATE have made of it, if their source table has had the block
+     * before. Such a view's target may have got the block from POPULATE, without a hash to recognize the repeat by. ZooKeeper is asked only
+     * for a deduplicated block that reaches such a view. If the first insert of the block commits after that question, it has run the view,
+     * and the view's target recognizes the repeat by itself.
      *
      * @throws RetriableException ZooKeeper cannot be asked
      */
@@ -50,7 +51,8 @@ record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<B
                         .map(this::witnessesOf)
                         .orElse(List.of());
         if (!earlier.stream().allMatch(BlockRecord.Witness::isWholeRepeat)) {
-            // The table takes only the rows that were dropped from it since, while its copy could take only all rows or none.
+            // The table takes only the rows that were dropped from it since, while a hidden table that gets a copy of its inserts could
+            // take only all rows or none.
             plan.views()
                     .stream()
                     .flatMap(view -> view.copy().stream())
@@ -78,7 +80,10 @@ record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<B
         return path.isEmpty() ? view : path + "/" + view;
     }
 
-    /** Returns a witness for each log of the table that has the hash of these rows already. */
+    /**
+     * Looks up the block hash of these rows in ZooKeeper, in all shards if a Distributed table has routed them. Returns the record of each
+     * shard whose table has had the block before; the list is empty for a new block.
+     */
     List<BlockRecord.Witness> witnessesOf(InsertPlan.Routed rows) {
         if (!(rows.table().write(rows.block().slice(0, 1), List.of(), 0) instanceof TableWrite.Parts write)) {
             return List.of();
@@ -93,8 +98,8 @@ record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<B
     }
 
     /**
-     * Returns a guard that fails the commit if the source has forgotten the block's hash meanwhile. The source would otherwise take the
-     * block while its populated views go without it.
+     * Returns a guard for a repeated block whose rows were kept from views created with POPULATE. It fails the commit if the views' source
+     * table has forgotten the block's hash meanwhile. That table would otherwise take the block while those views go without it.
      */
     static CommitGuard guardOf(List<InsertPlan.Routed> routed) {
         List<ZnodeOp> checks = routed.stream().flatMap(rows -> rows.witness().stream()).distinct().toList();

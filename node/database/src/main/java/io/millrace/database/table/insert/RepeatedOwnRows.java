@@ -12,18 +12,21 @@ import java.util.stream.Collectors;
 
 /**
  * The {@link OwnRows} for a block of an INSERT, which may repeat an earlier INSERT. A view that reads a table of its own chain must see the
- * block's rows once: as pending rows if the block is new, and as stored rows if it is a repeat.
+ * block's rows once: as pending rows, which are added to the stored ones, if the block is new, and as stored rows if it is a repeat.
  *
  * <p>The views first run as if the block were new. If they have read such a table, ZooKeeper is asked afterwards whether that table has had
  * the block, and if so the views run again without the pending rows. Asking first would miss an original INSERT that commits in between.
  * Not thread-safe; owned by the inserting thread.
  */
 final class RepeatedOwnRows implements OwnRows {
-    /** The tables, by view path, that a view has read with all pending rows, and that have not been checked for the block's hash since. */
+    /**
+     * The tables that a view has read with the block's uncommitted rows added, and that have not been asked since whether they have had the
+     * block before. The key is the chain of views that leads to the table.
+     */
     private final Map<String, InsertPlan.Routed> unchecked = new HashMap<>();
     /**
-     * The tables, by view path, that already have the block. Each has the table partitions that were dropped since, and so take the rows
-     * again.
+     * The tables that already have the block, keyed by the chain of views that leads to them. Each has the table partitions that were
+     * dropped since, and so take the rows again.
      */
     private final Map<String, Set<String>> repeated = new HashMap<>();
 

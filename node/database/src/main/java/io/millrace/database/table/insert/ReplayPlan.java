@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The views of a Kafka table that lead to one MergeTree table or outbox. They are run on replayed messages to repair a lost part of that
- * target. Not thread-safe.
+ * The views of a Kafka table that lead to one target: a MergeTree table, or the hidden table in which outgoing rows wait. They are run on
+ * messages that are read from Kafka again, to repair a lost part of that target. Not thread-safe.
  */
 public final class ReplayPlan {
     private final UUID target;
@@ -59,7 +59,8 @@ public final class ReplayPlan {
     }
 
     /**
-     * Returns a plan that offers only the rows that the splitter assigns to the given shard. Empty if the rows pass no Distributed table.
+     * Returns a plan that recomputes the target's rows for one shard only, which are those that the splitter assigns to it. The result is
+     * empty if the rows pass no Distributed table.
      */
     public Optional<ReplayPlan> within(String shard, Splitter splitter) {
         if (Stream.concat(plan.tables(), letters.stream().flatMap(InsertPlan::tables))
@@ -90,8 +91,9 @@ public final class ReplayPlan {
     }
 
     /**
-     * Runs the views, and offers the rows that each gives the target to {@code taker}, until the taker accepts some. The rows of all
-     * messages are offered first, and then the rows without the messages that a view fails on. Returns whether any rows were accepted.
+     * Recomputes candidates for the rows of a lost part: runs the views on the messages, and offers the rows that each gives the part's
+     * table to {@code taker}, until the taker accepts some. The rows of all messages are offered first, and then the rows without the
+     * messages that a view fails on. Returns whether any rows were accepted.
      */
     public boolean offer(Block messages, BlockTrace trace, List<SourceRange> ranges, Predicate<InsertRows> taker) {
         try {
@@ -115,8 +117,8 @@ public final class ReplayPlan {
     }
 
     /**
-     * After no offer was accepted, returns the error of a view whose error policy is to stop, if such a view has failed. The lost rows may
-     * still be recovered once that view is fixed.
+     * Tells why the rows of a lost part could not be recomputed, if a view has failed that is set to stop on errors instead of skipping the
+     * message. The result is that view's error. The lost rows may still be recovered once that view is fixed.
      */
     public Optional<UserException> obstacle() {
         return Optional.ofNullable(hasStop ? failure : null);
@@ -124,7 +126,7 @@ public final class ReplayPlan {
 
     /**
      * Repeats the consumer's search for the messages that views fail on, and returns the rows of the others and the dead letters. The block
-     * was committed, so a view whose policy is now to stop must have had another policy at that time.
+     * was committed, so a view that is now set to stop on errors must have let the consumer go on at that time.
      */
     private List<InsertPlan.Routed> isolated(Block messages, BlockTrace trace) {
         ViewTrial.Rules now = ViewTrial.Rules.of(context);
@@ -143,7 +145,8 @@ public final class ReplayPlan {
     }
 
     /**
-     * Offers the target's rows from each path of views to the taker, both as they are and as {@code optimize_on_insert} would merge them.
+     * Offers recomputed rows to {@code taker} as candidates for a lost part, and returns whether it accepted any. The rows of each chain of
+     * views that leads to the part's table are offered separately, both as they are and as {@code optimize_on_insert} would merge them.
      */
     private boolean offer(List<InsertPlan.Routed> routed, List<SourceRange> ranges, Predicate<InsertRows> taker) {
         List<InsertPlan.Routed> here = routed.stream()

@@ -59,7 +59,10 @@ public final class ShardWrites {
         return plan.splitBy(router.splitter(choice, storage.context().threads().random().nextLong()));
     }
 
-    /** Refreshes the placements, for a writer that cannot route its rows again and so must not use stale ones. */
+    /**
+     * Refreshes the cached maps from sharding key to shard of the plan's tables. It serves a writer that cannot route its rows again, and
+     * so must not use outdated maps.
+     */
     void readPlacements(InsertPlan plan) {
         boolean isOneShard = storage.isOneShard();
         plan.tables().map(table -> table.entry().uuid()).distinct().forEach(table -> {
@@ -81,7 +84,7 @@ public final class ShardWrites {
             if (!ViewFailure.isOfValue(e)) {
                 throw e;
             }
-            return true; // a row without a slot
+            return true; // the sharding key cannot be computed for some row
         }
     }
 
@@ -96,7 +99,8 @@ public final class ShardWrites {
     }
 
     /**
-     * Returns the guard that keeps a block out of frozen logs and out of logs with newer views.
+     * Returns the guard that makes a block's commit wait while a job keeps new rows out of a table, and fail if the table has got a view
+     * that the block has not gone through.
      *
      * @param writer the name of a {@link HistoryWriter}; empty for other writers
      */
@@ -116,7 +120,10 @@ public final class ShardWrites {
                         .orElseGet(() -> TablePath.of(table.uuid(), shard)); // the shard is gone, so this log takes no rows
     }
 
-    /** Returns the logs of a table in all shards. For a table with an outbox, they are the logs of the outbox. */
+    /**
+     * Returns the logs of a table in all shards. For a table that sends its rows outside the cluster, they are the logs of its outbox, the
+     * hidden table in which those rows wait.
+     */
     public List<TablePath> logsOf(TableEntry table) {
         return storage.topologies()
                 .current()

@@ -40,9 +40,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * All rows that a plan has made of one block, divided by the shard that must store them. Rows that belong to no shard are left to the
- * writing node, such as messages, rows of a KeeperMap, or those of a table with one log for all shards. The inserting thread owns this
- * object.
+ * All rows that one inserted block gives to its table and to the targets of views, divided by the shard that must store them. Rows that
+ * belong to no shard are left to the writing node, such as messages, rows of a KeeperMap, or those of a table with one log for all shards.
+ * The inserting thread owns this object.
  */
 final class ShardedBlock {
     /**
@@ -51,8 +51,8 @@ final class ShardedBlock {
      */
     private static final long MESSAGE_BYTES = 32 << 20;
     /**
-     * The log entry of each part names all ranges of offsets that its block has. More than this many, over all parts, would not fit into
-     * one transaction.
+     * The most ranges of Kafka offsets that the parts for other shards may record together. Each part's log entry names all ranges of its
+     * block, and more would not fit into one ZooKeeper transaction. Above this limit, those parts record none.
      */
     private static final int MAX_RANGES = 2000;
 
@@ -61,7 +61,9 @@ final class ShardedBlock {
     private final boolean isHistory;
     private final List<Routed> own = new ArrayList<>();
     private final SortedMap<String, List<Routed>> others = new TreeMap<>();
-    /** For each shard, the routes by which its rows have come there. */
+    /**
+     * For each shard that gets rows, how they were assigned to it: by a sharding key or setting, at random, or as the writer's own shard.
+     */
     private final SortedMap<String, List<Route>> routes = new TreeMap<>();
     private boolean isSpread;
 
@@ -70,9 +72,9 @@ final class ShardedBlock {
      *
      * @param isFromKafka whether a consumer has read the block. Rows that a leaving shard would refuse then go to another shard if they
      *     can, because no client could send them again
-     * @param isHistory whether a {@link HistoryWriter} writes the rows. Even a shard that is leaving takes those, because the rebalance
-     *     waits for that writer
-     * @param guard is told which placements the commit depends on
+     * @param isHistory whether a job writes the rows, through a {@link HistoryWriter}. This node's shard takes those even while it is
+     *     leaving the cluster, because the moving of its rows waits for the job
+     * @param guard is told which tables' maps from sharding key to shard the commit must check
      */
     ShardedBlock(ShardWrites shards, List<Routed> routed, boolean isFromKafka, boolean isHistory,
             PlacementGuard guard) {
@@ -121,8 +123,9 @@ final class ShardedBlock {
     }
 
     /**
-     * Whether a shard takes new rows. A shard that is leaving the cluster takes only rows that the rebalance waits for, which are those of
-     * its own slots and those of jobs. A shard that has left takes none.
+     * Whether a shard takes new rows. A shard that is leaving the cluster takes them only if {@code isAwaited}, which says that they will
+     * still be moved out of it: rows whose sharding key is still assigned to that shard, and rows of jobs. A shard that has left takes
+     * none.
      */
     static boolean takesRows(Topology topology, String shard, boolean isAwaited) {
         return topology.find(shard).filter(found -> isAwaited || found.state() == ShardState.ACTIVE).isPresent();
@@ -138,8 +141,8 @@ final class ShardedBlock {
     }
 
     /**
-     * Extends the guard to the logs in the writer's own shard, even if they get no rows. A shard that was added after a job's cutover has
-     * no mark of the new view, so its logs alone would let a block with the old views in.
+     * Returns a guard that checks for views which the block has missed, also in the writer's own shard if that gets no rows. A shard that
+     * was added after a POPULATE ended has no record of the new view, so a check of its logs alone would let the block in.
      */
     CommitGuard guardOf(ViewsGuard views) {
         List<TablePath> ownLogs = others.values()
@@ -154,7 +157,7 @@ final class ShardedBlock {
         };
     }
 
-    /** Returns the rows that this node writes itself, as one block for each table and path of views. */
+    /** Returns the rows that this node writes itself, as one block for each table and each chain of views that leads to it. */
     List<Routed> own() {
         return isSpread ? Routed.joined(own, each -> List.of(each.table(), each.viewPath())) : own;
     }
@@ -166,8 +169,8 @@ final class ShardedBlock {
 
     /**
      * Returns a test of whether this node's shard has stopped taking these rows. Run the test before the rows are written, and again before
-     * each try of the commit, because the node that empties a shard raises the fences of that shard's nodes once they know. The test holds
-     * no reference to the rows.
+     * each try of the commit, because the node that empties a leaving shard invalidates the commits in flight once the shard's nodes know
+     * of it, and counts on no retry following. The test holds no reference to the rows.
      */
     BooleanSupplier isOwnShardClosed() {
         Topologies topologies = shards.storage().topologies();
@@ -178,8 +181,8 @@ final class ShardedBlock {
     }
 
     /**
-     * Whether the block puts rows into an outbox of this node's shard. A shard that is leaving still sends its outboxes, but one that has
-     * left may be stopped and dropped at any moment.
+     * Whether the block puts rows into an outbox of this node's shard, a hidden table in which rows wait to be sent outside the cluster. A
+     * shard that is leaving still sends those rows, but one that has left may be stopped and dropped at any moment.
      */
     private boolean fillsOutbox() {
         return own.stream()
@@ -235,7 +238,11 @@ final class ShardedBlock {
                 : e;
     }
 
-    /** Sends the rows of the other shards to their participants. */
+    /**
+     * Sends each other shard its rows. A node there writes them as parts, which join this block's commit.
+     *
+     * @param wanted the settings under which that node is to write the rows
+     */
     void send(Participants holders, Shipment.Terms wanted, Function<Routed, Optional<BlockHash>> hashes) {
         Shipment.Terms terms = sent().count() * wanted.ranges().size() <= MAX_RANGES ? wanted
                 : new Shipment.Terms(wanted.isFromKafka(), List.of(), wanted.maxPartitions(), wanted.optimize(),

@@ -18,10 +18,11 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * The header that a writer sends to the participant in another shard, to describe the rows that follow. The rows of each load come after
- * the header, in messages of {@link ColumnBytes}.
+ * The header that an inserting node sends to a node of another shard, which is to write parts for the same commit. It has one {@link Load}
+ * to describe the rows for each table. Those rows come after the header, in messages of {@link ColumnBytes}.
  *
- * @param isPlaced whether the shard of every row was chosen by a table's placement
+ * @param isPlaced whether every row was sent here by a table's stored map from sharding key to shard. A shard that is leaving the cluster
+ *     takes only such rows
  */
 record Shipment(Terms terms, boolean isPlaced, List<Load> loads) {
     static final BinaryCodec<Shipment> CODEC = BinaryCodec.of(Shipment.class,
@@ -34,7 +35,7 @@ record Shipment(Terms terms, boolean isPlaced, List<Load> loads) {
     private record Limits(int partsToDelay, int partsToThrow, long minFreeBytes, double minFreeRatio) {}
 
     /**
-     * The settings under which the participant writes the rows.
+     * The settings under which a node of another shard writes the rows that an insert sends to it.
      *
      * @param ranges the Kafka offsets that the rows were made from; empty if their parts cannot be repaired by replaying Kafka
      * @param limits the limits of the insert, without the quorum, which the writer requests in a later message
@@ -42,7 +43,10 @@ record Shipment(Terms terms, boolean isPlaced, List<Load> loads) {
     record Terms(boolean isFromKafka, List<SourceRange> ranges, long maxPartitions, boolean optimize,
             InsertLimits limits) {}
 
-    /** Describes the rows that a shipment has for one table. The rows themselves follow in {@code messageCount} messages. */
+    /**
+     * Describes the rows for one table that an inserting node sends to another shard. The rows themselves follow in {@code messageCount}
+     * messages.
+     */
     record Load(UUID table, String name, List<StoredColumn> columns, String viewPath, int viewVersion,
             String hashText, int messageCount) {
         Load(UUID table, String name, List<StoredColumn> columns, String viewPath, int viewVersion,

@@ -97,7 +97,8 @@ public record ShipmentIntake(Function<UUID, Optional<TableEngine>> engines, Serv
 
     /**
      * Builds a block with the table's current columns from the columns that the writer sent. If an ALTER has changed the table since the
-     * writer planned its insert, the columns are matched by their ids and converted.
+     * writer planned its insert, the columns are matched by their ids and converted. {@code load} describes the sent columns, and
+     * {@code pieces} has their values, one element for each message.
      */
     Block rowsFor(TableEngine table, Shipment.Load load, List<List<Column>> pieces) {
         TableDefinition definition = table.describe();

@@ -31,7 +31,10 @@ public final class SmallInsert {
     private final TableWriter writer;
     private final List<Piece> pieces;
     private final Given given;
-    /** The view paths whose target tables already have this insert's rows. They stay left out if the rows are routed again. */
+    /**
+     * The tables that already have this insert's rows, each named by the chain of views that leads to it. They stay left out if the rows
+     * are routed again.
+     */
     private final Set<String> leftOut;
 
     /** The insert's original input, which is kept so that the rows can be routed again after the shards or the views have changed. */
@@ -39,7 +42,10 @@ public final class SmallInsert {
             BiFunction<String, Boolean, Optional<BlockHash>> hashes,
             boolean isSpread) {}
 
-    /** The rows that the insert gives one table, after {@code optimize_on_insert} has merged them. A piece has at least one row. */
+    /**
+     * The rows that a small insert gives to one table in one shard, after {@code optimize_on_insert} has merged them. There is at least one
+     * row.
+     */
     record Piece(InsertPlan.Routed rows, TablePath table, List<String> partitions, Optional<BlockHash> hash) {}
 
     private SmallInsert(TableWriter writer, List<Piece> pieces, Given given, Set<String> leftOut) {

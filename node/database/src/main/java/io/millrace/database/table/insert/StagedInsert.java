@@ -87,8 +87,8 @@ public final class StagedInsert implements AutoCloseable {
 
     private void prepare(ShardedBlock sharded) {
         if (!isSwap) {
-            // Only an append must check for shards that are leaving. A swap makes the rows anew in each shard, so no rows are lost with
-            // such a shard.
+            // Only a refresh that appends must check for shards that are leaving. One that replaces the table's rows makes the rows anew in
+            // each shard, so no rows are lost with such a shard.
             sharded.requireShards(false);
             isOwnShardClosed.add(sharded.isOwnShardClosed());
         }
@@ -133,8 +133,8 @@ public final class StagedInsert implements AutoCloseable {
     }
 
     /**
-     * Replaces the rows of a Memory table, if the refresh is a swap into one. Doing that twice is harmless, so it happens before the
-     * commit, where a lost reply cannot cause it to be skipped.
+     * Replaces the rows of a Memory table, if the refresh of the view replaces such a table's rows instead of appending. Doing that twice
+     * is harmless, so it happens before the commit, where a lost reply cannot cause it to be skipped.
      */
     public void beforeCommit() {
         if (isSwap && plan.table() instanceof MemoryEngine memory) {
@@ -149,13 +149,14 @@ public final class StagedInsert implements AutoCloseable {
                 throw new StaleBlockException("this node's shard is being removed from the cluster");
             }
             mayBeLogged = true;
-            // Read the placements after the log heads. Creating a placement changes the heads, so a new placement is either seen here or
-            // fails the transaction.
+            // Read the tables' maps from sharding key to shard after the head znodes of their logs. Creating such a map changes the heads,
+            // so a new map is either seen here or fails the transaction.
             List<ZnodeOp> ops = Stream.of(parts.plan(), holders.plan(), placements.freshOps(), keeper.ops())
                     .flatMap(List::stream)
                     .toList();
             if (!isSwap) {
-                // Check the views after the log heads were read, too, so that a job that marks a head later fails the transaction.
+                // Check for new views after the head znodes of the logs were read, too. A job that records a new view in a head after this
+                // check then fails the transaction.
                 plan.tables()
                         .map(TableEngine::entry)
                         .filter(table -> table.kind() == TableKind.MERGE_TREE)

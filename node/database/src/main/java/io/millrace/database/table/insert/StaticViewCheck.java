@@ -9,8 +9,9 @@ import io.millrace.values.type.Schema;
 import java.util.Objects;
 
 /**
- * Follows a view into its target, and through the views of the target, without a row. It has only the types, and the values that are the
- * same in all rows: constants, and the defaults of columns that a view leaves out. So what fails here fails on every row. Pure.
+ * Finds errors that every row of a materialized view would cause, in its target or in the views that read from that target, without having
+ * any rows. It knows only the types, and the values that are the same in all rows: constants, and the defaults of columns that a view
+ * leaves out. All methods are pure functions.
  */
 final class StaticViewCheck {
     /** A row without columns, which stands for a source of which no value is known. */
@@ -19,8 +20,11 @@ final class StaticViewCheck {
     private StaticViewCheck() {}
 
     /**
-     * @param isStopping whether a failure on a value holds up the rows, unless a view says otherwise
-     * @throws UserException what every row of the view would meet
+     * Checks, from types and constants alone, that a view's rows can be inserted into its target and pass the views that read from there.
+     *
+     * @param isStopping the default for views without an error policy: true if a failure on a value stops the insert, false if the rows are
+     *     skipped. A later view that skips is not checked against the constants that it would get
+     * @throws UserException the error that every row of the view would cause
      */
     static void check(InsertPlan.View view, boolean isStopping) {
         checkTarget(view.target(), view.program().schema(), view.program().constants(NOTHING_KNOWN),
@@ -28,7 +32,8 @@ final class StaticViewCheck {
     }
 
     /**
-     * Checks what a view's rows would meet in a table, and in the views behind that table.
+     * Throws the error, if any, that every row with the columns {@code given} would cause in a table, or in the views that read from that
+     * table.
      *
      * @param known one row with those of the given columns that have the same value in all rows
      */

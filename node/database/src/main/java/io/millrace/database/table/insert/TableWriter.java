@@ -72,8 +72,8 @@ public final class TableWriter implements InsertWriter {
     private boolean wasRepeated;
     private String tokenEnding = "";
     /**
-     * If the block has a deduplication token and no place, the token of its commit ends with this hash of its content. A repeat can then
-     * tell whether it has the same rows.
+     * A hash of the block's content, which is appended to the token of its commit, so that a repeat can tell whether it has the same rows.
+     * It is empty unless the block is deduplicated by {@code insert_deduplication_token} and {@link #setPlace} was not called.
      */
     private String contentEnding = "";
     private boolean hasMetOtherRows;
@@ -85,7 +85,7 @@ public final class TableWriter implements InsertWriter {
     private Consumer<String> notices = _ -> {};
 
     /**
-     * How to insert.
+     * The settings of an INSERT that govern how its blocks are deduplicated, written and committed.
      *
      * @param deduplicate {@code insert_deduplicate}
      * @param token {@code insert_deduplication_token}, empty for none
@@ -105,7 +105,10 @@ public final class TableWriter implements InsertWriter {
     public interface Replanning {
         InsertPlan newest();
 
-        /** Whether such a change may be the reason for a failure, so that the block should be tried again with the newest plan. */
+        /**
+         * Whether a failure may be due to a table that has got a new view or was replaced since {@code plan} was made, so that the block
+         * should be tried again with the newest plan.
+         */
         boolean explains(RuntimeException failure, InsertPlan plan);
     }
 
@@ -335,14 +338,20 @@ public final class TableWriter implements InsertWriter {
     }
 
     /**
-     * Says which rows of its source the next block has. A deduplication token names a block only by its number, so the place is stored
-     * with the block's hash, as the ending of the commit's token.
+     * Tells the writer which rows of the input file the next block has. A deduplication token identifies a block only by its number, so a
+     * second load of the file could have other rows under that number. The writer therefore stores {@code place} with the block's hash, as
+     * the ending of the commit's token, and {@link #hasMetOtherRows} reports a mismatch.
+     *
+     * @param place a text that identifies the block's rows within the file
      */
     public void setPlace(String place) {
         tokenEnding = "_" + place;
     }
 
-    /** Whether a table has dropped the last block as a repeat of one with another {@linkplain #setPlace place}. */
+    /**
+     * Whether a table has skipped the last block as a repeat, although the earlier block came from other rows of the input file, as
+     * {@link #setPlace} named them. The skipped rows may then be missing from the table.
+     */
     public boolean hasMetOtherRows() {
         return hasMetOtherRows;
     }
@@ -380,7 +389,7 @@ public final class TableWriter implements InsertWriter {
     }
 
     private Optional<BlockHash> hash(String viewPath, boolean isDeduplicating, String source, long number) {
-        // A hidden copy must drop exactly the blocks that its original drops.
+        // A hidden table that gets a copy of another's inserts must skip exactly the repeated blocks that the other skips.
         InsertPlan.Original original = plan.originalOf(viewPath).orElse(null);
         if (original != null) {
             return hash(original.viewPath(), ((MergeTreeSource) original.table().rows()).meaning().isDeduplicating(),
@@ -468,12 +477,18 @@ public final class TableWriter implements InsertWriter {
         return definition;
     }
 
-    /** {@code keeper_map_strict_mode}: a key that exists fails the block. */
+    /**
+     * Sets {@code keeper_map_strict_mode}. If it is on, writing an existing key of a KeeperMap table fails the block instead of overwriting
+     * the row.
+     */
     public void setKeeperMapStrict(boolean isStrict) {
         isKeeperMapStrict = isStrict;
     }
 
-    /** {@code materialized_views_ignore_errors}: a view that fails on a value skips the block. */
+    /**
+     * Sets {@code materialized_views_ignore_errors}. If it is on, a view that fails on a value skips the block instead of failing the
+     * INSERT.
+     */
     public void setIgnoresViewErrors(boolean ignores) {
         ignoresViewErrors = ignores;
     }

@@ -91,7 +91,10 @@ record ViewFailure(List<InsertPlan.View> path, Block input, UserException cause)
         routed.removeIf(each -> (each.viewPath() + "/").startsWith(failed));
     }
 
-    /** Returns the error policy of the failed view, or else of the nearest view before it that has one, or else {@code otherwise}. */
+    /**
+     * Returns what happens to the message: it holds up its topic partition, is skipped, or becomes a dead letter. That is the policy of the
+     * failed view, or else of the nearest view before it that has one, or else {@code otherwise}.
+     */
     ErrorPolicy policy(ErrorPolicy otherwise) {
         return path.reversed().stream().flatMap(view -> view.policy().stream()).findFirst().orElse(otherwise);
     }

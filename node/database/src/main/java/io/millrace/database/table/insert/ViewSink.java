@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 
 /**
  * Sends the blocks of one Kafka table through the views that are attached when a block is complete, and writes the parts of their targets.
- * Features add to that by decorating this sink. Thread-safe.
+ * Features such as deduplication wrap this sink to add their own work. Thread-safe.
  */
 public final class ViewSink implements BlockSink {
     /** If the search for the messages that a view fails on takes longer than this, it goes on in smaller blocks. */
@@ -54,14 +54,18 @@ public final class ViewSink implements BlockSink {
     private final Ticker ticker;
     private final Histogram views;
     private final ThreadPool pool;
-    /** This age and the delay below are what the targets wanted when the last block was prepared. */
+    /**
+     * How long the consumer should at least fill a block, so that the target tables keep up. Like the pause between flushes in the next
+     * field, it is what the targets asked for when the last block was prepared.
+     */
     private volatile Duration leastBlockAge = Duration.ZERO;
     private volatile FlushDelay flushDelay = FlushDelay.NONE;
 
     /**
-     * Rows for a further table, which a decorator of this sink commits together with a block. They may go to any shard.
+     * Rows for a further table, such as the keys that deduplication has seen, which are committed together with a Kafka block. They may go
+     * to any shard.
      *
-     * @param flushDelay how seldom that table wants blocks
+     * @param flushDelay the pause that this table asks for between two flushes of the consumer
      * @param onVisible runs once the block is committed and this node has applied it
      */
     public record SideRows(InsertPlan plan, List<Block> blocks, FlushDelay flushDelay, Runnable onVisible) {}
@@ -108,7 +112,10 @@ public final class ViewSink implements BlockSink {
         return prepare(planFor(source, Optional.empty()), source, List.of());
     }
 
-    /** Works like {@link #prepare(SourceBlock)}, and adds rows for a further table to the same commit. */
+    /**
+     * Runs the views on a Kafka block and writes its parts like {@link #prepare(SourceBlock)}, and adds rows for a further table to the
+     * same commit.
+     */
     public PreparedInsert prepare(SourceBlock source, SideRows side) {
         InsertPlan plan = planFor(source, Optional.of(side.flushDelay()));
         List<InsertPlan.Routed> sideRows = new ArrayList<>();
@@ -117,9 +124,10 @@ public final class ViewSink implements BlockSink {
     }
 
     /**
-     * Returns the newest plan, and notes how its tables want the next blocks to be flushed.
+     * Returns the Kafka table's newest insert plan. It also notes how long the plan's tables want the consumer to fill its next blocks, and
+     * to pause between flushes.
      *
-     * @param sideDelay the wish of the further table, if the block has {@link SideRows}
+     * @param sideDelay the pause that the table of the block's {@link SideRows} asks for; empty if there are none
      */
     private InsertPlan planFor(SourceBlock source, Optional<FlushDelay> sideDelay) {
         InsertPlan plan = plans.get();
@@ -186,8 +194,8 @@ public final class ViewSink implements BlockSink {
         ViewTrial.letters(plan, source.trace(), rejections, now)
                 .ifPresent(letters -> letterPlans.get().splitBy(splitter).insert(letters, null, routed::add));
         routed.addAll(sideRows);
-        // The rows get no block hash. The ledger's version lets each range of offsets in only once, and a range that is read again after a
-        // seek is meant to be stored again.
+        // The rows get no block hash for deduplication. The offsets are committed with the rows, so each range of them gets in only once,
+        // and a range that is read again after a seek is meant to be stored again.
         return new PreparedWrites(source.token(), routed, source.ranges(),
                 (viewPath, write) -> Optional.empty(),
                 new PreparedWrites.Rules(maxPartitions, profile.get().settings().get(QuerySettings.OPTIMIZE_ON_INSERT),

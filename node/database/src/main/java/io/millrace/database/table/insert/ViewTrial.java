@@ -23,22 +23,23 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Runs views on pieces of a block during the search for messages that make them fail, and keeps the rows of the accepted runs for the
- * target tables. Each message is in only one kept run, so the tables of a chain agree even if a view is not deterministic. An instance is
- * used for one block, by one thread.
+ * Runs views on subsets of a Kafka block's messages during the search for messages that make them fail, and keeps the rows of the accepted
+ * runs for the target tables. Each message is in only one kept run, so the tables of a chain agree even if a view is not deterministic. An
+ * instance is used for one block, by one thread.
  */
 final class ViewTrial implements PoisonSearch.Trial {
     /**
-     * The rules by which a trial runs the views and handles their failures.
+     * The settings for running views while searching for the Kafka messages that they fail on: what counts as a failure, and what happens
+     * to such a message.
      *
      * @param optimize the setting {@code optimize_on_insert}, under which an invalid sign of a row is a failure too
-     * @param policy chooses what happens to a message that a view fails on
+     * @param policy chooses whether a message that a view fails on holds up its topic partition, is skipped, or becomes a dead letter
      * @param isReplay whether dead letters are being replayed. A letter that stays a dead letter then gives no rows to any table
      */
     record Rules(boolean optimize, Function<ViewFailure, ErrorPolicy> policy, boolean isReplay) {
         /**
-         * Returns the rules for a Kafka consumer with these settings. A view without an error policy stops, unless errors of views are to
-         * be ignored.
+         * Returns how a Kafka consumer with these settings treats a message that a view fails on. Unless the view has its own error policy,
+         * the message holds up its topic partition, or is skipped if {@code materialized_views_ignore_errors} is on.
          */
         static Rules of(QueryContext profile) {
             ErrorPolicy otherwise = profile.settings().get(QuerySettings.MATERIALIZED_VIEWS_IGNORE_ERRORS)
@@ -57,7 +58,7 @@ final class ViewTrial implements PoisonSearch.Trial {
     private final Set<String> passWithoutRows = new HashSet<>();
 
     /**
-     * Creates a trial of the plan's views.
+     * Creates an object that runs the plan's views on subsets of a block's messages, to find those that the views fail on.
      *
      * @param counting is applied to all rows that are kept, and throws if there is no memory for them
      */
@@ -124,7 +125,10 @@ final class ViewTrial implements PoisonSearch.Trial {
         return failures;
     }
 
-    /** Returns the rows that were kept, joined into one block for each combination of view path and route. */
+    /**
+     * Returns the rows that the views have made of the accepted messages, joined into one block for each chain of views and each route to a
+     * shard.
+     */
     List<InsertPlan.Routed> rows() {
         return InsertPlan.Routed.joined(kept, each -> List.of(each.viewPath(), each.route()));
     }
