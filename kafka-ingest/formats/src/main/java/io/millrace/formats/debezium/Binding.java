@@ -27,7 +27,8 @@ final class Binding {
         final Field column;
         final ColumnBuilder builder;
         /**
-         * Whether the column belongs to the mirror's key. In a table that is no mirror, whether it belongs to the key of the Kafka message.
+         * Whether the column belongs to the key that identifies a row. That is the recorded key if the table feeds a mirror, which is a
+         * copy of a source table. Otherwise it is the key of the Kafka message.
          */
         final boolean isKey;
         final MessageFields.@Nullable MessageField field;
@@ -84,8 +85,8 @@ final class Binding {
 
     final BlockBuilder target;
     /**
-     * How many of the mirror's recorded schema changes came before the messages of this binding. The renames, drops and defaults of the
-     * later schema changes are applied to the messages' fields.
+     * How many of the source table's recorded schema changes came before the messages that this object maps to columns. The renames, drops
+     * and defaults of the later schema changes are applied to the messages' fields.
      */
     final int changesBefore;
     final Source[] sources;

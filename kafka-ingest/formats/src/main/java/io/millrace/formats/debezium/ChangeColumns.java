@@ -19,9 +19,9 @@ import java.util.Objects;
  */
 public final class ChangeColumns {
     /**
-     * The column with the change's {@link ChangePosition} as one number, which orders the versions of a row. Its lowest bit is set in a
-     * delete marker that carries the last values of its row. The look-up of omitted values sets the number to 0 in a row that must not
-     * change the table.
+     * The column with the change's {@link ChangePosition} as one number, which orders the versions of a row. Its lowest bit is set in the
+     * row for a delete if that row carries the deleted row's last values. When the values that Debezium left out are filled in, the number
+     * is set to 0 in a row that must not change the table, such as a change that is stored already.
      */
     public static final String VERSION = "_cdc_version";
     public static final String DELETED = "_cdc_deleted";
@@ -31,13 +31,14 @@ public final class ChangeColumns {
      */
     public static final String OPERATION = "_cdc_op";
     /**
-     * The column that lists the names of the columns whose values the message has left out. A mirror takes those values from the previous
-     * version of the row.
+     * The column that lists the names of the columns whose values the message has left out. Debezium leaves out a large value that an
+     * update did not touch, so it is later taken from the previous version of the row.
      */
     public static final String OMITTED = "_cdc_omitted";
     /**
-     * A special name in the {@link #OMITTED} list of a delete marker. It says that the marker only names a row's old key, and that the next
-     * row of the block is that row under its new key.
+     * A special entry in a row's {@link #OMITTED} list, which otherwise names the columns that the message left out. It marks a helper row
+     * that is written when a source row gets another key: the helper row only names the old key, and the next row of the block is the
+     * source row under its new key.
      */
     public static final String MOVES_TO_NEXT = "";
 

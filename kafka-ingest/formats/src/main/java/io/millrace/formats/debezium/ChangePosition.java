@@ -9,17 +9,17 @@ import java.nio.ByteBuffer;
  * The position of one change among all changes of its source table. Positions are ordered by {@code timeMs}, {@code file}, {@code place}
  * and {@code offset}, in that order, and are stored as the version of a row.
  *
- * <p>The Kafka offset alone would order changes only while a key stays in its topic partition. The place in the source's log alone would
- * not do either: it starts anew on another server, an incremental snapshot has none, and a transaction that was open during a snapshot has
- * an earlier place than the snapshot's rows. But the connector handles the changes of a row in their order, and stamps each with its own
- * clock, so that time comes first.
+ * <p>The Kafka offset alone would order changes only while a key stays in its topic partition. The position in the source's log
+ * ({@code place}) alone would not do either: it starts anew on another server, an incremental snapshot has none, and a transaction that was
+ * open during a snapshot has an earlier one than the snapshot's rows. But the connector handles the changes of a row in their order, and
+ * stamps each with its own clock, so that time comes first.
  *
  * @param timeMs when the connector saw the change, or else the timestamp of the Kafka message
  * @param file the number of MySQL's binary log file; 0 for other sources
  * @param place the position in the source's log, such as PostgreSQL's LSN; 0 if it is not known
  * @param offset the offset of the Kafka message
- * @param sourceTimeMs when the source committed the change; 0 for a row of a snapshot, whose place says nothing about when the row was
- *     written
+ * @param sourceTimeMs when the source committed the change; 0 for a row of a snapshot, whose position in the source's log says nothing
+ *     about when the row was written
  */
 public record ChangePosition(long timeMs, long file, long place, long offset,
         long sourceTimeMs) implements Comparable<ChangePosition> {
@@ -27,15 +27,16 @@ public record ChangePosition(long timeMs, long file, long place, long offset,
     public static final ChangePosition START = new ChangePosition(0, 0, 0, 0, 0);
 
     /**
-     * The index of the lowest of the four 64-bit words of a version. This word takes no part in the order of changes. It holds the source's
-     * commit time, shifted left by one bit, and in its lowest bit the flag of a delete marker that has values.
+     * The index of the lowest of the four 64-bit words of a row's version number. This word takes no part in the order of changes. It holds
+     * the source's commit time, shifted left by one bit. Its lowest bit is set in the row for a delete that carries the deleted row's last
+     * values.
      */
     public static final int SOURCE_TIME_WORD = 0;
     public static final int OFFSET_WORD = 1;
     public static final int PLACE_WORD = 2;
     /**
-     * The index of the highest 64-bit word of a version. It holds the connector's time in its upper bits, and the number of the log file in
-     * its lower 20 bits.
+     * The index of the highest 64-bit word of a row's version number. It holds the time at which the connector saw the change in its upper
+     * bits, and the number of MySQL's binary log file in its lower 20 bits.
      */
     public static final int TIME_WORD = 3;
     static final int VERSION_BYTES = 32;
@@ -70,8 +71,8 @@ public record ChangePosition(long timeMs, long file, long place, long offset,
     }
 
     /**
-     * Returns the position directly before this change, and after all earlier changes. The result has no commit time of the source, so no
-     * change is taken for a repeat of it, or for earlier in the source's log.
+     * Returns the position directly before this change, and after all earlier changes. The result has no commit time of the source, so
+     * {@link #isSameInLog} and {@link #isEarlierInLog} never find a real change to be the same as the result, or earlier.
      */
     public ChangePosition justBefore() {
         return new ChangePosition(timeMs, file, place, offset - 1, 0);
@@ -82,24 +83,25 @@ public record ChangePosition(long timeMs, long file, long place, long offset,
     }
 
     /**
-     * Whether both positions have the same file and place in the source's log. All rows of one snapshot do, so this tells whether two rows
-     * belong to the same snapshot.
+     * Whether both changes are at the same point of the source database's log: the same LSN, or the same position in the same binary log
+     * file. All rows of one snapshot are, so this tells whether two rows belong to the same snapshot.
      */
     public boolean hasPlaceOf(ChangePosition other) {
         return compareInLog(other) == 0;
     }
 
     /**
-     * Whether the source made this change before the other one, regardless of when the connector sent them. The commit times must agree
-     * with the places, which guards against a log that has started anew. The result is false if this change has no place in the log.
+     * Whether the source made this change before the other one, regardless of when the connector sent them. The order of the commit times
+     * must agree with the order in the source's log, which guards against a log that has started anew. The result is false if this change's
+     * position in that log or its commit time is not known.
      */
     public boolean isEarlierInLog(ChangePosition other) {
         return isInLog() && compareInLog(other) < 0 && sourceTimeMs <= other.sourceTimeMs;
     }
 
     /**
-     * Whether both positions have the same place in the source's log and the same commit time, as when a restarted connector sends one
-     * event twice.
+     * Whether both changes have the same position in the source database's log and the same commit time, as when a restarted connector
+     * sends one event twice.
      */
     public boolean isSameInLog(ChangePosition other) {
         return isInLog() && hasPlaceOf(other) && sourceTimeMs == other.sourceTimeMs;
@@ -110,8 +112,8 @@ public record ChangePosition(long timeMs, long file, long place, long offset,
     }
 
     /**
-     * Writes this position as a version into the first 32 bytes of {@code out}. The bytes are little-endian, as a UInt256 column stores
-     * them.
+     * Writes this position, as the number that orders the versions of a row, into the first 32 bytes of {@code out}. The bytes are
+     * little-endian, as a UInt256 column stores them.
      */
     void writeVersion(byte[] out) {
         JsonScan.LONGS.set(out, SOURCE_TIME_WORD * Long.BYTES, sourceTimeMs << 1);

@@ -44,8 +44,9 @@ final class ChangeReader {
     }
 
     /**
-     * This constant and the following ones are indexes for {@link JsonMembers#find}. The first group is for the members of the message's
-     * value, and the group from {@code CONNECTOR} on for the members of its {@code source} object.
+     * This constant and the following ones each stand for the name of a JSON member of Debezium's messages, and are passed to
+     * {@link JsonMembers#find} to locate that member. The first group is for the members of the message's value, and the group from
+     * {@code CONNECTOR} on for the members of its {@code source} object.
      */
     private static final int OP = 0;
     private static final int BEFORE = 1;
@@ -93,8 +94,8 @@ final class ChangeReader {
     /**
      * Creates a reader for the messages of one topic.
      *
-     * @param tombstonesDelete whether a message without a value deletes the row of its key. Pass false for a topic of envelopes, where a
-     *     tombstone only follows the real delete and has no position of its own
+     * @param tombstonesDelete whether a message without a value deletes the row of its key. Pass false for a topic with Debezium's full
+     *     events (envelopes, with the row before and after), where a tombstone only follows the real delete and has no position of its own
      */
     ChangeReader(FormatSettings settings, boolean tombstonesDelete) {
         this.values = new ConnectReader(top, settings);
@@ -143,8 +144,9 @@ final class ChangeReader {
     }
 
     /**
-     * Whether the current value is Debezium's envelope, and not a flat row. A flat row may also have columns named {@code op}, {@code
-     * source}, {@code before} or {@code after}, but it has no JSON objects in them.
+     * Whether the current value is Debezium's envelope, which wraps the row with facts about the change, and not a flat row of columns
+     * alone. A flat row may also have columns named {@code op}, {@code source}, {@code before} or {@code after}, but it has no JSON objects
+     * in them.
      */
     private boolean isEnvelope() {
         return top.kind(top.find(OP)) == JsonKind.STRING && (isObject(SOURCE) || isObject(AFTER) || isObject(BEFORE));
@@ -284,9 +286,9 @@ final class ChangeReader {
     }
 
     /**
-     * Returns the start or the end of a full snapshot, if the current message is marked as the table's first or last row in it; otherwise
-     * null. The mark {@code first}, which the very first row of a snapshot has, does not count as a start. If that row is its table's only
-     * one, no mark for the end would follow.
+     * Returns the event that a snapshot of the whole source table starts or ends, if Debezium has marked the current message as the table's
+     * first or last row in it; otherwise null. The mark {@code first}, which the very first row among all tables has, does not count as a
+     * start: if that row is its table's only one, no mark for the end would follow.
      */
     SourceEvent.@Nullable SnapshotBound snapshotBound() {
         int mark = isOfFullSnapshot() ? source.find(SNAPSHOT) : JsonMembers.ABSENT;

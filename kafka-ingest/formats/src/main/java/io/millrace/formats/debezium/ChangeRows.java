@@ -24,8 +24,8 @@ final class ChangeRows {
     private static final String NEW_KEY = "__debezium.newkey";
 
     /**
-     * Thrown when a value of a change cannot be stored in its column. It names the column, so that a mirror can ask the user for another
-     * type.
+     * Thrown when a value of a change cannot be stored in its column. It names the column, so that the user can be asked which other type
+     * the column should get.
      */
     static final class UnfitValueException extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -43,8 +43,9 @@ final class ChangeRows {
     private final Placeholders placeholders;
     private final ConnectReader oldKeys;
     /**
-     * Whether the table is a mirror with a key. Then a delete becomes a marker row that has only the key, and a value that Debezium has
-     * replaced by a placeholder is looked up later instead of being an error.
+     * Whether the rows go to a table that keeps the latest version of each source row, by key (a mirror with a key). If so, a delete
+     * becomes a row that has only the key, and a large value that Debezium has replaced by a placeholder is later taken from the previous
+     * version. If not, a delete keeps the values that its message has, and a placeholder in an insert or update is an error.
      */
     private final boolean hasLookup;
     private final int versionAt;
@@ -71,8 +72,9 @@ final class ChangeRows {
     }
 
     /**
-     * Appends the current change to the binding's block, and returns the number of rows that it took. That is 1, or 2 if a row with omitted
-     * values has got a new key: then a marker with the old key comes first.
+     * Appends the change that was just read to the block of rows that {@code binding} writes to, and returns the number of rows appended.
+     * That is 1, or 2 if the source row has got a new key and the message leaves out some of its values. In that case a row that names the
+     * old key comes first, so that those values can be found under the old key.
      */
     int append(KafkaMessage message, Binding binding) {
         omitted.clear();
@@ -136,8 +138,9 @@ final class ChangeRows {
     }
 
     /**
-     * Appends the row for a delete. If the delete is one half of a change of key, the marker lists its other columns as omitted, so that
-     * the look-up gives it the row's last values. The row under the new key may lack those values, and takes them from the marker.
+     * Appends the row that records a delete. Debezium sends a change of key as a delete and an insert, and the insert may leave out large
+     * values. So the row for such a delete lists its other columns as omitted, and is later filled with the deleted row's last values, from
+     * which the insert takes what it lacks.
      */
     private void appendDelete(KafkaMessage message, Binding binding) {
         if (deletedAt < 0 && operationAt < 0) {
@@ -164,7 +167,7 @@ final class ChangeRows {
     }
 
     /**
-     * Throws unless a delete has a reliable value for this column of the mirror's key. If the Kafka message has a key, the value must come
+     * Throws unless a delete has a reliable value for this column of the table's key. If the Kafka message has a key, the value must come
      * from there, because the other fields of a deleted row may be filled with zeros.
      */
     private void requireKey(Binding.Source source, MessageFields.@Nullable MessageField field) {
@@ -175,8 +178,9 @@ final class ChangeRows {
     }
 
     /**
-     * Appends a delete marker with the key that the current row had before, if a header of the message names that key. The look-up uses the
-     * marker to find the row's omitted values. Returns false, and appends nothing, if there is no such header.
+     * Appends a row, flagged as deleted, with the key that the current row had before, if a header of the message names that key. The
+     * values that the message leaves out are later looked up under this old key. Returns false, and appends nothing, if there is no such
+     * header.
      */
     private boolean appendOldKey(KafkaMessage message, Binding binding) {
         byte[] header = message.header(OLD_KEY);

@@ -60,8 +60,8 @@ public final class ChangeSample {
     }
 
     /**
-     * Takes the source's layout from the topic's schemas in a schema registry, for a topic that has no messages yet. Nothing is added
-     * unless the value's schema is that of an envelope.
+     * Takes the source table's columns and key from the topic's schemas in a schema registry, for a topic that has no messages yet. Nothing
+     * is added unless the value's schema is that of Debezium's envelope, which has the row before and after a change.
      */
     public void addRegistered(SchemaId valueId, Optional<SchemaId> keyId) {
         ConnectReader reader = new ConnectReader(new JsonMembers(), settings);
@@ -86,20 +86,20 @@ public final class ChangeSample {
         return first != null && (2 * sureCount > valueCount || (isCompacted && hasNullText && first.isFlat()));
     }
 
-    /** Returns the source's layout as the oldest sampled change shows it. The result is empty if no message had a row. */
+    /** Returns the source table's columns and key as the oldest sampled change shows them. The result is empty if no message had a row. */
     public Optional<SourceLayout> firstLayout() {
         return Optional.ofNullable(first);
     }
 
     /**
-     * Returns the layout of each sampled change. Without schemas the types are guessed from each message's values, so they may differ for
-     * the same column.
+     * Returns the source table's columns and key as each sampled change shows them. Without schemas the types are guessed from each
+     * message's values, so they may differ for the same column.
      */
     public List<SourceLayout> layouts() {
         return List.copyOf(layouts);
     }
 
-    /** Returns the position just before the oldest sampled change, where a new mirror of the topic begins. */
+    /** Returns the position just before the oldest sampled change, which is where a new copy of the source table begins to read. */
     public ChangePosition start() {
         return firstPosition.asBound(false);
     }

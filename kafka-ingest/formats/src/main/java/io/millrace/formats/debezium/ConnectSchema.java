@@ -65,8 +65,8 @@ final class ConnectSchema {
     }
 
     /**
-     * Returns the schema of the source's row, which the fields {@code before} and {@code after} of an envelope have. The result is null if
-     * this is not the schema of an envelope.
+     * Returns the schema of the source's row, which the fields {@code before} and {@code after} of Debezium's change event have. The result
+     * is null if this schema has no such field, as that of a key or a plain row.
      */
     @Nullable
     ConnectSchema row() {

@@ -124,7 +124,7 @@ record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType el
         return Math.max(1, Math.ceilDiv(digits, 3)) * 3;
     }
 
-    /** Returns the column type that a mirror uses to store values of this encoding. */
+    /** Returns the column type that stores values of this encoding in a copy of the source table. */
     DataType columnType() {
         return switch (kind) {
             case BOOLEAN -> BoolType.BOOL;

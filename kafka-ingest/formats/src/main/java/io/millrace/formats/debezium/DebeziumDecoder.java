@@ -24,7 +24,8 @@ public final class DebeziumDecoder implements RowDecoder {
 
     /**
      * What the decoder has worked out for messages with one set of fields, kept so that it is not computed for each message: the hash of
-     * their layout, whether the mirror has that layout now, and their binding to columns.
+     * their column names and types, whether those columns are the ones that the source table is known to have now, and which field fills
+     * which column.
      */
     private static final class MessageShape {
         private final MessageFields fields;
@@ -44,8 +45,9 @@ public final class DebeziumDecoder implements RowDecoder {
     private final ChangeReader change;
     private final ChangeRows rows;
     /**
-     * The last shape that was seen for each of three kinds of message: inserts and updates, deletes with a row, and deletes with only a
-     * key. These kinds alternate in a topic and have different fields, so a single cached shape would be replaced all the time.
+     * Caches the fields of the last message, and their mapping to columns, for each of three kinds of message: inserts and updates, deletes
+     * with a row, and deletes with only a key. These kinds alternate in a topic and have different fields, so a single cache entry would be
+     * replaced all the time.
      */
     private final @Nullable MessageShape[] lastShapes = new MessageShape[3];
     private @Nullable KafkaMessage message;
@@ -54,7 +56,8 @@ public final class DebeziumDecoder implements RowDecoder {
     /**
      * Creates a decoder for a Kafka table with these columns.
      *
-     * @param history what the mirror has followed of its source; empty unless the table feeds a mirror
+     * @param history the schema changes, TRUNCATEs and snapshots of the source table that have been handled so far; empty unless the Kafka
+     *     table feeds a mirror, which is a table that is kept equal to the source table
      * @param placeholder the text that the connector sends in place of a large value that has not changed
      * @param readsTombstones whether a message without a value deletes its row. A mirror ignores this, and knows it from its history
      * @throws UserException BAD_ARGUMENTS (36) if a {@code _cdc_} column has a wrong type, or a mirror lacks one that it needs
@@ -87,7 +90,10 @@ public final class DebeziumDecoder implements RowDecoder {
         message = next;
     }
 
-    /** Returns the position of the last change that could be parsed, even if {@link #decode} then made it wait. */
+    /**
+     * Returns where the last message that could be parsed stands in the order of the source table's changes. That includes a message for
+     * which {@link #decode} then threw, because the message cannot be stored until the table has been changed.
+     */
     public ChangePosition position() {
         return change.position();
     }
@@ -111,7 +117,8 @@ public final class DebeziumDecoder implements RowDecoder {
         if (history != null && history.isHeld()) {
             throw DecoderUnavailableException.routine("the mirror is changing its table. See system.mirrors");
         }
-        change.read(kafka, source, from, from + length); // step 1
+        // Step 1: parse the key and the value of the message.
+        change.read(kafka, source, from, from + length);
         Operation operation = change.operation();
         if (operation == Operation.NONE
                 || (history != null && history.hasRemoved(change.position()))) {
@@ -126,14 +133,17 @@ public final class DebeziumDecoder implements RowDecoder {
         if (history != null && history.isSentAgain(change.position(), shape.hasPresentLayout)) {
             return 0;
         }
-        int changesBefore = history == null ? 0 : admit(shape, history); // step 2
+        // Step 2: throw if the table must be changed before this message can be read, and else count the schema changes before it.
+        int changesBefore = history == null ? 0 : admit(shape, history);
         Binding binding = shape.binding;
         if (binding == null || binding.target != target || binding.changesBefore != changesBefore) {
-            binding = new Binding(shape.fields, history, changesBefore, target, settings); // step 3
+            // Step 3: work out anew which field of the message fills which column.
+            binding = new Binding(shape.fields, history, changesBefore, target, settings);
             shape.binding = binding;
         }
         try {
-            return rows.append(kafka, binding); // step 4
+            // Step 4: convert the values, and append them to the block.
+            return rows.append(kafka, binding);
         } catch (ChangeRows.UnfitValueException e) {
             throw history == null ? e.error
                     : await(new SourceEvent.UnfitValue(e.column, String.valueOf(e.getMessage())));
@@ -155,9 +165,11 @@ public final class DebeziumDecoder implements RowDecoder {
     }
 
     /**
-     * Checks that a mirror can read the current message now, and returns how many of its recorded schema changes came before the message.
+     * Checks that the copy of the source table (the mirror) can take the current message as it is now, and returns how many of the source's
+     * recorded schema changes came before the message.
      *
-     * @throws DecoderUnavailableException if the mirror must first follow a new layout, or the start or end of a snapshot
+     * @throws DecoderUnavailableException if the mirror must first adapt to other columns or another key, or record the start or end of a
+     *     snapshot
      */
     private int admit(MessageShape shape, SourceHistory followed) {
         int count = followed.changesBefore(change.position());
@@ -175,9 +187,10 @@ public final class DebeziumDecoder implements RowDecoder {
     }
 
     /**
-     * Returns how many schema changes came before a message that is older than the last one, as when a topic is read again. The position
-     * gives only the lower bound {@code least}, because another topic partition may have had a new layout before the message in which the
-     * mirror saw it. So the hash of the message's layout decides.
+     * Returns how many of the source's schema changes came before a message that is older than the last of them, as when a topic is read
+     * again. Comparing the message's position with theirs gives only the lower bound {@code least}, because another topic partition may
+     * have had the new columns before the message at which a schema change was recorded. So the hash of the message's columns is compared
+     * with the hash from before each schema change.
      */
     private int countForOld(MessageShape shape, List<SourceHistory.SchemaChange> changes, int least) {
         for (int count = least; count < changes.size(); count++) {

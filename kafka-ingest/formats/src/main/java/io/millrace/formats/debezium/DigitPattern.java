@@ -15,13 +15,14 @@ final class DigitPattern {
 
     private final int length;
     /**
-     * The example as 64-bit words, with the character 0 in place of each digit that may differ. If the length is no multiple of eight, the
-     * last word overlaps the word before it.
+     * The example text that other texts are matched against, as 64-bit words, with the character 0 in place of each digit that may differ.
+     * If the length is no multiple of eight, the last word overlaps the word before it.
      */
     private final long[] words;
     /**
-     * For each byte of the example, a number that is added to the XOR of that byte and the text's byte. The sum exceeds 127 exactly if the
-     * text's byte does not match. The number is 118 where any digit is allowed, and 127 where the bytes must be equal.
+     * For each byte of the example that texts are matched against, a number that is added to the XOR of that byte and the text's byte. The
+     * sum exceeds 127 exactly if the text's byte does not match. The number is 118 where any digit is allowed, and 127 where the bytes must
+     * be equal.
      */
     private final long[] tolerances;
 

@@ -47,8 +47,9 @@ final class JsonMembers {
         final byte[] head;
         final @Nullable JsonMembers inner;
         /**
-         * The first eight bytes of {@code head}; {@code last} has its last eight. They let a head of up to 16 bytes be compared with two
-         * reads. If the head is shorter than eight bytes, {@code mask} selects the bytes that belong to it.
+         * The first eight bytes of {@code head}, which is the JSON text that leads up to the member's value; {@code last} has its last
+         * eight. They let a head of up to 16 bytes be compared with two reads. If the head is shorter than eight bytes, {@code mask}
+         * selects the bytes that belong to it.
          */
         private final long first;
         private final long last;
@@ -175,8 +176,8 @@ final class JsonMembers {
     }
 
     /**
-     * Parses the name of the member with this index, which is not the expected one, and remembers it for the next objects. Returns false if
-     * the object ends at {@code from} instead.
+     * Parses the name of the JSON member with this index, after its bytes did not match those remembered from an earlier object, and
+     * remembers it for the next objects. Returns false if the object ends at {@code from} instead.
      */
     private boolean learn(int index, int from, int end) {
         int p = JsonScan.skipSpace(bytes, index == 0 ? JsonScan.expect('{', bytes, from, end) : from, end);

@@ -61,10 +61,11 @@ record LayoutReader(ChangeReader message, MessageFields fields, FormatSettings s
     }
 
     /**
-     * Returns the event that asks a mirror to follow the layout of the current message, with the defaults that the message's schema
-     * declares.
+     * Returns the event that reports that the source table now has the columns and key of the current message, with the defaults that the
+     * message's schema declares.
      *
-     * @param present the mirror's present layout, which supplies the columns if the message is a delete with only a key
+     * @param present the columns and key that the source table had so far, which supply the columns if the message is a delete with only a
+     *     key
      */
     SourceEvent.NewLayout event(SourceLayout present) {
         if (fields.fields().isEmpty()) {
@@ -76,8 +77,9 @@ record LayoutReader(ChangeReader message, MessageFields fields, FormatSettings s
     }
 
     /**
-     * Returns the mirror's present layout with the key of the current message, for a delete that has only its key. A key column with an
-     * unknown name replaces the column that had its position in the old key, if that column has left the key. Otherwise it is added.
+     * Returns the source table's columns as known so far, with the key of the current message. This is for a delete, which may show a new
+     * key but no other columns. A key column with an unknown name replaces the column that had its position in the old key, if that column
+     * has left the key. Otherwise it is added.
      */
     private SourceLayout withKeyOf(SourceLayout present) {
         List<SourceLayout.SourceColumn> columns = new ArrayList<>(present.columns());
@@ -98,9 +100,9 @@ record LayoutReader(ChangeReader message, MessageFields fields, FormatSettings s
     }
 
     /**
-     * Returns the default that the schema declares for a field, and whether it is surely a constant. A default that looks like Debezium's
-     * dummy for a computed one is in doubt. It still counts as a constant if the current row has that very value, which a computed default
-     * would not give.
+     * Returns the default that the schema declares for a field, and whether it is surely a constant. For a computed default such as
+     * {@code now()}, Debezium reports a dummy such as 0 or 1970-01-01, so such a value is in doubt. It still counts as a constant if the
+     * current row has that very value, which a computed default would not give.
      */
     private Optional<SourceEvent.Default> defaultOf(MessageFields.MessageField field) {
         ConnectSchema.Member declared = field.declared();

@@ -9,8 +9,8 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 
 /**
- * Converts between records and the JSON text in which a mirror stores them as settings of its Kafka table. Components that are null, 0 or
- * false are left out. Thread-safe.
+ * Converts between records and the JSON text in which they are stored as settings of a Kafka table. A mirror, which is a table that follows
+ * a source table, keeps its state that way. Components that are null, 0 or false are left out. Thread-safe.
  */
 public final class SettingJson {
     private static final ObjectMapper JSON = JsonMapper.builder()

@@ -3,15 +3,15 @@ package io.millrace.formats.debezium;
 import java.util.Map;
 
 /**
- * Something that has happened to the source table and that a mirror must follow before it can read the message which shows it. The
- * message's topic partition waits until then.
+ * Something that has happened to the source table, such as a new column or a TRUNCATE. The copy of that table (the mirror) must be adapted
+ * to it before the message which shows it can be read. The message's topic partition waits until then.
  */
 public sealed interface SourceEvent {
     /** Says for people why the message waits. The text is a clause that completes "The message waits, because". */
     String reason();
 
     /**
-     * The source table has other columns, other types or another key than the mirror knows.
+     * The source table has other columns, other types or another key than its earlier messages had.
      *
      * @param defaults by the name of a column, the default that the message's schema declares for it
      */
@@ -34,7 +34,7 @@ public sealed interface SourceEvent {
     record Default(String text, boolean isConstant) {}
 
     /**
-     * A value of the source cannot be stored in the mirror's column, so the column needs another type.
+     * A value of the source table cannot be stored in the column that copies it, so the column needs another type.
      *
      * @param error the message of the failed conversion, which quotes the value
      */

@@ -8,16 +8,17 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What a mirror has followed of its source so far: schema changes, TRUNCATEs and snapshots. The decoder uses it to read old messages
- * correctly, and to notice new events. It is stored as JSON in the Kafka table's setting {@code kafka_mirror_history}. A position that was
- * never set is {@link ChangePosition#START}.
+ * The schema changes, TRUNCATEs and snapshots of a source table that its copy, the mirror, has handled so far. The decoder uses it to read
+ * old messages correctly, and to notice new events. It is stored as JSON in the Kafka table's setting {@code kafka_mirror_history}. A
+ * position that was never set is {@link ChangePosition#START}.
  *
  * @param layout the source's present columns and key
- * @param key the mirror's key; empty if the mirror is a log of all changes
+ * @param key the mirror's key; empty if the mirror keeps every change as a row, and not the latest row of each key
  * @param changes the latest schema changes, oldest first
- * @param truncatedAt the position of the last TRUNCATE, or the position up to which a user's answer has deleted all rows
+ * @param truncatedAt the position of the last TRUNCATE, or of a change of key at which the user chose to delete all earlier rows
  * @param snapshotAt the position of the latest start or end of a snapshot
- * @param prunedAt the end of the last snapshot after which the rows that it lacks were deleted
+ * @param prunedAt the end of the last snapshot for which the user ran SYSTEM PRUNE MIRROR, which deletes the stored rows that the snapshot
+ *     did not contain
  * @param isHeld whether the mirror's tables are being changed, so that no message may be read
  */
 public record SourceHistory(SourceLayout layout, List<String> key, List<SchemaChange> changes,
@@ -25,11 +26,11 @@ public record SourceHistory(SourceLayout layout, List<String> key, List<SchemaCh
     static final int KEPT_CHANGES = 50;
 
     /**
-     * One schema change of the source that a mirror has followed. It tells how to read messages from before the change into the present
-     * columns.
+     * One schema change of a source table that has been applied to the table's copy. It tells how to read messages from before the change
+     * into the present columns.
      *
-     * @param at the position of the first message with the new layout
-     * @param formerHash the {@link SourceLayout#hash} of the layout before the change
+     * @param at the position of the first message with the new columns
+     * @param formerHash the {@link SourceLayout#hash} of the column names and types before the change
      * @param renamed maps a column's old name to its new name, or to an empty name if the column's values were dropped
      * @param defaults for each new column, the text of the value that older rows have; a column is left out if they have NULL
      */
@@ -77,8 +78,8 @@ public record SourceHistory(SourceLayout layout, List<String> key, List<SchemaCh
     }
 
     /**
-     * Whether a change at this position is superseded by a TRUNCATE or by SYSTEM PRUNE MIRROR. The decoder drops such a change, because it
-     * would bring back a row that was deleted.
+     * Whether a change at this position came before a recorded deletion of rows: a TRUNCATE, or SYSTEM PRUNE MIRROR, which deletes the rows
+     * that a snapshot of the source did not contain. The decoder drops such a change, because it would bring back a row that was deleted.
      */
     boolean hasRemoved(ChangePosition change) {
         return change.compareTo(truncatedAt) <= 0 || change.isEarlierInLog(truncatedAt)
@@ -90,8 +91,9 @@ public record SourceHistory(SourceLayout layout, List<String> key, List<SchemaCh
      * Whether a change is an old one, from before the last schema change, that a restarted connector has sent again. The decoder drops such
      * a change.
      *
-     * <p>A transaction that follows a schema change may stand in the source's log before the first message in which the mirror saw that
-     * schema change. So a change that has the present layout counts as old only if it precedes the schema change before the last one.
+     * <p>A transaction that follows a schema change may stand in the source's log before the first message that showed that schema change.
+     * So a change that has the source's present columns ({@code hasPresentLayout}) counts as old only if it precedes the schema change
+     * before the last one.
      */
     boolean isSentAgain(ChangePosition change, boolean hasPresentLayout) {
         int index = changes.size() - (hasPresentLayout ? 2 : 1);
@@ -103,8 +105,8 @@ public record SourceHistory(SourceLayout layout, List<String> key, List<SchemaCh
     }
 
     /**
-     * Returns how many of the recorded schema changes the mirror saw at or before this position. The schema changes after those must be
-     * applied to a message at this position.
+     * Returns how many of the source table's recorded schema changes were seen at or before this position. The schema changes after those
+     * must be applied to a message at this position.
      */
     int changesBefore(ChangePosition change) {
         int count = changes.size();

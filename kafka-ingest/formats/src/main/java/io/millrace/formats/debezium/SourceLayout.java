@@ -42,14 +42,15 @@ public record SourceLayout(List<SourceColumn> columns, List<String> key, boolean
         return columns.stream().filter(column -> column.name().equals(name)).findFirst();
     }
 
-    /** Whether this is the layout of a MongoDB collection, which has two columns: the key in {@code _key}, and the whole document. */
+    /** Whether the source is a MongoDB collection, which is presented as two columns: the key in {@code _key}, and the whole document. */
     public boolean hasDocuments() {
         return key.equals(List.of(ChangeReader.DOCUMENT_KEY)) && columns.size() == 2;
     }
 
     /**
-     * Whether a mirror with this layout can read messages of the other layout without a schema change. The names, declared types, key and
-     * form must be the same, except that a Nullable column also takes a field that is not optional.
+     * Whether a table that was made for these columns and this key can take messages with those of {@code other}, without a schema change.
+     * The names, the declared types, the key and the use of Debezium's envelope must be the same, except that a Nullable column also takes
+     * a field that is not optional.
      */
     public boolean takes(SourceLayout other) {
         return hash() == other.hash() && key.equals(other.key) && isFlat == other.isFlat
@@ -59,8 +60,8 @@ public record SourceLayout(List<SourceColumn> columns, List<String> key, boolean
     }
 
     /**
-     * Returns a hash of the column names and, if a schema declares them, of the types without Nullable. Mirrors store the hash in their
-     * history, so its computation must never change.
+     * Returns a hash of the column names and, if a schema declares them, of the types without Nullable. The hash is stored with each
+     * recorded schema change, to recognize older messages, so its computation must never change.
      */
     public long hash() {
         byte[] text = columns.stream()

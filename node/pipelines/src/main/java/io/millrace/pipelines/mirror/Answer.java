@@ -1,7 +1,7 @@
 package io.millrace.pipelines.mirror;
 
 /**
- * One answer that a user can give when a mirror asks what has happened to a column of its source table.
+ * One answer that a user can give when a mirror, which is a copy of a source table, asks what has happened to a column of that table.
  *
  * @param value the new name for RENAME, the type for RETYPE, or the text of the value for FILL; otherwise empty
  */

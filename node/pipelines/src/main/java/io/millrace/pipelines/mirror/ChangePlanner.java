@@ -25,8 +25,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides how the columns of a mirror must change when a message shows another source table, or has a value that does not fit (step 2 in
- * {@code package-info}). It only computes the mirror's next settings, and runs no statement.
+ * Decides how the columns of a mirror, which is a copy of a source table, must change when a message shows that the source has other
+ * columns or another key, or has a value that does not fit its column (step 2 in {@code package-info}). It only computes the table settings
+ * in which the decision is stored, and runs no statement.
  *
  * @param now the mirror's present settings
  * @param columns the source's columns as the Kafka table declares them, without the {@code _cdc_} columns. The user may have left some out,
@@ -45,8 +46,8 @@ record ChangePlanner(MirrorSettings now, Map<String, DataType> columns, ChangePo
     }
 
     /**
-     * Returns the mirror's next settings after a value did not fit its column. They hold a question that asks for a new type or, once the
-     * user has answered that question, a plan that converts the column.
+     * Returns the state to store for a mirror (a copy of a source table) after a value of the source did not fit its column. It holds a
+     * question that asks for a new type or, once the user has answered that question, a plan that converts the column.
      */
     MirrorSettings after(SourceEvent.UnfitValue event) {
         String name = event.column();
@@ -78,8 +79,9 @@ record ChangePlanner(MirrorSettings now, Map<String, DataType> columns, ChangePo
     }
 
     /**
-     * Returns the mirror's next settings after the source table got other columns or another key. They hold a question if the messages
-     * leave something open. Otherwise they record the new layout, with a plan if the mirror's tables must change.
+     * Returns the state to store for a mirror (a copy of a source table) after the source got other columns or another key. It holds a
+     * question for the user if the messages leave something open, such as whether a column was renamed or dropped. Otherwise it records the
+     * new columns and key, with a plan of the changes if the mirror's tables need any.
      */
     MirrorSettings after(SourceEvent.NewLayout event) {
         for (String name : event.layout().names()) {
@@ -121,10 +123,10 @@ record ChangePlanner(MirrorSettings now, Map<String, DataType> columns, ChangePo
     }
 
     /**
-     * Plans the name, type and origin that one column of the source gets in the mirror. The result is empty if the user has left that
-     * column out of the mirror.
+     * Plans the name and type that one column of the source table gets in its copy, the mirror, and from which present column it takes its
+     * stored values. The result is empty if the user has left that column out of the mirror.
      *
-     * @param origin the column's name in the previous layout; empty for a new column
+     * @param origin the column's name before the source's schema change; empty for a new column
      */
     private Optional<PlannedColumn> planned(SourceColumn column, String origin, boolean isKey,
             ColumnQuestions questions) {
@@ -184,7 +186,10 @@ record ChangePlanner(MirrorSettings now, Map<String, DataType> columns, ChangePo
         return new SourceHistory.SchemaChange(at, now.history().layout().hash(), renamed, defaults);
     }
 
-    /** Describes what a plan changes, for the mirror's log in {@code system.mirrors}. The text is empty if the plan changes nothing. */
+    /**
+     * Describes for people how a plan changes a table's columns and key, such as "Dropped a; renamed b to c", for the log in
+     * {@code system.mirrors}. The text is empty if the plan changes nothing.
+     */
     private String summaryOf(TablePlan plan, List<String> key) {
         List<String> parts = new ArrayList<>();
         plan.dropped().forEach(name -> parts.add("dropped " + name));

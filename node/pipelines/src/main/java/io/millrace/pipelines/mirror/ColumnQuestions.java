@@ -24,8 +24,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Compares a new layout of the source table with the previous one (step 2 in {@code package-info}). It works out which old column each new
- * column continues, and which questions the user must answer because the messages do not tell. Immutable.
+ * Compares the new columns and key of a source table, as Debezium's messages show them, with the previous ones (step 2 in
+ * {@code package-info}). It works out which old column each new column continues, and which questions the user must answer because the
+ * messages do not tell. Immutable.
  *
  * @param answers what the user has already answered about this change
  */
@@ -57,8 +58,9 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
     }
 
     /**
-     * Returns the key that the mirror has after the change. A mirror without a key, which logs all changes, never gets one. If the source
-     * has lost its key, the mirror keeps its old key, under the columns' new names.
+     * Returns the key that the mirror, which is the copy of the source table, has after the source's schema change. A mirror without a key,
+     * which keeps every change as a row, never gets one. If the source has lost its key, the mirror keeps its old key, under the columns'
+     * new names.
      */
     List<String> key() {
         if (history.key().isEmpty() || !event.layout().key().isEmpty()) {
@@ -75,7 +77,10 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
                 .toList();
     }
 
-    /** Returns the next question that the user must answer, or empty if the change can be planned without one. */
+    /**
+     * Returns the next question that the user must answer about the source's schema change, such as whether a column was renamed or
+     * dropped. The result is empty if nothing is in doubt.
+     */
     Optional<Question> first() {
         return Stream
                 .<Supplier<Stream<Question>>> of(this::aboutNames, this::aboutKey, this::aboutTypes, this::aboutOldRows)

@@ -25,7 +25,8 @@ import java.util.Objects;
 
 /**
  * Runs {@code CREATE DATABASE … ENGINE = Debezium(brokers, topics)}. It creates an ordinary database with a Kafka table that lists the
- * topics, and a status view. From these two, {@link TopicDiscovery} later creates the tables of each topic. Thread-safe.
+ * topics, and a status view. From these two, {@link TopicDiscovery} later creates, for each topic, the tables that keep a copy of its
+ * source table. Thread-safe.
  */
 public record CreateMirroredDatabase(Mirrors mirrors) implements StatementTask<DdlStatement.CreateDatabase> {
     @Override

@@ -23,13 +23,13 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * Runs the SQL statements of mirrors as the user {@code author}. They take the same path as a client's statements, so their rights are
- * checked and they are audited. Thread-safe.
+ * Runs the SQL statements that create and maintain mirrors, which are copies of source tables, as the user {@code author}. They take the
+ * same path as a client's statements, so their rights are checked and they are audited. Thread-safe.
  */
 record DefinerStatements(QueryService service, Principal author, String database) {
     /**
-     * Runs a statement under a condition. If the statement changes a definition, it enters the DDL log only directly after a catalog that
-     * fulfils the condition. Other statements, such as an INSERT, run in any case.
+     * Runs a statement under a condition on the catalog of table definitions. A DDL statement takes effect only if the catalog fulfils the
+     * condition at that very moment, with no other DDL of the cluster in between. Other statements, such as an INSERT, run in any case.
      *
      * @throws UserException ABORTED (236) if the catalog does not fulfil the condition
      */

@@ -17,16 +17,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the tables of one mirror so that its consumers can read the oldest waiting message, for example after the source got a new
- * column. It follows the steps in {@code package-info}. An instance is used once, by one thread.
+ * Changes the tables of one mirror, which is a copy of a source table, so that its consumers can read the oldest waiting message, for
+ * example after the source got a new column. It follows the steps in {@code package-info}. An instance is used once, by one thread.
  */
 final class Follower {
     private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
 
     private final MirrorNode node;
     /**
-     * The mirror's catalog entries as they were after this follower's last statement. The guard of the next statement compares the catalog
-     * with them.
+     * The definitions of the mirror's tables and view as they were after this object's last statement. The next DDL statement, unless it is
+     * a REBUILD TABLE, is refused if somebody else has changed the Kafka table or the table with the rows since.
      */
     private MirrorTables mirror;
 
@@ -36,8 +36,9 @@ final class Follower {
     }
 
     /**
-     * Decides and carries out what the oldest waiting message needs, or finishes a plan that is already stored. Returns when the mirror has
-     * no unfinished work, or when the user must answer a question.
+     * Adapts a mirror (a copy of a source table) to what its oldest uncommitted message shows, such as a new column or a TRUNCATE, so that
+     * the consumers can go on. If a plan of such changes is already stored, as after a crash, that plan is finished first. Returns when the
+     * mirror has no unfinished work, or when the user must answer a question.
      */
     void follow() {
         boolean hasMore = true;
@@ -50,8 +51,9 @@ final class Follower {
     }
 
     /**
-     * Decides what the oldest uncommitted message needs, and stores the resulting settings if they differ (steps 1 to 3). Returns those
-     * settings.
+     * Decides how the copy of a source table must react to its oldest uncommitted message: with a plan to change its tables, a question for
+     * the user, or a note of a snapshot's progress. Stores the decision in the Kafka table's settings if they differ from {@code now}, and
+     * returns those settings (steps 1 to 3).
      */
     private MirrorSettings decideAndStore(MirrorSettings now) {
         MirrorSettings next = decide(now);
@@ -64,7 +66,8 @@ final class Follower {
     }
 
     /**
-     * Runs the statements of a stored plan, and then removes the plan from the mirror's settings (steps 4 and 5). Returns the new settings.
+     * Runs the statements that delete rows or change columns as a stored plan says (step 4). Then removes the plan from the Kafka table's
+     * settings, which lets the consumers read again (step 5). Returns the new settings.
      */
     private MirrorSettings finish(TablePlan plan, MirrorSettings now) {
         carryOut(plan, now);
@@ -75,8 +78,8 @@ final class Follower {
     }
 
     /**
-     * Reads the mirror's oldest uncommitted message, and returns the settings that the mirror needs next: with a plan, a question, or the
-     * progress of a snapshot (steps 1 and 2). Nothing is stored.
+     * Reads the oldest uncommitted message of a mirror (a copy of a source table), and returns the state that the mirror needs next: with a
+     * plan to change its tables, a question for the user, or the progress of a snapshot of the source (steps 1 and 2). Nothing is stored.
      */
     private MirrorSettings decide(MirrorSettings now) {
         Optional<TopicHeads.Head> head = new TopicHeads(node.engineOf(mirror.queue()), node.services()).oldest();
@@ -88,7 +91,8 @@ final class Follower {
         }
         SourceEvent event = head.flatMap(TopicHeads.Head::event).orElse(null);
         if (event == null) {
-            return now.with(now.state().withoutQuestion()); // a seek may have skipped the message that raised it
+            // Withdraw any open question to the user, since a seek may have skipped the message that raised it.
+            return now.with(now.state().withoutQuestion());
         }
         ChangePosition at = head.orElseThrow().position();
         return switch (event) {
@@ -101,9 +105,10 @@ final class Follower {
     }
 
     /**
-     * Returns the mirror's settings for the moment when the last row of a snapshot arrives. The snapshot counts as missed if the mirror has
-     * skipped some of its messages. Otherwise the stored rows that the snapshot lacks are counted. The snapshot's last row is not stored
-     * yet, so a count above 0 only sets the state ENDING, and is taken again later.
+     * Returns the state to store for a mirror (a copy of a source table) when the last row of Debezium's snapshot of the source arrives.
+     * The snapshot counts as missed if the mirror has skipped some of its messages. Otherwise the stored rows that the snapshot lacks are
+     * counted, since the source no longer has them. The snapshot's last row is not stored yet, so a count above 0 only sets the state
+     * ENDING, and is taken again later.
      */
     private MirrorSettings afterSnapshot(ChangePosition end, MirrorSettings now) {
         MirrorNode.Gaps gaps = node.gapsOf(mirror.queue());
@@ -138,8 +143,9 @@ final class Follower {
     }
 
     /**
-     * Throws unless a query of this node sees all rows of the mirror. A row policy could hide rows from the definer. And any node may hold
-     * the lease, also a node of a new shard, where a table from before that shard is empty unless a Distributed table covers it.
+     * Throws unless a query of this node sees all rows of the mirror. A row policy could hide rows from the definer of the mirror's view,
+     * as whom the query runs. And any node may be the one that works on the mirror, also a node of a new shard, where a table from before
+     * that shard is empty unless a Distributed table covers it.
      */
     private void requireAllRows() {
         mirror.requireUnfiltered(node.asDefinerOf(mirror.view()).author());
@@ -151,8 +157,8 @@ final class Follower {
     }
 
     /**
-     * Writes a history and a state into the settings of the mirror's Kafka table, with one ALTER (steps 3 and 5). The ALTER is refused if
-     * another statement has changed the mirror meanwhile.
+     * Makes the state of a mirror (a copy of a source table) durable, by writing it into the settings of the mirror's Kafka table with one
+     * ALTER (steps 3 and 5). The ALTER is refused if another statement has changed the mirror meanwhile.
      */
     void store(MirrorSettings next) {
         runGuarded(new WhileUnchanged("ALTER TABLE " + SqlText.name(mirror.queue().name()) + " MODIFY SETTING "
@@ -164,8 +170,8 @@ final class Follower {
     }
 
     /**
-     * Runs the statements of a plan (step 4). It deletes the rows that the plan names. If columns change, it then detaches the view,
-     * changes the tables, and attaches the view again. It can be repeated after a crash.
+     * Runs the statements that adapt the copy of a source table as a stored plan says (step 4). It deletes the rows that the plan names. If
+     * columns change, it then detaches the view, changes the tables, and attaches the view again. It can be repeated after a crash.
      */
     private void carryOut(TablePlan plan, MirrorSettings now) {
         Supplier<PlanStatements> statements = () -> new PlanStatements(mirror, plan, now.history().key());
@@ -175,7 +181,8 @@ final class Follower {
         }
         if (!plan.columns().isEmpty()) {
             if (!statements.get().hasColumns() && statements.get().needsCopy()) {
-                requireAllRows(); // fail before the view is detached, while the user can still replace it
+                // If copying the table would miss rows, fail before the view is detached, while the user can still replace the view.
+                requireAllRows();
             }
             String view = SqlText.name(mirror.view().name());
             if (!mirror.view().isDetached()) {
@@ -198,8 +205,8 @@ final class Follower {
             }
         }
         statements.get().rebuild().forEach(step -> run(step, now));
-        // After an exchange, the old table keeps the name of the copy until the Distributed table has the new sharding key. So that name
-        // tells, also after a crash, whether the rows were copied.
+        // After EXCHANGE TABLES has swapped the table with its copy, the old table keeps the name of the copy until the Distributed table
+        // has the new sharding key. So that name tells, also after a crash, whether the rows were copied.
         boolean isCopied = node.catalog().get().entry(statements.get().copyNames().getLast()).isPresent();
         statements.get().replaceDistributed(isCopied).ifPresent(step -> run(step, now));
         if (isCopied) {
@@ -219,7 +226,9 @@ final class Follower {
     }
 
     /**
-     * Runs one step as the view's definer, under the step's guard, and then reads the mirror's catalog entries again.
+     * Runs one statement that changes a mirror (a copy of a source table), as the definer of the mirror's view, and then reads the
+     * definitions of the mirror's tables again. A DDL statement is refused unless {@link MirrorStep#isAllowedAfter} allows it, which keeps
+     * a node from acting on definitions that another node has changed.
      *
      * @param expected the settings that the Kafka table must have afterwards
      * @throws RetriableException if the Kafka table was replaced or has other settings, because another statement has changed the mirror

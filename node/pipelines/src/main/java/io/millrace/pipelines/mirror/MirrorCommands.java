@@ -27,14 +27,15 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Runs SYSTEM ANSWER MIRROR, which answers a mirror's question about a schema change, and SYSTEM PRUNE MIRROR, which deletes the rows that
- * the last snapshot of the source lacks. Thread-safe.
+ * Runs the two commands for mirrors, which are copies of source tables. SYSTEM ANSWER MIRROR answers a mirror's question about a schema
+ * change, such as whether a column was renamed. SYSTEM PRUNE MIRROR deletes the rows that the last snapshot of the source lacks.
+ * Thread-safe.
  */
 public record MirrorCommands(Mirrors mirrors) implements StatementTask<Statement.SystemCommand> {
     public static final Set<SystemAction> ACTIONS = Set.of(SystemAction.ANSWER_MIRROR, SystemAction.PRUNE_MIRROR);
     /**
-     * How long the statement waits for the mirror to change its tables. A REBUILD TABLE may take longer, and continues after the statement
-     * has returned.
+     * How long SYSTEM ANSWER MIRROR or SYSTEM PRUNE MIRROR waits for the mirror to change its tables. A REBUILD TABLE may take longer, and
+     * continues after the statement has returned.
      */
     private static final Duration WAIT = Duration.ofSeconds(30);
 
@@ -57,7 +58,8 @@ public record MirrorCommands(Mirrors mirrors) implements StatementTask<Statement
         try {
             new Follower(node, mirror).store(next);
         } catch (RetriableException _) {
-            // The ALTER has stored the settings. They differ already only because a node has begun to act on them.
+            // The ALTER has stored the settings. The exception says that they have changed again since, which is only because a node has
+            // begun to act on them.
         }
         await(mirror, node, call.context());
         return call.done();

@@ -25,11 +25,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Builds the CREATE statements for the objects of one mirrored table: the table, its Distributed table, the Kafka table and the view. It
- * runs none of them. Immutable.
+ * Builds the CREATE statements for the objects that keep a copy of one source table (a mirror): the table, its Distributed table, the Kafka
+ * table and the view. It runs none of them. Immutable.
  *
  * @param columns the source's columns, as the Kafka table declares them
- * @param key the columns of the source's key; empty if the source has none, and the table is a log of all changes
+ * @param key the columns of the source's key; empty if the source has none, and the table keeps every change as a row
  * @param hasDocuments whether the source is a MongoDB collection
  */
 public record MirrorDesign(Names names, List<Field> columns, List<String> key, boolean hasDocuments) {
@@ -45,7 +45,7 @@ public record MirrorDesign(Names names, List<Field> columns, List<String> key, b
     public record Names(QualifiedName local, QualifiedName target, QualifiedName queue, QualifiedName view) {}
 
     /**
-     * Designs a new mirror from a sample of its topic.
+     * Chooses the columns and the key of a new mirror, which is a copy of a source table, from a sample of Debezium's topic for that table.
      *
      * @param structure the columns that the user wants, or empty for all columns of the source. The key's columns are always included
      * @throws UserException CANNOT_EXTRACT_TABLE_STRUCTURE (636) if no sampled message has a row
@@ -80,8 +80,9 @@ public record MirrorDesign(Names names, List<Field> columns, List<String> key, b
     }
 
     /**
-     * Returns the layout that a new mirror starts with. It has the columns of the oldest sampled change, because reading begins there and
-     * later schema changes are followed as they come. If the messages have no schema, the types are guessed from all sampled changes.
+     * Returns the columns and the key that a new copy of a source table starts with. They are those of the oldest sampled change, because
+     * reading begins there and later schema changes are followed as they come. If the messages have no schema, the types are guessed from
+     * all sampled changes.
      */
     public static SourceLayout layoutOf(ChangeSample sample) {
         SourceLayout first = sample.firstLayout()
@@ -104,7 +105,10 @@ public record MirrorDesign(Names names, List<Field> columns, List<String> key, b
                 .toList(), first.key(), false, first.isFlat());
     }
 
-    /** Recovers the design from a mirror's existing Kafka table, so that its other objects can be created after a crash. */
+    /**
+     * Derives the columns and the key of a mirror (a copy of a source table) from its existing Kafka table, so that its view and its other
+     * tables can be created after a crash.
+     */
     static MirrorDesign of(Names names, TableEntry queue, SourceHistory history) {
         return new MirrorDesign(names, queue.columns()
                 .stream()

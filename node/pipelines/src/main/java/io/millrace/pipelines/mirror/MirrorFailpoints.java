@@ -1,21 +1,25 @@
 package io.millrace.pipelines.mirror;
 
 /**
- * The names of the points at which tests can pause or crash a node while it works on a mirror. The number in a name that begins with {@code
- * mirror} is the step in {@code package-info}.
+ * The names of the points at which tests can pause or crash a node while it creates a mirror (a copy of a source table), or adapts one to a
+ * change of its source. In a name that begins with {@code mirror}, the number refers to the list of steps in {@code package-info}.
  */
 public final class MirrorFailpoints {
     public static final String BEFORE_DECIDING = "mirror.2.before";
     /**
-     * Reached before the ALTER that stores what a mirror has decided, as {@link #AFTER_STORING} is after it. The decision may be a plan, a
-     * question, or only a new history.
+     * A point at which tests can pause or crash a node: before the ALTER that stores how a mirror (a copy of a source table) reacts to a
+     * change of its source. {@link #AFTER_STORING} is after that ALTER. The reaction may be a plan to change the tables, a question for the
+     * user, or only a note of what has happened.
      */
     public static final String BEFORE_STORING = "mirror.3.before";
     public static final String AFTER_STORING = "mirror.3.after";
-    /** Reached after each statement that a mirror runs to carry out a plan. */
+    /** A point at which tests can pause or crash a node: after each statement that adapts the copy of a source table to its source. */
     public static final String AFTER_STATEMENT = "mirror.4.after";
     public static final String AFTER_PLAN = "mirror.5.after";
-    /** Reached when a mirrored database has found a new topic, just before the topic's first table is created. */
+    /**
+     * A point at which tests can pause or crash a node: when a mirrored database has found a new Debezium topic, just before the topic's
+     * first table is created.
+     */
     public static final String BEFORE_CREATING = "discover.1.before";
 
     private MirrorFailpoints() {}

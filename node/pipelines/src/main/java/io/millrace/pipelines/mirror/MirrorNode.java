@@ -20,7 +20,10 @@ import java.util.Collection;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/** The services of this node that mirrors use: the catalog, the open tables, leases, and the running of statements. Thread-safe. */
+/**
+ * The services of this node that are needed to maintain mirrors, which are copies of source tables: the catalog, the open tables, locks in
+ * ZooKeeper, and the running of statements. Thread-safe.
+ */
 record MirrorNode(Supplier<Catalog> catalog, LiveTables tables, TableServices services, QueryService statements) {
     private static final Duration LEASE_WAIT = Duration.ofSeconds(2);
 
@@ -63,8 +66,8 @@ record MirrorNode(Supplier<Catalog> catalog, LiveTables tables, TableServices se
     }
 
     /**
-     * Runs {@code work} while this node holds the lease of a mirror's Kafka table, so that only one node works on the mirror at a time. If
-     * another node has the lease, or the lease is not granted within a short wait, nothing is run.
+     * Runs {@code work} while this node holds the lease (a lock in ZooKeeper) of a mirror's Kafka table, so that only one node works on the
+     * mirror at a time. If another node has the lease, or the lease is not granted within a short wait, nothing is run.
      */
     void withLease(UUID table, Runnable work) {
         Leases leases = new Leases(context().znodes(), context().ephemerals());

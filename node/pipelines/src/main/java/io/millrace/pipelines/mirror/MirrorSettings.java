@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The two settings of its Kafka table in which a mirror keeps all its durable state: {@code kafka_mirror_history} and {@code
- * kafka_mirror_state}. The history is marked as held exactly while the state has a plan, which stops the consumers. Immutable.
+ * The two settings of its Kafka table in which a mirror (a copy of a source table) keeps all its durable state:
+ * {@code kafka_mirror_history} and {@code kafka_mirror_state}. Exactly while the state has an unfinished plan to change the tables, the
+ * history has the flag {@code isHeld}, which stops the consumers. Immutable.
  */
 record MirrorSettings(SourceHistory history, MirrorState state) {
     MirrorSettings {
@@ -25,8 +26,8 @@ record MirrorSettings(SourceHistory history, MirrorState state) {
     }
 
     /**
-     * Returns the settings that a new mirror starts with: the layout from the sample, and whether reading begins inside a snapshot or has
-     * already missed messages.
+     * Returns the state that a new mirror (a copy of a source table) starts with: the source's columns and key from the sample, and whether
+     * reading begins inside a snapshot or has already missed messages.
      */
     static MirrorSettings first(ChangeSample sample, TopicSummary topic) {
         MirrorSettings plain = new MirrorSettings(SourceHistory.of(MirrorDesign.layoutOf(sample)), MirrorState.NEW);
@@ -48,7 +49,10 @@ record MirrorSettings(SourceHistory history, MirrorState state) {
         return new MirrorSettings(history, next);
     }
 
-    /** Returns the two settings by name. Each value is its JSON text as a SQL string literal. */
+    /**
+     * Returns the Kafka table's settings {@code kafka_mirror_history} and {@code kafka_mirror_state}, by name. Each value is its JSON text
+     * as a SQL string literal.
+     */
     Map<String, String> values() {
         return new TreeMap<>(Map.of(DebeziumSettings.HISTORY, SqlText.string(SettingJson.text(history)),
                 DebeziumSettings.STATE, SqlText.string(SettingJson.text(state))));

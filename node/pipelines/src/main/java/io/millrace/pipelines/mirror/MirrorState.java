@@ -10,8 +10,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of a mirror: its snapshot, its open question, the plan that it is carrying out, and what it has done. It is stored as JSON
- * in the Kafka table's setting {@code kafka_mirror_state}, so the names of the components must not change.
+ * The progress of a mirror, which is a copy of a source table: how far Debezium's snapshot of the source has come, the open question to the
+ * user, the plan of table changes that is being carried out, and a log of what has been done. It is stored as JSON in the Kafka table's
+ * setting {@code kafka_mirror_state}, so the names of the components must not change.
  *
  * @param missingRows how many stored rows the last snapshot lacks, which SYSTEM PRUNE MIRROR would delete
  * @param answers the user's answers to the earlier questions about the same change of the source
@@ -39,9 +40,10 @@ public record MirrorState(Snapshot snapshot, long missingRows, @Nullable Questio
     }
 
     /**
-     * One line of the mirror's log in {@code system.mirrors}, such as a column that was added.
+     * One line of the log in {@code system.mirrors}, which tells what was done to the copy of a source table, such as adding a column.
      *
-     * @param timeMs the Unix time at which the connector saw the change, or at which the user pruned the table
+     * @param timeMs the Unix time at which the connector saw the change, or at which the user ran SYSTEM PRUNE MIRROR to delete the rows
+     *     that the source no longer has
      */
     public record LogLine(long timeMs, String text) {}
 
@@ -58,8 +60,8 @@ public record MirrorState(Snapshot snapshot, long missingRows, @Nullable Questio
     }
 
     /**
-     * Whether the mirror has work to do even if no message waits: a plan to finish, answers to apply, or the missing rows of a snapshot to
-     * count.
+     * Whether the mirror (a copy of a source table) has work to do even if no message waits: planned changes of its tables to finish, the
+     * user's answers about a schema change to apply, or the stored rows to count that a snapshot of the source did not contain.
      */
     boolean isUnfinished() {
         return plan != null || (question == null && !answers.isEmpty()) || snapshot == Snapshot.ENDING;
@@ -71,7 +73,7 @@ public record MirrorState(Snapshot snapshot, long missingRows, @Nullable Questio
 
     /**
      * Returns this state, brought up to date with the total number of offsets that the mirror has skipped unread. If offsets were skipped
-     * since the last complete snapshot, the snapshot's state becomes MISSED.
+     * since the last complete snapshot, the snapshot's state becomes MISSED, which says that the table may differ from its source.
      */
     public MirrorState afterGaps(long count) {
         return count > gapCount ? with(Snapshot.MISSED, 0) : this;

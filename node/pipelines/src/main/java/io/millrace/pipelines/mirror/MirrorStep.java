@@ -8,14 +8,16 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * One SQL statement with which a mirror changes its tables, and the guard under which that statement may enter the DDL log. The guard keeps
- * a node that has lost the mirror's lease from undoing or repeating the work of its successor.
+ * One SQL statement that changes the tables of a mirror (a copy of a source table), and its guard: a condition that the table definitions
+ * must meet at the moment when the statement takes effect. The guard keeps a node that has lost the mirror's lock in ZooKeeper from undoing
+ * or repeating the work of the node that has it now.
  */
 sealed interface MirrorStep {
     String sql();
 
     /**
-     * Whether the statement may be logged directly after this catalog.
+     * Whether the DDL statement may take effect, given that {@code catalog} has the table definitions directly before it. The statement is
+     * refused otherwise, which keeps a node from acting on definitions that another node has changed.
      *
      * @param seen the mirror's tables as the sending node last saw them
      */
@@ -30,8 +32,9 @@ sealed interface MirrorStep {
     }
 
     /**
-     * The EXCHANGE that puts a filled copy in the place of the mirror's table. A node that has taken over the lease begins another copy under
-     * the same name, so the guard also requires that the copy still has the UUID which the sender gave it.
+     * The EXCHANGE that puts a filled copy in the place of the mirror's table. A node that has taken over the work on the mirror begins
+     * another copy under the same name. So the statement is allowed only while the mirror's tables are unchanged, and the copy still has
+     * the UUID which the sender gave it.
      */
     record ExchangeWithCopy(String sql, UUID copy) implements MirrorStep {
         @Override
@@ -41,7 +44,11 @@ sealed interface MirrorStep {
         }
     }
 
-    /** A REBUILD TABLE, which is always allowed. Its job changes the catalog several times by itself, and running it twice does no harm. */
+    /**
+     * A REBUILD TABLE, which copies a table into one with another key or other types. Unlike a mirror's other statements, it is allowed
+     * even if the table definitions have changed since its sender saw them: it changes them several times by itself, and running it twice
+     * does no harm.
+     */
     record Rebuild(String sql) implements MirrorStep {
         @Override
         public boolean isAllowedAfter(Catalog catalog, MirrorTables seen) {

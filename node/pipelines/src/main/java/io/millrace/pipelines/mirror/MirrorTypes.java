@@ -15,8 +15,8 @@ import io.millrace.values.type.uuid.UuidType;
 import java.math.BigInteger;
 
 /**
- * The rules for the types of a mirror's columns: which type can hold the values of which other, and which type a column gets when its
- * source changes. The class has no state.
+ * Chooses the column types of a mirror, which is a copy of a source table. It tells which type can hold the values of which other, and
+ * which type a column gets when the source's column changes. The class has no state.
  */
 final class MirrorTypes {
     private static final int MAX_DIGITS = 76;
@@ -61,9 +61,9 @@ final class MirrorTypes {
     }
 
     /**
-     * Whether the source can change a column from one type to the other without changing any value, so that the mirror need not ask the
-     * user. That includes a narrower integer or decimal with no smaller scale, because the source refuses the change if a value does not
-     * fit.
+     * Whether the source can change a column from one type to the other without changing any value, so that the user need not be asked how
+     * to convert the copied rows. That includes a narrower integer or decimal with no smaller scale, because the source refuses the change
+     * if a value does not fit.
      */
     static boolean keepsValues(DataType from, DataType to) {
         DataType before = TypeTraits.plain(from);
@@ -106,8 +106,8 @@ final class MirrorTypes {
         if (isExact(one) && isExact(other)) {
             int scale = Math.max(one.scale(), other.scale());
             int whole = Math.max(wholeDigits(one), wholeDigits(other));
-            // A source's number without a declared scale already has the most digits that a Decimal can have, so the sum must be capped.
-            // Its values seldom use all those digits.
+            // A source's number without a declared scale already has the most digits that a Decimal can have, so the sum of the digits
+            // before and after the point must be capped. Its values seldom use all those digits.
             return new DecimalType(Math.min(MAX_DIGITS, whole + scale), scale);
         }
         return StringType.STRING;

@@ -31,8 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs this node's background work for all mirrors: following changes of their sources, and finding the new topics of mirrored databases.
- * The thread {@code mirrors} looks for Kafka tables that have work, and starts a thread for each.
+ * Runs this node's background work for all mirrors, which are copies of source tables: adapting them to schema changes, TRUNCATEs and
+ * snapshots of their sources, and creating a mirror for each new topic of a mirrored database. The thread {@code mirrors} looks for Kafka
+ * tables that have work, and starts a thread for each.
  */
 public final class Mirrors {
     private static final Logger LOG = LoggerFactory.getLogger(Mirrors.class);
@@ -40,8 +41,8 @@ public final class Mirrors {
     private static final Duration DISCOVERY_INTERVAL = Duration.ofSeconds(3);
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
     /**
-     * The pause between two looks at a mirror that waits for an answer. It is long, because until the answer comes only a seek past the
-     * message can change anything.
+     * The pause between two checks of a mirror that has stopped at a message, and waits for the user to answer a question about a schema
+     * change. It is long, because until the answer comes only a seek past the message can change anything.
      */
     private static final Duration WITH_QUESTION = Duration.ofSeconds(20);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
@@ -56,7 +57,8 @@ public final class Mirrors {
     public record Problem(String table, String topic, String text) {}
 
     /**
-     * The Kafka tables that have work even if no consumer waits at a message, as computed from one catalog.
+     * The Kafka tables of mirrors that need background work even if no consumer is stopped at a message, as computed from one version of
+     * the table definitions. Such work is looking for new topics, finishing a schema change, or checking an open question to the user.
      *
      * @param pauses by the table's UUID, the pause between two attempts
      */
@@ -145,8 +147,9 @@ public final class Mirrors {
     }
 
     /**
-     * Returns the Kafka tables that have work even if no consumer waits at a message, each with the pause between two attempts. The result
-     * is computed again only when the catalog has changed.
+     * Returns the Kafka tables of mirrors that need background work even if no consumer is stopped at a message, such as looking for new
+     * topics or finishing a schema change. Each comes with the pause between two attempts. The result is computed again only when the
+     * catalog has changed.
      */
     private Map<UUID, Duration> pendingNow() {
         Catalog now = catalog.get();
@@ -155,7 +158,7 @@ public final class Mirrors {
             now.tables()
                     .filter(table -> !table.isDetached())
                     .forEach(table -> pauseOf(table, now).ifPresent(pause -> pauses.put(table.uuid(), pause)));
-            // A table whose pause has changed is tried at once, because the answer that it waited for may have come.
+            // A table whose pause has changed is tried at once, because the user's answer that it waited for may have come.
             nextAttempts.keySet().removeIf(table -> !Objects.equals(pauses.get(table), pending.pauses().get(table)));
             pending = new PendingWork(now, pauses);
         }

@@ -21,8 +21,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Builds the steps that carry out a plan (step 4 in {@code package-info}). They are derived from the tables as they are now, so a plan that
- * a crash has interrupted can be continued. Nothing is run here.
+ * Builds the SQL statements that carry out a plan, which says how the rows, columns and key of a mirror (a copy of a source table) must
+ * change (step 4 in {@code package-info}). They are derived from the tables as they are now, so a plan that a crash has interrupted can be
+ * continued. Nothing is run here.
  *
  * @param key the key that the mirror's table must have afterwards
  */
@@ -41,8 +42,10 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
     }
 
     /**
-     * Whether the plan's columns have already been applied to the mirror's table, which a comment with the plan's number on the version
-     * column shows. The types of the key's columns may still be the old ones, since a later REBUILD TABLE changes those.
+     * Whether the table that stores the source's rows already has the columns that the planned schema change gives it, so that the change
+     * must not be repeated after a crash. The statement that changes the columns also writes the plan's number into the comment of the
+     * version column, and this method looks for that comment. The types of the key's columns may still be the old ones, since a later
+     * REBUILD TABLE changes those.
      */
     boolean hasColumns() {
         return mirror.local()
@@ -77,8 +80,8 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
     }
 
     /**
-     * Whether the plan needs the rows to be copied into a new table. ALTER and REBUILD TABLE suffice unless a column of the key is renamed
-     * or dropped, or rows must move to other shards.
+     * Whether the planned schema change needs the rows to be copied into a new table. ALTER and REBUILD TABLE suffice unless a column of
+     * the sorting key is renamed, is dropped, or both leaves the key and gets another type, or unless rows must move to other shards.
      */
     boolean needsCopy() {
         return !key.isEmpty() && (!sortingKey().stream().allMatch(this::staysInPlace) || shardingColumns().stream()
@@ -97,8 +100,8 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
     }
 
     /**
-     * Returns the planned columns that the mirror's table stores: the new ones, and those that the table has now. A column that the user's
-     * view leaves out of the table stays out.
+     * Returns those of the source's columns that the target table stores after the planned schema change: the new ones, and those that the
+     * table has now. A column that the user's materialized view leaves out of the table stays out.
      */
     private List<PlannedColumn> stored() {
         return plan.columns()
@@ -141,9 +144,9 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
     }
 
     /**
-     * Returns the steps that give the table its new key, or the new types of its key's columns, by REBUILD TABLE. The list is empty if the
-     * table has them already. Before a change of the key, an OPTIMIZE removes old versions and delete markers, which would come back as
-     * rows under the new key.
+     * Returns the statements that give the table its new key, or the new types of its key's columns, by REBUILD TABLE. The list is empty if
+     * the table has them already. Before a change of the key, an OPTIMIZE removes old versions of rows and the rows that record deletes,
+     * which would come back as rows under the new key.
      */
     List<MirrorStep> rebuild() {
         String types = key.stream()
@@ -167,8 +170,8 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
     }
 
     /**
-     * Returns the steps that create a copy of the mirror's table with the planned columns and key, and fill it with the current rows. The
-     * view is detached meanwhile, so no change is written that the copy would miss.
+     * Returns the statements that create a copy of the mirror's table with the planned columns and key, and fill it with the current rows.
+     * The materialized view that writes to the table is detached meanwhile, so no change is written that the copy would miss.
      *
      * @param id the UUID that the copy gets
      */
@@ -202,8 +205,8 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
     }
 
     /**
-     * Returns the columns of the mirror's table that the plan does not mention: the {@code _cdc_} columns, and those that the user has
-     * added to the table.
+     * Returns the columns of the mirror's table that the planned schema change does not mention: the bookkeeping columns named
+     * {@code _cdc_*}, and those that the user has added to the table.
      */
     private Stream<CatalogColumn> unplannedColumns() {
         return mirror.local()
@@ -250,11 +253,11 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
     }
 
     /**
-     * Returns the step that creates the mirror's Distributed table anew, so that it has the new columns. The result is empty if the mirror
-     * has no Distributed table.
+     * Returns the statement that creates the mirror's Distributed table anew, so that it has the new columns. The result is empty if the
+     * mirror has no Distributed table.
      *
-     * @param isCopied whether the rows were copied. Only then do they lie on the shards that the new key says, so otherwise the old
-     *     sharding key stays
+     * @param isCopied whether the schema change has copied the rows into a new table, and not altered the table in place. Only then do they
+     *     lie on the shards that the new key says, so otherwise the old sharding key stays
      */
     Optional<MirrorStep> replaceDistributed(boolean isCopied) {
         return !mirror.isSharded() ? Optional.empty()

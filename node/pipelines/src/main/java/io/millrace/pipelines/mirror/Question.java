@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A question that a mirror asks the user when its messages do not tell what has happened to the source, with the answers that it offers.
- * The text has names and types of columns, but never a value from a row.
+ * A question that a mirror (a copy of a source table) asks the user when its messages do not tell what has happened to the source, with the
+ * answers that it offers. The text has names and types of columns, but never a value from a row.
  */
 public record Question(String text, List<Answer> answers) {
     public Question {

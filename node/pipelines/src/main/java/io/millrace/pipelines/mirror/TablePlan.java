@@ -7,8 +7,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The change that the tables of a mirror must undergo to follow their source. It is stored in the mirror's state before the first statement
- * runs, so that any node can finish it after a crash.
+ * The change that the tables of a mirror (a copy of a source table) must undergo after the source has changed: rows to delete, and columns
+ * to add, rename, convert or drop. It is stored in the mirror's state before the first statement runs, so that any node can finish it after
+ * a crash.
  *
  * @param number the plan's number among the plans of this mirror, counted from 1
  * @param deletion the SQL condition for the rows that are deleted first; empty if none are
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record TablePlan(long number, String deletion, List<PlannedColumn> columns, List<String> dropped) {
     /**
-     * One column of the mirror as it will be when a plan has been carried out.
+     * One column of the copy of a source table, as it will be after a planned schema change.
      *
      * @param origin the present name of the column that has its values; empty for a new column
      * @param isRetyped whether the stored values must be converted to {@code type}
@@ -56,8 +57,9 @@ public record TablePlan(long number, String deletion, List<PlannedColumn> column
     }
 
     /**
-     * Returns the answers with which a user can rescue a plan whose conversion fails on the stored values. For each converted column the
-     * answer offers String, which takes any value. The result is empty if the plan converts no column.
+     * Returns the choices that a user has if a planned change of a column's type fails on the stored values, as answers for SYSTEM ANSWER
+     * MIRROR. For each converted column, one answer offers String (an array of strings for an array), which takes any value. The result is
+     * empty if the plan converts no column.
      */
     public Optional<Question> otherTypes() {
         List<Answer> answers = columns.stream()

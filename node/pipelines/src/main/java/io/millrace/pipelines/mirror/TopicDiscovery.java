@@ -34,7 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates the tables for each topic of a mirrored database that has none yet. An instance is used once, by one thread.
+ * Finds the Debezium topics of a mirrored database that have no tables yet, and creates for each the tables that copy its source table. An
+ * instance is used once, by one thread.
  *
  * @param topics the Kafka table that says which topics the database follows. Each new Kafka table gets its settings
  * @param status the database's status view, with whose definer's rights the tables are created
@@ -99,8 +100,8 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
     }
 
     /**
-     * Samples a new topic, and creates the objects of its mirror. The Kafka table is created first, because the other objects can be
-     * derived from it after a crash.
+     * Samples a new Debezium topic, and creates the Kafka table, the view and the tables that keep a copy of its source table. The Kafka
+     * table is created first, because the other objects can be derived from it after a crash.
      */
     private void create(String topic, KafkaEngine listing) {
         TopicSample oldest = new TopicPeek(listing.access().config(), () -> {}).sample(topic, SAMPLE_MESSAGES,
@@ -141,7 +142,8 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
         for (int number = 1;; number++) {
             String name = number == 1 ? wanted : wanted + "_" + number;
             MirrorDesign.Names names = namesOf(name);
-            // All four names must be free, because a mirror whose creation was interrupted has only its Kafka table.
+            // The names of the Kafka table and the view must be free too, not only those of the tables with the rows, because a mirror
+            // whose creation was interrupted may have only its Kafka table.
             if (Stream.of(names.local(), names.target(), names.queue(), names.view())
                     .allMatch(each -> catalog.entry(each).isEmpty())) {
                 return name;

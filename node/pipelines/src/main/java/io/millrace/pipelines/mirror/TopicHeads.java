@@ -23,20 +23,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the oldest change of a mirror that is not committed yet, by reading the first uncommitted change of each topic partition (step 1 in
- * {@code package-info}). An instance is used once, by one thread.
+ * Finds the oldest of a source table's changes that its copy, the mirror, has not committed yet, by reading the first uncommitted change of
+ * each topic partition (step 1 in {@code package-info}). An instance is used once, by one thread.
  */
 final class TopicHeads {
     /**
-     * How many messages without a row, such as tombstones, are skipped for each topic partition in the search for its first change. The
-     * limit applies to the sum over all topic partitions.
+     * Limits how many messages without a row, such as tombstones, are skipped in the search for the first change of each topic partition.
+     * The topic partitions share one limit: this number times the count of those that have unread messages.
      */
     private static final int MAX_SKIPPED_MESSAGES = 10_000;
 
     /**
      * The first uncommitted change of one topic partition.
      *
-     * @param event what the mirror's tables must follow before the change can be read; empty if a consumer can read the change as it is
+     * @param event what has happened to the source, such as a new column, that must be handled before the change can be read; empty if a
+     *     consumer can read the change as it is
      */
     record Head(ChangePosition position, Optional<SourceEvent> event) {}
 
@@ -87,8 +88,9 @@ final class TopicHeads {
     }
 
     /**
-     * Decodes one message, and records it as the head of its topic partition if it is a change. Returns true if the message has no change,
-     * so that the search must go on with the next message.
+     * Decodes one message, and records it as the first uncommitted change of its topic partition if it is a change. Returns true if the
+     * search must go on with the next message, because this one has no change. Once too many messages have been skipped, the search ends,
+     * and records a stand-in that is older than every real change, so that no later change is taken for the oldest.
      */
     private boolean examine(String topic, Message message) {
         DebeziumDecoder changes = (DebeziumDecoder) decoder.rows();

@@ -6,22 +6,23 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Turns the messages that a writer on another shard sends into rows for this node's tables. Called on the thread that serves the writer's
- * call.
+ * Decodes the rows that a node of another shard, the writer, sends for this node's tables as its share of an insert across shards. Called
+ * on the thread that serves the writer's call.
  */
 @FunctionalInterface
 public interface Intake {
     /**
-     * The rows that a writer has sent, ready to be written as parts.
+     * The rows that an inserting node of another shard, the writer, has sent, ready to be written to disk as parts.
      *
-     * @param quorums the quorum of each target's table, once for each table
-     * @param check runs each time before a fence token is given to the writer, after the token was read. It throws a RetriableException if
-     *     this shard no longer accepts the rows. It must not keep the rows in memory
+     * @param quorums for each target table once, the object that waits until enough replicas have the parts ({@code insert_quorum})
+     * @param check runs each time before this node allows the writer to commit the rows. That permission is a fence token, the version of a
+     *     znode that the commit depends on, and {@code check} runs after the token was read. It throws a RetriableException if this shard
+     *     no longer accepts the rows. It must not keep the rows in memory
      */
     record Taken(List<InsertTarget> targets, List<TableQuorum> quorums, Runnable check) {}
 
     /**
-     * Reads and decodes the rows that the writer sends for one block.
+     * Reads and decodes the rows that the inserting node of another shard sends for one block.
      *
      * @param messages supplies the messages of one {@link ShardRows} in order; the implementation must read all of them
      * @throws UserException if the rows are invalid for their tables

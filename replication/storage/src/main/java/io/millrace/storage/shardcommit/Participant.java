@@ -28,14 +28,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The writer's handle on the participant of one other shard: the replica that prepares that shard's parts for a commit across shards. If
- * the replica fails before it has prepared parts, the next replica is tried. Not thread-safe; owned by the inserting thread.
+ * The inserting node's handle on one participant of an insert across shards. A participant is the replica of another shard that writes that
+ * shard's rows to disk as parts, which the inserting node then commits. If the replica fails before it has written parts, the next replica
+ * is tried. Not thread-safe; owned by the inserting thread.
  */
 final class Participant {
     private static final Logger LOG = LoggerFactory.getLogger(Participant.class);
-    /** How long opening a call may take. The time covers connecting, and the participant's catching up with the DDL log. */
+    /**
+     * How long opening a call to a node of another shard may take. The time covers connecting, and that node's applying the DDL statements
+     * that it has not applied yet.
+     */
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(5);
-    /** How long the writer waits for an answer. The limit matters for a participant that is alive, but whose disk or ZooKeeper hangs. */
+    /**
+     * How long the inserting node waits for an answer from a node of another shard. The limit matters for a node that is alive, but whose
+     * disk or ZooKeeper hangs.
+     */
     private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration CANCEL_CHECK = Duration.ofMillis(200);
 
@@ -49,13 +56,19 @@ final class Participant {
     private @Nullable PeerCall call;
     /** Whether the current call has broken. A network thread sets the flag, and each call has a flag of its own. */
     private AtomicBoolean isBroken = new AtomicBoolean();
-    /** The rows that were sent and are not confirmed as prepared yet. They are kept so that they can be sent to another replica. */
+    /**
+     * The rows that were sent to another shard, which has not confirmed yet that it has written them to disk. They are kept so that they
+     * can be sent to another replica.
+     */
     private @Nullable ShardRows pending;
     private @Nullable FenceToken fenceToken;
     private boolean isFenceTokenStale;
-    /** The message with the commit's results, kept until the participant confirms that it has applied them or is given up. */
+    /**
+     * The message that tells the other shard's node that the insert is committed. It is kept for sending again, until that node confirms
+     * that it shows the rows, or is given up.
+     */
     private ShardCommitMessage.@Nullable Apply unapplied;
-    /** Whether a request has been sent to the participant whose answer has not been read yet. */
+    /** Whether a request has been sent to the other shard's node whose answer has not been read yet. */
     private boolean isAsked;
     private boolean isCommitted;
     private boolean isSending;
@@ -66,7 +79,7 @@ final class Participant {
         this.token = token;
         this.shard = rows.shard();
         List<NodeInfo> replicas = new ArrayList<>(rows.replicas());
-        // Start at a replica that the random token picks, so that the replicas share the work.
+        // Start at a replica that is chosen by the insert's random id, so that the replicas share the work.
         Collections.rotate(replicas, token.hashCode());
         this.untried = new ArrayDeque<>(replicas);
     }
@@ -118,12 +131,16 @@ final class Participant {
         refusals.add(String.valueOf(why.getMessage()));
         release(true);
         if (fenceToken != null) {
-            // The lost replica had prepared earlier rows. These are no longer in memory, so no other replica can take over.
+            // The lost replica had already written earlier rows of this insert to its disk. These are no longer in memory, so no other
+            // replica can take over.
             untried.clear();
         }
     }
 
-    /** Waits until the participant has prepared the rows that were sent (step 2). If the replica is lost, the rows go to the next one. */
+    /**
+     * Waits until the other shard's replica has the sent rows on its disk, ready to be committed (step 2). If the replica is lost, the rows
+     * go to the next one.
+     */
     void awaitPrepared() {
         while (pending != null) {
             try {
@@ -145,10 +162,12 @@ final class Participant {
     }
 
     /**
-     * Returns the operation that checks the participant's fence token in the next attempt of the commit, and renews a stale token first. A
-     * broken call ends the commit: the token of a dead participant would still be valid, but nobody could read its rows.
+     * Returns the ZooKeeper check that lets the next attempt of the commit succeed only while the other shard's node (the participant)
+     * still keeps the uncommitted parts. It checks the version of a znode that the participant changes before it gives parts up. If the
+     * known version is stale, the participant is asked for the current one first. A broken call ends the commit: the version of a dead
+     * participant would still be valid, but nobody could read its rows.
      *
-     * @throws StaleBlockException if the participant is lost, or no longer vouches for its parts
+     * @throws StaleBlockException if the participant is lost, or refuses to confirm that its parts can still be committed
      */
     ZnodeOp check() {
         if (isBroken.get()) {
@@ -166,13 +185,17 @@ final class Participant {
     }
 
     /**
-     * Notes that a commit conflicted on this znode. If the znode is the participant's fence, the next attempt asks for a new fence token.
+     * Notes that a commit failed on this znode. If it is the fence of the other shard's node, whose version the commit checks to be sure
+     * that the node still keeps its uncommitted parts, the next attempt asks that node for the current version.
      */
     void failed(String path) {
         isFenceTokenStale |= Objects.requireNonNull(fenceToken).check().path().equals(path);
     }
 
-    /** Makes the next attempt of the commit ask the participant for a new fence token, which also confirms that it still has the parts. */
+    /**
+     * Makes the next attempt of the commit ask the other shard's node again for the version of its fence, a znode that the commit checks.
+     * The answer also confirms that the node still has the uncommitted parts.
+     */
     void doubt() {
         isFenceTokenStale = true;
     }
@@ -181,12 +204,12 @@ final class Participant {
         return new StaleBlockException("the node that had the rows for shard " + shard + " gave them up: " + why);
     }
 
-    // Sends the commit's results to the participant, so that it applies them (step 4), and does not wait for the answer.
+    // Tells the other shard's node that the insert is committed, so that it makes its parts visible (step 4). Does not wait for the answer.
     void committed(List<TargetResult> results) {
         isCommitted = true;
         if (results.stream().anyMatch(result -> result instanceof TargetResult.Logged logged && !logged.isExact())) {
-            // An index is only an upper bound, but the participant would use it as a block number. Close the call instead, so that the
-            // participant learns the outcome from its table's state.
+            // The position of an entry in its table's log is known only as an upper bound, but the other shard's node would name its parts
+            // after that number. Close the call instead, so that the node learns from its table's state whether the parts were committed.
             Objects.requireNonNull(call).close();
             noteUnapplied(new RetriableException("its log was truncated before the outcome was known"));
             return;
@@ -199,7 +222,8 @@ final class Participant {
         }
     }
 
-    // Step 5: waits until the participant has applied the commit. A lost participant is only logged, since the rows are committed.
+    // Step 5: waits until the other shard's node has made the committed rows visible. If that node is lost, only a warning is logged, since
+    // the rows are committed.
     void awaitApplied() {
         if (unapplied != null) {
             try {
@@ -221,7 +245,7 @@ final class Participant {
     }
 
     /**
-     * Sends a request and returns the participant's answer. Throws the failure that the participant reports, or a
+     * Sends a request to the other shard's node, and returns its answer. Throws the failure that the node reports, or a
      * {@link PeerLostException}.
      */
     ShardCommitMessage ask(ShardCommitMessage question) {
@@ -260,9 +284,9 @@ final class Participant {
     }
 
     /**
-     * Ends the call, and tells the participant to delete its parts if {@code isAbsent} says that they were not committed; see
-     * {@link HeldParts#release}. A participant that is told nothing raises its fence to find out, which is safe but delays its other
-     * commits.
+     * Ends the call to the other shard's node. If {@code isAbsent} says that the insert is certainly not committed, the node is told to
+     * delete the parts that it has written; see {@link HeldParts#release}. A node that is told nothing must find out by itself, and first
+     * changes the version of a znode that all its commits check. That is safe, but delays its other commits.
      */
     void release(boolean isAbsent) {
         PeerCall ended = call;
@@ -271,7 +295,8 @@ final class Participant {
             return;
         }
         try (ended) {
-            // Send no Discard in the middle of sending rows, because the participant would take that message for rows.
+            // Do not send the request to delete the parts in the middle of sending rows, because the other node would take that message for
+            // rows.
             if (isAbsent && !isCommitted && !isSending) {
                 ended.send(ShardCommitMessage.CODEC.encode(new ShardCommitMessage.Discard()));
             }

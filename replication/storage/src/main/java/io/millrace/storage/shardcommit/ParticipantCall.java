@@ -24,18 +24,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Serves one call from a writer on another shard: prepares this shard's parts (step 2), and applies the writer's commit (step 4) or finds
- * out its outcome if the call breaks (step 6). Not thread-safe; owned by the call's thread.
+ * Serves one call from a node of another shard that runs an insert across shards. It writes this shard's rows to disk as parts (step 2),
+ * and makes them visible when the caller reports the commit (step 4). If the call breaks, it finds out from the tables' logs whether the
+ * parts were committed (step 6). Not thread-safe; owned by the call's thread.
  */
 public final class ParticipantCall {
     public static final String SERVICE = "hold";
 
     /**
-     * How long the participant waits for the writer's next message. It is very long, because the call itself detects a writer that is gone,
-     * and a live writer may be waiting for ZooKeeper or running a long refresh of a view.
+     * How long this node waits for the next message from the node that runs an insert across shards. It is very long, because the call
+     * itself detects a caller that is gone, and a live caller may be waiting for ZooKeeper or running a long refresh of a view.
      */
     private static final Duration SILENCE = Duration.ofDays(1);
-    /** How long to wait for a target's replica to be registered, which takes a moment after the table was created. */
+    /**
+     * How long to wait for this node to be registered as a replica of a table that gets rows, which takes a moment after the table was
+     * created.
+     */
     private static final Duration REGISTRATION = Duration.ofSeconds(3);
     private static final Duration PAUSE = Duration.ofMillis(10);
 
@@ -56,7 +60,9 @@ public final class ParticipantCall {
         this.intake = intake;
     }
 
-    /** Registers the service by which writers on other shards have this node prepare parts. */
+    /**
+     * Registers the service by which nodes of other shards have this node write its shard's rows of their inserts, which they then commit.
+     */
     public static void serve(PeerCalls calls, BlockInserter inserter, Intake intake) {
         calls.serve(SERVICE, call -> new ParticipantCall(call, inserter, intake).run());
     }
@@ -76,7 +82,9 @@ public final class ParticipantCall {
                     context.failpoints().reach(ShardCommitFailpoints.BEFORE_SETTLE);
                 }
             } finally {
-                batches.forEach(batch -> batch.parts().close()); // step 6, if the writer has sent no outcome
+                // Step 6: if the caller has not said whether the parts were committed, closing them has the node find that out later from
+                // the tables' logs, and then keep or delete them.
+                batches.forEach(batch -> batch.parts().close());
             }
         }
     }
@@ -86,8 +94,8 @@ public final class ParticipantCall {
     }
 
     /**
-     * Executes a request and returns the answer, which may report a failure. Only a failure to prepare is thrown and so ends the call,
-     * because some of the rows that the writer sent may still be unread.
+     * Executes a request and returns the answer, which may report a failure. A failure to receive rows and write them as parts is thrown
+     * instead, and so ends the call, because some of the rows that the caller sent may still be unread.
      */
     private ShardCommitMessage answer(ShardCommitMessage asked) {
         if (asked instanceof ShardCommitMessage.Prepare(String token)) {
@@ -111,8 +119,9 @@ public final class ParticipantCall {
     private ShardCommitMessage act(ShardCommitMessage asked) {
         switch (asked) {
             case ShardCommitMessage.Renew() -> {
-                // Read the fence token before checking the tables. If a table closes after the check, the fence is then raised above this
-                // token before the table's parts are judged, so the writer can no longer commit them.
+                // Read the version of this node's fence znode, which the caller's commit will check, before checking that the tables are
+                // open. If a table closes after the check, that version changes before this node decides whether to delete the table's
+                // uncommitted parts, so the caller can no longer commit them.
                 FenceToken fenceToken = context.fence().renewedFenceToken();
                 batches.forEach(batch -> batch.parts().requireRegistered());
                 batches.forEach(batch -> batch.check().run());
@@ -133,9 +142,11 @@ public final class ParticipantCall {
         return new ShardCommitMessage.Done();
     }
 
-    // Step 2: receives the rows, writes them as parts, and answers with their log entries and this node's fence token.
+    // Step 2: receives the rows, writes them as parts, and answers with what the caller needs to commit them: the entries for the tables'
+    // logs, and the version of this node's fence znode, which the commit checks to be sure that this node still keeps the parts.
     private ShardCommitMessage prepare(String token) {
-        // Read the fence token before checking the tables, so that a table that closes after the check invalidates the token.
+        // Read the version of this node's fence znode, which the caller's commit will check, before checking that the tables are open. A
+        // table that closes after the check then changes that version, and the commit fails.
         FenceToken fenceToken = context.fence().fenceToken();
         Intake.Taken taken = intake.take(this::receive);
         taken.check().run();
@@ -159,7 +170,7 @@ public final class ParticipantCall {
         return new ShardCommitMessage.Prepared(fenceToken, held);
     }
 
-    // Step 4: makes the prepared parts visible, now that the writer has committed them.
+    // Step 4: makes the parts that this node has written visible to queries, now that the calling node has committed them.
     private void apply(List<TargetResult> results) {
         context.failpoints().reach(ShardCommitFailpoints.BEFORE_APPLY);
         int from = 0;

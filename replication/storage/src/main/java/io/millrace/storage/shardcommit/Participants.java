@@ -31,7 +31,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writer's side of one commit across shards: its calls to the participants, which prepare the parts of the other shards.
+ * The inserting node's side of one atomic commit across shards. That node, the writer, has a call to one replica of each other shard that
+ * gets rows. These participants prepare their shard's parts, which means that they write them to disk without showing them to queries yet.
  *
  * <p>The writer calls {@link #send} for each shard, prepares its own parts, calls {@link #awaitPrepared}, and passes this object to
  * {@link PreparedParts#alsoCommit(HeldParts)}, which does the rest. A writer that gives up before that must call {@link #release}. Not
@@ -42,10 +43,13 @@ public final class Participants implements HeldParts {
     private final PeerCalls calls;
     private final String token;
     private final SortedMap<String, Participant> holders = new TreeMap<>();
-    /** The participants that have not yet confirmed that a quorum of replicas has their parts; null until {@code beginQuorum} has run. */
+    /**
+     * The other shards' nodes that have not yet confirmed that a quorum of replicas has their parts; null until {@code beginQuorum} has
+     * run.
+     */
     private @Nullable Deque<Participant> withoutCopies;
 
-    /** Starts without participants, for the commit that has this token. */
+    /** Creates the object for one insert across shards, with no other shard contacted yet. {@code token} is the unique id of the commit. */
     public Participants(ReplicaContext context, PeerCalls calls, String token) {
         this.context = context;
         this.calls = calls;
@@ -57,7 +61,7 @@ public final class Participants implements HeldParts {
      * {@link #awaitPrepared}.
      *
      * @throws ShardAwayException if no replica takes the rows
-     * @throws UserException if the participant refuses the rows, as it would refuse an insert of its own
+     * @throws UserException if the replica refuses the rows, as it would refuse an insert of its own
      */
     public void send(ShardRows rows) {
         context.failpoints().reach(ShardCommitFailpoints.BEFORE_SEND);
@@ -66,8 +70,8 @@ public final class Participants implements HeldParts {
     }
 
     /**
-     * Waits until all participants have written their parts (step 2), and throws as {@link #send} does. Afterwards this object holds no
-     * rows.
+     * Waits until the nodes of all other shards have the sent rows on their disks, ready to be committed (step 2), and throws as
+     * {@link #send} does. Afterwards this object holds no rows.
      */
     public void awaitPrepared() {
         holders.values().forEach(Participant::awaitPrepared);
@@ -99,9 +103,10 @@ public final class Participants implements HeldParts {
     }
 
     /**
-     * Returns the operations that commit the participants' parts (step 3), for a transaction that the caller sends itself: the log entries,
-     * and checks of renewed fence tokens. Call it before each attempt. The participants are not told the outcome, and find it out
-     * themselves (step 6).
+     * Returns the ZooKeeper operations that commit the parts which the other shards' nodes have written (step 3), for a transaction that
+     * the caller sends itself. They add the entries to the tables' logs, and check a znode version, just asked of each node, which proves
+     * that the node still keeps its parts. Call this method before each attempt. The nodes are not told whether the transaction succeeded,
+     * and find that out from the logs (step 6).
      */
     public List<ZnodeOp> plan() {
         List<ZnodeOp> ops = new ArrayList<>();
@@ -120,8 +125,10 @@ public final class Participants implements HeldParts {
     }
 
     /**
-     * Has every participant run {@link QuorumInsert#begin}, the quorum's check before the commit, and throws what that method throws. Once
-     * a call has succeeded, further calls do nothing.
+     * Has the node of every other shard make the checks that {@code insert_quorum} needs before the commit, such as that enough replicas
+     * are alive. Throws what {@link QuorumInsert#begin} throws. Once a call has succeeded, further calls do nothing.
+     *
+     * @param ledgers how the commit advances the stored offset of each Kafka topic partition; empty for an insert that is not from Kafka
      */
     public void beginQuorum(Supplier<Quorum> setting, List<LedgerAdvance> ledgers) {
         if (withoutCopies != null || holders.isEmpty()) {
@@ -158,8 +165,8 @@ public final class Participants implements HeldParts {
     }
 
     /**
-     * Waits until each participant confirms that a quorum of its shard's replicas has the parts. Throws as {@link QuorumInsert#awaitCopies}
-     * does.
+     * Waits until the node of each other shard confirms that a quorum of its shard's replicas has the parts. Throws as
+     * {@link QuorumInsert#awaitCopies} does.
      */
     public void awaitCopies(Supplier<Quorum> setting, Duration maxWait) {
         while (withoutCopies != null && !withoutCopies.isEmpty()) {

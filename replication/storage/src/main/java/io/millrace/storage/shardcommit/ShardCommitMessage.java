@@ -22,8 +22,8 @@ import java.util.SortedMap;
 import java.util.UUID;
 
 /**
- * The messages between the writer of a commit across shards and a participant. The participant sends one answer to each message of the
- * writer, except to {@link Discard}.
+ * The messages of an insert across shards. The writer is the node that has the rows and commits them, and a participant is a node of
+ * another shard that stores that shard's rows. The participant sends one answer to each message of the writer, except to {@link Discard}.
  */
 sealed interface ShardCommitMessage {
     BinaryCodec<ShardCommitMessage> CODEC = BinaryCodec.of(ShardCommitMessage.class,
@@ -31,31 +31,41 @@ sealed interface ShardCommitMessage {
             new StoredAs<>(TargetResult.class, SentResult.class, SentResult::of, SentResult::result)).withVersion(1);
 
     /**
-     * Asks the participant to write the rows that follow as parts (step 1). The writer may send it again with more rows for the same
-     * commit.
+     * Asks a node of another shard to write the rows that follow to disk as parts, without showing them to queries yet (step 1). The
+     * inserting node may send it again with more rows for the same commit.
      */
     @Stored(tag = 'P')
     record Prepare(String token) implements ShardCommitMessage {}
 
-    /** The participant's answer once its parts are written (step 2): their log entries, and the fence token that the commit must check. */
+    /**
+     * The answer of another shard's node once it has written its parts (step 2). It has the entries that the commit must add to the tables'
+     * logs, and the fence token: the version of a znode that the commit must check, because the node changes it before it gives the parts
+     * up.
+     */
     @Stored(tag = 'p')
     record Prepared(FenceToken fenceToken, List<TargetCommit> targets) implements ShardCommitMessage {}
 
-    /** Asks for a new fence token. The answer is a {@link Prepared} without targets. */
+    /**
+     * Asks another shard's node for the current version of its fence, the znode that the commit checks to be sure that the node still keeps
+     * its uncommitted parts. The answer is a {@link Prepared} without targets.
+     */
     @Stored(tag = 'R')
     record Renew() implements ShardCommitMessage {}
 
     /**
-     * Asks the participant to make the quorum's checks that come before the commit.
+     * Asks another shard's node to make the checks that {@code insert_quorum} needs before the commit, such as that enough replicas are
+     * alive.
      *
-     * @param epochs the epoch of each of the commit's ledgers, by the ledger's path
+     * @param epochs for each Kafka topic partition of the commit, by the path of the znode with its committed offset, a number that rises
+     *     with each new owner. For a new owner, the node first checks that the earlier rows have enough copies
      */
     @Stored(tag = 'Q')
     record BeginQuorum(Quorum quorum, SortedMap<String, Long> epochs) implements ShardCommitMessage {}
 
     /**
-     * Tells the participant that the commit was applied (step 4), with a result for each target that the participant has named, in that
-     * order.
+     * Tells another shard's node that the insert is committed, so that it makes its parts visible (step 4). There is a result for each
+     * target that the node has listed in its {@link Prepared} answers, in that order: the position of the new entry in the table's log, or
+     * that the table had the rows already.
      */
     @Stored(tag = 'A')
     record Apply(List<TargetResult> results) implements ShardCommitMessage {}
@@ -63,14 +73,14 @@ sealed interface ShardCommitMessage {
     @Stored(tag = 'C')
     record AwaitCopies(Quorum quorum, Duration maxWait) implements ShardCommitMessage {}
 
-    /** Tells the participant that the commit was not applied and never will be, so that it deletes its parts. */
+    /** Tells another shard's node that the insert was not committed and never will be, so that it deletes its parts. */
     @Stored(tag = 'X')
     record Discard() implements ShardCommitMessage {}
 
     @Stored(tag = 'd')
     record Done() implements ShardCommitMessage {}
 
-    /** The participant's answer to a request that failed. The call stays open, and the writer rethrows the failure. */
+    /** The answer of another shard's node to a request that failed. The call stays open, and the inserting node rethrows the failure. */
     @Stored(tag = 'f')
     record Failed(Kind kind, ErrorCode code, String text) implements ShardCommitMessage {
         enum Kind {
@@ -101,8 +111,9 @@ sealed interface ShardCommitMessage {
     }
 
     /**
-     * The form in which a target's result is sent to a participant. It omits the dropped table partitions, which the participant does not
-     * need, and the flag for an inexact log index, because only exact indexes are sent.
+     * The form in which another shard's node is told what a commit did to one table: it added an entry to the table's log, or the table had
+     * the rows already. Two things of {@link TargetResult} are left out: the dropped table partitions, which the node does not need, and
+     * the flag that the entry's position is only an upper bound, because such a result is never sent.
      */
     sealed interface SentResult {
         record Logged(long logIndex) implements SentResult {}

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The rows of one block for all tables of one other shard.
+ * The rows that one insert sends to one other shard, for all of its target tables.
  *
  * @param replicas the shard's live nodes
  * @param messages encodes the rows as messages for an {@link Intake}, and passes each message to the given consumer. It is called again for

@@ -17,13 +17,13 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Takes the repeated rows out of a Kafka table's blocks before its views get them, and commits the keys of the other rows with each block.
- * Thread-safe.
+ * Drops the rows whose deduplication key was seen before from a Kafka table's blocks, before the table's materialized views get them. The
+ * keys of the other rows are stored in the same commit as the block. Thread-safe.
  *
- * @param current gives the deduplication of the newest catalog; empty for a table without {@code kafka_deduplicate_by}
+ * @param current gives the deduplication as the table is defined now; empty for a table without {@code kafka_deduplicate_by}
  */
 public record DeduplicatingSink(ViewSink views, Supplier<Optional<Deduplication>> current) implements ForwardingSink {
-    /** The deduplicator of a Kafka table, and the plan that inserts into its key table. */
+    /** What finds the duplicate rows of a Kafka table, and the plan for inserting into the table that stores the keys seen so far. */
     public record Deduplication(Deduplicator rows, InsertPlan keyPlan) {}
 
     private record WithRepeats(PreparedInsert insert, Map<SourceRange, Long> repeats) implements ForwardingInsert {}

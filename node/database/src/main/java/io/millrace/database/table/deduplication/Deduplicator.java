@@ -24,22 +24,25 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Decides which rows in the blocks of one Kafka table are repeats. It is thread-safe, but the blocks of one topic partition must come one
- * after the other.
+ * Decides which rows in the blocks of one Kafka table are repeats. A row is a repeat if an earlier row of its topic partition had the same
+ * key, was kept, and has a timestamp less than {@code window} away. The class is thread-safe, but the blocks of one topic partition must
+ * come one after the other.
  */
 public record Deduplicator(KeyExpression key, Duration window, KeyTableReader table) {
     /**
-     * While the index in memory lacks keys, each block loads one in this many of the key table's keys into it, and at least {@link
-     * #LEAST_LOADED_KEYS}.
+     * Limits how many stored deduplication keys are loaded into the in-memory index while one block of messages is processed, so that no
+     * block waits for all of them. The limit is the row count of the table of keys divided by this number, and at least
+     * {@link #LEAST_LOADED_KEYS}.
      */
     private static final int LOADED_ONE_IN = 6;
     private static final long LEAST_LOADED_KEYS = 4_000_000;
 
     /**
-     * The result for one block.
+     * The result of deduplicating one block of rows from Kafka. A repeat is a row that is dropped because its key was seen before.
      *
      * @param passed the block without its repeats, which is what the views get
-     * @param keyRows the rows for the key table, which must be in the same commit
+     * @param keyRows the rows for the table that stores the seen keys and the dropped rows' offsets; they must be in the same commit as the
+     *     block
      * @param repeatedMessages for each range of offsets, the number of messages whose rows were all repeats
      * @param onVisible must be called once the block is committed and this node has applied it. It adds the block's keys to the index in
      *     memory
@@ -47,17 +50,20 @@ public record Deduplicator(KeyExpression key, Duration window, KeyTableReader ta
     public record Decided(SourceBlock passed, List<Block> keyRows, Map<SourceRange, Long> repeatedMessages,
             Runnable onVisible) {}
 
-    /** Returns the columns of the Kafka table that the key is computed from, virtual ones included. */
+    /**
+     * Returns the columns of the Kafka table that deduplication reads: those that the key is computed from, and virtual columns such as the
+     * offset and the timestamp.
+     */
     public Set<String> requiredColumns() {
         return key.requiredColumns();
     }
 
     /**
-     * Computes the keys of a block, and finds the rows whose key has passed within the window. These are steps 1 to 3 of the package's
-     * protocol.
+     * Computes the deduplication key of each row of a block, and finds the rows to drop: those whose key an earlier, kept row of the same
+     * topic partition had within the time window (steps 1 to 3 in {@code package-info}). Nothing is stored yet.
      *
-     * @throws RetriableException this node does not have all earlier keys yet
-     * @throws PoisonException the key's expression fails on a message
+     * @throws RetriableException if this node does not have all earlier keys yet
+     * @throws PoisonException if the key's expression fails on a message
      */
     public Decided decide(SourceBlock source) {
         StringColumn keys = keysOf(source);
@@ -94,10 +100,14 @@ public record Deduplicator(KeyExpression key, Duration window, KeyTableReader ta
         RepeatSearch search = new RepeatSearch(run, keys, window.toMillis());
         StreamIndex.Position ledger = new StreamIndex.Position(run.range().firstOffset(), advance.consumedBefore());
         table.indexes().use(idOf(run.range()), index -> index.showEarlier(search, run, ledger, table, budget));
-        return search.decide(); // step 3
+        // Step 3: the search has now seen the earlier keys, so it can tell which rows are duplicates.
+        return search.decide();
     }
 
-    /** Adds the keys of a committed range to the index of its topic partition, which is step 4 of the package's protocol. */
+    /**
+     * Adds the deduplication keys of a committed range of offsets to the in-memory index of its topic partition, so that later blocks find
+     * them (step 4 in {@code package-info}).
+     */
     private void committed(SourceRange range, LedgerAdvance advance, Optional<PassedKeys> rows) {
         table.indexes()
                 .use(idOf(range),
@@ -131,8 +141,8 @@ public record Deduplicator(KeyExpression key, Duration window, KeyTableReader ta
     }
 
     /**
-     * Checks that the key of each message can be computed. Otherwise nobody can tell whether the message is a repeat, so its topic
-     * partition waits at it.
+     * Checks that the deduplication key of each message can be computed. Otherwise nobody can tell whether the message is a duplicate, so
+     * its topic partition waits at it.
      *
      * @throws PoisonException names the first such message of each topic partition
      */

@@ -12,16 +12,24 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides which parts of a key table have expired, which means that no consumer or job can need them any more. It drops nothing itself.
+ * Decides which data parts of a key table have expired. A key table stores the keys that deduplication has seen, and the offsets of the
+ * rows that it has dropped. A part has expired when no consumer, and no job that reads the topic again, can need it any more. This class
+ * deletes nothing itself.
  *
  * @param held the range of offsets that Kafka still has in each topic partition
  * @param unread for each topic partition that is not read to its end, the earliest timestamp among its next messages
  */
 public record ExpiredParts(Deduplicator source, Instant now, List<SourceRange> held, Map<SourceRange, Long> unread) {
-    /** How much longer than the window keys are kept, to allow for messages that are out of order and for clocks that differ. */
+    /**
+     * How much longer than the deduplication window the seen keys are kept, to allow for messages that are out of order and for clocks that
+     * differ.
+     */
     private static final Duration SLACK = Duration.ofMinutes(2);
 
-    /** Returns whether the part has been stored for longer than the window plus some slack. Only such a part can expire. */
+    /**
+     * Returns whether a part of the table of seen keys has been stored for longer than the deduplication window plus some slack. Only such
+     * a part may be deleted.
+     */
     public static boolean isOld(VisiblePart part, Duration window, Instant now) {
         return part.changedAtMs() + window.plus(SLACK).toMillis() < now.toEpochMilli();
     }
@@ -46,8 +54,9 @@ public record ExpiredParts(Deduplicator source, Instant now, List<SourceRange> h
     }
 
     /**
-     * Returns whether the part has a key that an unread message of this topic partition could still repeat. A key's timestamp counts as no
-     * later than the time when the part was stored; otherwise a timestamp far in the future would keep the part for ever.
+     * Returns whether the part stores a deduplication key that is still needed, because an unread message of this topic partition could be
+     * a duplicate of it. {@code unreadMs} is the earliest timestamp among the next unread messages. A key's timestamp counts as no later
+     * than the time when the part was stored; otherwise a timestamp far in the future would keep the part for ever.
      */
     private boolean isNeeded(VisiblePart part, SourceRange range, long unreadMs) {
         long neededFromMs = unreadMs - source.window().plus(SLACK).toMillis();

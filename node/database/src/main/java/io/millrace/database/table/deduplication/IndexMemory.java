@@ -3,7 +3,7 @@ package io.millrace.database.table.deduplication;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Divides the off-heap memory that {@code kafka_key_index_size} allows among the key indexes of a node. Thread-safe. */
+/** Divides the off-heap memory that {@code kafka_key_index_size} allows among a node's indexes of deduplication keys. Thread-safe. */
 final class IndexMemory {
     private static final Logger LOG = LoggerFactory.getLogger(IndexMemory.class);
     /** The number of keys for which every index gets room, even if the memory limit is used up. */

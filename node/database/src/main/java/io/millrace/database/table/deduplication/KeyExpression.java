@@ -48,8 +48,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Evaluates the expression of {@code kafka_deduplicate_by}, and encodes the key of each row as bytes. The bytes are stored in key tables,
- * so their encoding must not change. Immutable and thread-safe.
+ * Evaluates the expression of {@code kafka_deduplicate_by}, and encodes the key of each row as bytes. The bytes are stored on disk and
+ * compared with the keys of later rows, so their encoding must not change. Immutable and thread-safe.
  */
 public final class KeyExpression {
     private final CompiledExpressions elements;
@@ -124,7 +124,7 @@ public final class KeyExpression {
     }
 
     /**
-     * Returns the encoded key of each row. A row that has no key gets an empty string, and is never treated as a repeat.
+     * Returns the encoded key of each row. A row that has no key gets an empty string, and is never dropped as a duplicate.
      *
      * @throws UserException if the expression fails on a row
      */

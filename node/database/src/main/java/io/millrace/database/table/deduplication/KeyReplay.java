@@ -15,12 +15,16 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * Repairs a lost part of a key table, by deciding again which rows of its Kafka messages pass and which are repeats. The blocks of a merged
- * part are replayed one by one, and none is in the table before the last is done. So the keys of replayed blocks are remembered here, for
- * the decisions about later blocks. Not thread-safe; owned by the thread that repairs parts.
+ * Recomputes a lost data part of a key table, which stores the keys that deduplication has seen and the offsets of the rows that it has
+ * dropped. The part's Kafka messages are read and deduplicated again. A merged part is recomputed one original block at a time, and none of
+ * the blocks is in the table before the last is done. So the keys of the finished blocks are remembered here, to deduplicate the later
+ * ones. Not thread-safe; owned by the thread that repairs parts.
  */
 public final class KeyReplay {
-    /** The most memory for the remembered keys of replayed blocks. It is several times the size of a key table's largest merged part. */
+    /**
+     * The most memory for deduplication keys that have been recomputed from Kafka during a repair, and are not stored yet. It is several
+     * times the size of the largest merged part that a table of such keys has.
+     */
     private static final long MOST_REMEMBERED_BYTES = 128 << 20;
 
     private final Deque<Replayed> replayed = new ArrayDeque<>();
@@ -28,10 +32,11 @@ public final class KeyReplay {
     private record Replayed(UUID table, long stream, long endOffsetExclusive, PassedKeys rows, long sizeBytes) {}
 
     /**
-     * Computes the key table's rows for one replayed block, and offers the rows of each table partition to {@code taker} until it accepts
-     * some. Returns whether it did.
+     * Deduplicates a block of messages that was read from Kafka again, to recompute a lost part of the table of seen keys. That gives up to
+     * two sets of rows: the keys of the kept rows, and the records of the dropped rows. Each set is offered to {@code taker} until it
+     * accepts one as the lost data. Returns whether it did.
      *
-     * @param messages the block's rows, in the order of a {@link SourceBlock}
+     * @param messages the block's rows, ordered by topic, topic partition and offset, as in a {@link SourceBlock}
      * @throws RetriableException if no rows were accepted, and a part with earlier keys is missing too, which may be the reason
      */
     public boolean offer(Deduplicator source, Block messages, List<SourceRange> ranges, Predicate<Block> taker) {

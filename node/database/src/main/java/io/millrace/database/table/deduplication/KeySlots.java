@@ -19,7 +19,8 @@ final class KeySlots implements AutoCloseable {
     /** The average number of keys in a bucket when the hash table is filled to its capacity. */
     private static final int BUCKET_KEYS = 11;
     /**
-     * The usual number of keys in a stretch of offsets. A stretch ends after the call of {@code add} that brings it to at least this many.
+     * The usual number of keys in a stretch, which is a range of Kafka offsets that a lookup reports as a whole. A stretch ends after the
+     * call of {@code add} that brings it to at least this many.
      */
     private static final int STRETCH_KEYS = 4096;
     private static final int MOST_SHORT_STRETCHES = 32;
@@ -34,9 +35,15 @@ final class KeySlots implements AutoCloseable {
     private final MemorySegment buckets;
     private final long bucketCount;
     private final long capacity;
-    /** Selects the low bits of a slot, which hold the number of the key's stretch of offsets. The other bits hold a part of the hash. */
+    /**
+     * Selects the low bits of a slot, which hold the number of the range of Kafka offsets that the key lies in. The other bits hold a part
+     * of the hash.
+     */
     private final int stretchMask;
-    /** The lowest Kafka offset of each stretch, by the stretch's number. {@code lastOffsets} has the highest; both bounds are inclusive. */
+    /**
+     * The lowest Kafka offset of each stretch, by the stretch's number. {@code lastOffsets} has the highest; both bounds are inclusive. A
+     * stretch is a range of offsets that a lookup reports as a whole.
+     */
     private final long[] firstOffsets;
     private final long[] lastOffsets;
     private final int[] counts = new int[BATCH];
@@ -110,8 +117,9 @@ final class KeySlots implements AutoCloseable {
     }
 
     /**
-     * Starts a new stretch of offsets. Call this method if the next keys are far from the last ones: if both shared a stretch, a match
-     * would make the caller read all offsets in between. The number of early ends is limited, and further calls do nothing.
+     * Starts a new stretch, which is a range of Kafka offsets that a lookup reports as a whole. Call this method if the next keys are far
+     * from the last ones: if both shared a stretch, a match would make the caller read all offsets in between. The number of early ends is
+     * limited, and further calls do nothing.
      */
     void endStretch() {
         if (stretchKeyCount > 0 && shortStretchCount < MOST_SHORT_STRETCHES) {

@@ -23,7 +23,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Reads this node's replica of a key table, which stores the keys that a Kafka table has seen and the repeats it has dropped. Thread-safe.
+ * Reads this node's replica of a key table, which stores the keys that a Kafka table has seen and the offsets of the rows that it has
+ * dropped as duplicates. Thread-safe.
  */
 public final class KeyTableReader {
     /**
@@ -33,8 +34,9 @@ public final class KeyTableReader {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * Only unmerged parts below this size count as a backlog of merges. An early flush makes no larger part, and larger parts may never be
-     * merged, since a key table keeps its parts small so that they can expire whole.
+     * Only unmerged parts below this size count as a backlog of merges, for which consumers are slowed down. A consumer that commits early,
+     * because it has caught up, makes no larger part. And larger parts may never be merged, since the table of deduplication keys keeps its
+     * parts small so that they can expire whole.
      */
     private static final long SMALL_PART_BYTES = 1 << 20;
     private static final int MOST_UNMERGED_PARTS = 200;
@@ -62,7 +64,8 @@ public final class KeyTableReader {
     }
 
     /**
-     * Returns how long consumers should wait between early flushes, so that the merges of this key table keep up with its new small parts.
+     * Returns how long a consumer that has caught up with its topic should wait between commits. Each commit adds a small part to the table
+     * of deduplication keys, and the delay lets the merges of those parts keep up.
      */
     public FlushDelay flushDelay() {
         long count = replica.storage()
@@ -76,8 +79,9 @@ public final class KeyTableReader {
     }
 
     /**
-     * Waits until the replica has applied the key table's log to its current end. The replica then knows every block that the ledgers
-     * covered when this node last read or wrote them.
+     * Waits until this node's replica of the table of deduplication keys has applied the table's replication log to its current end. The
+     * replica then knows of every block of messages that was committed up to the consumer offsets which this node last read from ZooKeeper
+     * or wrote there.
      *
      * @throws RetriableException if the replica has not caught up in time
      */
@@ -92,8 +96,8 @@ public final class KeyTableReader {
     }
 
     /**
-     * Returns the parts of one table partition that this node lacks, and that may have rows of the range's topic partition below the
-     * offset.
+     * Returns the data parts that this node lacks in one partition of the table of deduplication keys, as far as they may have rows for the
+     * Kafka topic partition of {@code range} below {@code endOffsetExclusive}.
      */
     List<PartFact> missing(String partition, SourceRange range, long endOffsetExclusive) {
         return replica.storage()
@@ -113,7 +117,8 @@ public final class KeyTableReader {
     }
 
     /**
-     * Takes a snapshot of the key table at a moment when no needed part is {@link #missing}. The caller must close the snapshot.
+     * Takes a snapshot of the table of deduplication keys, at a moment when this node has every part of the given table partition that may
+     * have rows for the range's topic partition below {@code endOffsetExclusive}. The caller must close the snapshot.
      *
      * @throws RetriableException if a part is still missing after a short wait, or the table is closed
      */
@@ -143,7 +148,12 @@ public final class KeyTableReader {
                 + ", which this node does not have yet. See system.replication_queue");
     }
 
-    /** Returns the spans of one stream, which are its rows in one granule each, that begin below the given offset. */
+    /**
+     * Returns where the stored deduplication rows of one topic partition lie: one {@link StreamSpan} for each granule (group of adjacent
+     * rows) that has such rows below {@code endOffsetExclusive}.
+     *
+     * @param stream the number under which the topic partition's rows are stored
+     */
     Stream<StreamSpan> spans(PartSnapshot parts, long stream, long endOffsetExclusive) {
         return parts.parts()
                 .stream()
@@ -152,8 +162,12 @@ public final class KeyTableReader {
     }
 
     /**
-     * Passes the rows of each wanted span of a stream to {@code out}, leaving out the rows at or above {@code endOffsetExclusive}. There is
-     * no need to choose a table partition, since all rows of a stream are in the same one.
+     * Reads the stored deduplication rows of one topic partition below {@code endOffsetExclusive}, and passes them to {@code out}, one
+     * granule (group of adjacent rows) at a time.
+     *
+     * @param stream the number under which the rows are stored. The keys and the records of dropped rows have different numbers, so there
+     *     is no need to choose a table partition
+     * @param isWanted gets the range of offsets in each granule, and says whether to read that granule
      */
     void read(PartSnapshot parts, long stream, long endOffsetExclusive, Predicate<StreamSpan> isWanted,
             Consumer<SpanRows> out) {
@@ -169,16 +183,19 @@ public final class KeyTableReader {
         }
     }
 
-    /** The virtual columns that {@link #recordedRepeats} reads. */
+    /**
+     * Returns the names of the virtual columns that identify a row's Kafka message: topic, partition, offset and timestamp. A block must
+     * have them for {@link #recordedRepeats} to tell which of its rows consumers dropped as duplicates when they last read them.
+     */
     public static List<String> placeColumns() {
         return MessageRuns.COLUMNS;
     }
 
     /**
-     * Returns the positions of the rows that consumers dropped as repeats, in a block of messages that is being read from Kafka again.
+     * Returns the positions of the rows that consumers dropped as duplicates, in a block of messages that is being read from Kafka again.
      *
      * @param ranges the offsets of the block, one range for each of its topic partitions
-     * @throws RetriableException if this node does not have all records of repeats yet
+     * @throws RetriableException if this node does not have all records of dropped rows yet
      */
     public BitSet recordedRepeats(Block rows, List<SourceRange> ranges) {
         catchUp();
@@ -193,8 +210,9 @@ public final class KeyTableReader {
     }
 
     /**
-     * Returns what the key table has recorded about repeats among the run's rows. There are records only if the messages were read before.
-     * The caller is a consumer whose node has applied all blocks up to its ledger.
+     * Returns the stored records of which of these rows, all of one topic partition, were dropped as duplicates. There are records only if
+     * the messages were read before, as after a seek. The caller is a consumer whose node has applied all blocks up to the committed offset
+     * of that topic partition.
      *
      * @throws RetriableException if the messages were read before, and this node lacks a part with records of that time
      */

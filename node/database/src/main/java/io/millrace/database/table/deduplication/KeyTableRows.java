@@ -26,11 +26,12 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * The rows that one Kafka block adds to the key table: the keys that passed, and the records of repeats. The package documentation
- * describes their layout. The rows share no memory with the Kafka block.
+ * The rows that one block of Kafka messages adds to the key table, in which deduplication keeps its state: the key of each row that was
+ * kept, and a record of each row that was dropped as a duplicate. The package documentation describes their layout. The rows share no
+ * memory with the Kafka block.
  *
  * @param blocks at most one block for each table partition of the key table, sorted by the table's key
- * @param passed for each range that has rows, a view of its keys that passed
+ * @param passed for each range of offsets that has rows, a view of the keys of its kept rows
  */
 record KeyTableRows(List<Block> blocks, Map<SourceRange, PassedKeys> passed) {
     static final Schema SCHEMA = new Schema(List.of(new Field("is_repeat", NumberType.UINT8),
@@ -39,12 +40,16 @@ record KeyTableRows(List<Block> blocks, Map<SourceRange, PassedKeys> passed) {
             new Field("hash", NumberType.UINT64), new Field("key", StringType.STRING)));
 
     /**
-     * The id of the key table's partition for the keys that passed. {@code REPEATS} is the id of the partition for the records of repeats.
+     * The id of the table partition that stores the keys of the rows that deduplication has kept. {@code REPEATS} is the id of the
+     * partition that records the rows which it has dropped.
      */
     static final String KEYS = "0";
     static final String REPEATS = "1";
 
-    /** The position of the column {@code stream} in the schema. The following constants give the positions of the other columns. */
+    /**
+     * The position in the schema of the column {@code stream}, whose number says which topic partition a row belongs to. The following
+     * constants give the positions of the other columns.
+     */
     static final int STREAM = 1;
     static final int OFFSET = 2;
     static final int ROW_IN_MESSAGE = 3;
@@ -53,14 +58,15 @@ record KeyTableRows(List<Block> blocks, Map<SourceRange, PassedKeys> passed) {
     static final int KEY = 6;
 
     /**
-     * The rows of one topic partition in a block, after step 3 has decided which of them are repeats. The keys, the hashes and the bits of
-     * {@code repeats} are indexed from the run's first row, not from the block's.
+     * The rows of one topic partition in a block, with the decision which of them are duplicates: their bits are set in {@code repeats}.
+     * The keys, the hashes and those bits are indexed from the topic partition's first row, not from the block's.
      */
     record Decided(MessageRuns.Run run, StringColumn keys, LongColumn hashes, BitSet repeats) {}
 
     /**
-     * Returns the stream, a hash of the topic partition and the key expression, under which the keys of the range are stored. The number is
-     * never negative, so that it sorts the same as a signed and as an unsigned value.
+     * Returns the number under which the deduplication keys of the range's topic partition are stored, in the column {@code stream}. It is
+     * a hash of the topic partition and the key expression, so keys of another expression are never compared with them. The number is never
+     * negative, so that it sorts the same as a signed and as an unsigned value.
      */
     static long streamOfKeys(SourceRange range, String keyIdentity) {
         byte[] name = (range.topicId() + " " + range.topic() + " " + range.topicPartition() + " " + keyIdentity)
@@ -69,17 +75,18 @@ record KeyTableRows(List<Block> blocks, Map<SourceRange, PassedKeys> passed) {
     }
 
     /**
-     * Returns the stream under which the repeats of the range's topic partition are recorded. It does not depend on the key expression, so
-     * a dropped row stays recorded as a repeat after the expression changes, until a consumer reads the row again.
+     * Returns the number under which the dropped duplicates of the range's topic partition are recorded, in the column {@code stream}. It
+     * is a hash of the topic partition without the key expression, so a row stays recorded as dropped after the expression changes, until a
+     * consumer reads the row again.
      */
     static long streamOfRepeats(SourceRange range) {
         return streamOfKeys(range, "");
     }
 
     /**
-     * Builds the key table's rows from the decisions about a block.
+     * Builds the rows that deduplication stores for a block: the keys of the kept rows, and the records of the dropped duplicates.
      *
-     * @param recorded returns the records of repeats that the key table already has for a run
+     * @param recorded returns the records of dropped rows that are already stored for the block's rows of one topic partition
      */
     static KeyTableRows of(List<Decided> runs, String keyIdentity, Function<MessageRuns.Run, RepeatRecords> recorded) {
         Map<SourceRange, PassedKeys> passed = new HashMap<>();
@@ -130,8 +137,8 @@ record KeyTableRows(List<Block> blocks, Map<SourceRange, PassedKeys> passed) {
     }
 
     /**
-     * Builds a record for each repeat in the runs. A row that an earlier read recorded as a repeat, and that passes now, also gets a
-     * record, which overrides the earlier one.
+     * Builds a record for each row that is dropped as a duplicate, so that a later read of the topic can leave out the same rows. A row
+     * that an earlier read recorded as dropped, and that is kept now, also gets a record, which overrides the earlier one.
      */
     private static Block repeatsOf(List<Decided> runs, Function<MessageRuns.Run, RepeatRecords> recorded) {
         int count = runs.stream().mapToInt(each -> each.repeats().cardinality()).sum();

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 /** Splits a block of rows from Kafka into <i>runs</i>, which are the adjacent rows of one topic partition. Stateless and thread-safe. */
 final class MessageRuns {
     /**
-     * The virtual columns that a block must have to be split into runs: the topic, partition, offset and timestamp of each row's message.
+     * The virtual columns that a block must have to be split by topic partition and deduplicated: the topic, partition, offset and
+     * timestamp of each row's message.
      */
     static final List<String> COLUMNS = Stream
             .of(VirtualColumn.TOPIC, VirtualColumn.PARTITION, VirtualColumn.OFFSET, VirtualColumn.TIMESTAMP_MS)
@@ -58,7 +59,7 @@ final class MessageRuns {
     }
 
     /**
-     * Splits a block into one run of rows for each topic partition.
+     * Splits a block into one sequence of adjacent rows for each topic partition.
      *
      * @param ranges the offsets of the block, one range for each of its topic partitions
      */

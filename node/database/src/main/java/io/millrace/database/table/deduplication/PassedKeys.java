@@ -4,8 +4,8 @@ import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.StringColumn;
 
 /**
- * The keys of rows of one topic partition that passed deduplication, in the order of their offsets. They are held in memory, so they can be
- * indexed or searched without reading the key table.
+ * The keys of the rows of one topic partition that deduplication has kept, in the order of their offsets. They are held in memory, so they
+ * can be indexed or searched without reading their stored copy from disk.
  */
 record PassedKeys(LongColumn offsets, LongColumn timesMs, LongColumn hashes,
         StringColumn keys) implements RepeatSearch.Earlier {

@@ -4,17 +4,18 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * Collects what the key table has recorded about which rows of one run are repeats. Messages may be read again with another key or window
- * and be decided differently, so each record has a <i>generation</i>, and the highest one counts. An even generation says that the row was
- * a repeat, and an odd one says that the row has passed since. Not thread-safe.
+ * Collects the stored records of which rows were dropped as duplicates, for a block's rows of one topic partition. Messages may be read
+ * again with another key or window and be decided differently, so each record has a <i>generation</i>, and the highest one counts. An even
+ * generation says that the row was dropped, and an odd one says that a later read has kept it. Not thread-safe.
  */
 final class RepeatRecords {
     private static final long NONE = -1;
 
     private final MessageRuns.Run run;
     /**
-     * The highest recorded generation of each row. The array stays empty until a record is added, since most runs are read for the first
-     * time.
+     * For each row, the highest generation among its stored records. The generation rises each time that a new read of the message reverses
+     * the decision to drop the row (even) or keep it (odd). The array stays empty until a record is added, since most messages are read for
+     * the first time.
      */
     private long[] generations = new long[0];
     private final BitSet repeats = new BitSet();
@@ -24,8 +25,8 @@ final class RepeatRecords {
     }
 
     /**
-     * Adds stored records of repeats. A record applies to a row only if the timestamp matches as well as the offset, because an offset can
-     * belong to a different message after Kafka has truncated the topic's log.
+     * Adds stored records that say which rows were dropped as duplicates. A record applies to a row only if the timestamp matches as well
+     * as the offset, because an offset can belong to a different message after Kafka has truncated the topic's log.
      */
     void add(SpanRows stored) {
         if (generations.length == 0) {
@@ -43,13 +44,15 @@ final class RepeatRecords {
         }
     }
 
-    /** Returns a copy of the set of rows whose latest record says that they are repeats. */
+    /** Returns a copy of the set of rows whose latest record says that they were dropped as duplicates. */
     BitSet repeats() {
         return (BitSet) repeats.clone();
     }
 
     /**
-     * Returns the generation for a new record of the row: the recorded one if the decision is unchanged, and otherwise the next higher one.
+     * Returns the generation to store in a new record of whether the row is dropped as a duplicate. Among the records of a row, the one
+     * with the highest generation counts. So the result is the stored generation if the decision is unchanged, and otherwise the next
+     * higher one.
      */
     long generationOf(int row, boolean isRepeat) {
         long last = generations.length == 0 ? NONE : generations[row];

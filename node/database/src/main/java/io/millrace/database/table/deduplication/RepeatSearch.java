@@ -12,8 +12,9 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Decides which rows of one topic partition in a block are repeats (step 3). The caller first passes the keys of earlier rows to
- * {@code show}, and then calls {@code decide} once. Not thread-safe.
+ * Decides which rows of one topic partition in a block are duplicates, because a kept row had the same key within the time window (step 3
+ * in {@code package-info}). The caller first passes the keys of earlier rows to {@code show}, and then calls {@code decide} once. Not
+ * thread-safe.
  */
 final class RepeatSearch {
     /** Keeps 48 bits of a key's hash. They can be stored in six bytes, and still suffice for an index of billions of keys. */
@@ -21,8 +22,8 @@ final class RepeatSearch {
     private static final long NEVER = Long.MIN_VALUE;
     private static final int NO_KEY = -1;
     /**
-     * The size of the bit filter for each slot of the hash table. With this many bits, a hash that is not in the table seldom passes the
-     * filter.
+     * The size of the bit filter that is tested before the hash table is searched, in bits for each slot of that table. With this many
+     * bits, a hash that is not in the table seldom passes the filter.
      */
     private static final int FILTER_BITS_FOR_EACH_SLOT = 8;
     private static final int LEAST_SLOTS = 1024;
@@ -33,24 +34,30 @@ final class RepeatSearch {
     private final long windowMs;
     private final long[] hashes;
     /**
-     * A hash table of the run's distinct keys, with open addressing. A slot holds the first row with the key, plus one; 0 marks a free
-     * slot.
+     * A hash table of the distinct keys of the rows that are being deduplicated, with open addressing. A slot holds the first row with the
+     * key, plus one; 0 marks a free slot.
      */
     private final int[] table;
     /**
-     * A bit filter in which each hash of the run's keys sets one bit. Millions of earlier hashes may be tested, and the filter rejects most
-     * of them without a mispredicted branch.
+     * A bit filter in which the hash of each new row's key sets one bit. Millions of earlier hashes may be tested, and the filter rejects
+     * most of them without a mispredicted branch.
      */
     private final long[] filter;
-    /** For each row, the first row of the run that has the same key, or {@code NO_KEY}. */
+    /** For each row that is being deduplicated, the first of those rows that has the same key; {@code NO_KEY} for a row without a key. */
     private final int[] firstOf;
-    /** For each distinct key, indexed by its first row: the timestamp of a message with that key that has passed, or {@code NEVER}. */
+    /**
+     * For each distinct key, indexed by its first row: the timestamp of a row with that key that deduplication has kept, or {@code NEVER}
+     * if none is known.
+     */
     private final long[] passedAtMs;
-    /** The further timestamps of the few keys that have passed more than once, by the key's first row. */
+    /**
+     * For the few keys of which deduplication has kept more than one row, the timestamps of the further kept rows. The map's key is the
+     * first new row with that key.
+     */
     private final Map<Integer, NavigableSet<Long>> alsoPassedAtMs = new HashMap<>();
 
     /**
-     * Earlier rows that passed deduplication, against which new rows are compared. Their keys and timestamps are requested only if a hash
+     * Earlier rows that deduplication has kept, against which new rows are compared. Their keys and timestamps are requested only if a hash
      * matches, so an implementation can read those columns lazily.
      */
     interface Earlier {
@@ -62,7 +69,7 @@ final class RepeatSearch {
     }
 
     /**
-     * Prepares the search by hashing the keys of the run's rows.
+     * Prepares the search for duplicates among a block's rows of one topic partition, by hashing their keys.
      *
      * @param keysOfBlock the key of each row of the whole block; an empty string for a row without a key
      */
@@ -156,8 +163,9 @@ final class RepeatSearch {
     }
 
     /**
-     * Returns whether the key of row {@code first} has passed with a timestamp that is less than the window away from {@code timeMs}.
-     * Timestamps are not negative, so their differences do not overflow.
+     * Returns whether a row with the key of row {@code first} was kept, and has a timestamp that is less than the deduplication window away
+     * from {@code timeMs}. If so, a row with that key at {@code timeMs} is a duplicate. Timestamps are not negative, so their differences
+     * do not overflow.
      */
     private boolean hasPassedNear(int first, long timeMs) {
         if (passedAtMs[first] == NEVER) {

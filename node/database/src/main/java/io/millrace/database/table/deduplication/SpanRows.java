@@ -8,14 +8,20 @@ import io.millrace.values.column.StringColumn;
 import io.millrace.values.type.ColumnShapes;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the key table's rows of one span, which is one stream's rows in one granule. Each column is read on first use. Not thread-safe. */
+/**
+ * Reads the stored deduplication rows that one topic partition has in one granule (group of adjacent rows) of a part. Each column is read
+ * on first use. Not thread-safe.
+ */
 final class SpanRows implements RepeatSearch.Earlier {
     private final PartReader reader;
     private final StreamSpan span;
     private final @Nullable Column[] columns = new Column[KeyTableRows.SCHEMA.size()];
     private final int rowCount;
 
-    /** Opens the span, leaving out the rows at or above {@code endOffsetExclusive}. */
+    /**
+     * Prepares to read the stored rows that {@code span} locates, leaving out those whose Kafka offset is at or above
+     * {@code endOffsetExclusive}.
+     */
     SpanRows(PartReader reader, StreamSpan span, long endOffsetExclusive) {
         this.reader = reader;
         this.span = span;

@@ -13,19 +13,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory index of one topic partition's keys, which narrows down where the key table must be read for a block (steps 1 and 2).
+ * An in-memory index of the deduplication keys that one topic partition has had. It narrows down which stored keys must be read from disk
+ * to find the duplicates in a new block (steps 1 and 2 in {@code package-info}).
  *
- * <p>The index covers the keys from some offset up to the ledger's position. The hashes of older keys are scanned in the table for every
- * block, and each block may load some more of them into the index. So no block waits for all keys to be loaded, and keys that do not fit
- * into memory only cost time. Not thread-safe; owned by one thread at a time.
+ * <p>The index covers the keys from some offset up to the topic partition's committed offset. The hashes of older keys are scanned in the
+ * table for every block, and each block may load some more of them into the index. So no block waits for all keys to be loaded, and keys
+ * that do not fit into memory only cost time. Not thread-safe; owned by one thread at a time.
  */
 final class StreamIndex implements AutoCloseable {
 
     /** Loading older keys leaves one slot in this many free, so that the index has room for the keys of new blocks. */
     private static final int KEPT_FREE = 6;
     /**
-     * The least length of a period of time, in deduplication windows. The index hashes a key together with the period of its timestamp. A
-     * key passes at most once in a window, so even a frequent key has few slots with the same hash.
+     * The least length of a period of time, in deduplication windows. The index hashes a key together with the period of its timestamp.
+     * Only one row with a given key is kept in each window, so even a frequent key has few slots with the same hash.
      */
     private static final int WINDOWS_IN_PERIOD = 8;
 
@@ -42,8 +43,9 @@ final class StreamIndex implements AutoCloseable {
     private long lastPeriod;
 
     /**
-     * A position of a topic partition's ledger. The counter of consumed messages reveals a ledger that moved and came back to the same
-     * offset, as it does when messages are read again after a seek.
+     * How far a topic partition has been consumed, as committed in ZooKeeper: the next offset to read, and the count of all messages
+     * consumed so far. The count reveals that reading has moved and come back to the same offset, as it does when messages are read again
+     * after a seek.
      */
     record Position(long nextOffset, long consumed) {
         static final Position NONE = new Position(-1, -1);
@@ -57,16 +59,18 @@ final class StreamIndex implements AutoCloseable {
     }
 
     /**
-     * Passes to {@code search} the stored keys that may equal keys of the run, and loads more of the older keys into the index.
+     * Passes to {@code search} the stored deduplication keys that may equal those of the new rows in {@code run}, so that it can find the
+     * duplicates. Also loads more of the older keys into this in-memory index.
      *
-     * @param ledger the ledger's position, which is where the run's range begins
+     * @param ledger how far the topic partition is committed, which is where the offsets of the new rows begin
      * @param budget how many more keys may be loaded for this block; all topic partitions of the block share it
-     * @throws RetriableException if this node lacks a part of the key table, or has not applied its log yet
+     * @throws RetriableException if this node lacks a part of the table of keys, or its replica of that table is behind
      */
     void showEarlier(RepeatSearch search, MessageRuns.Run run, Position ledger, KeyTableReader table,
             AtomicLong budget) {
         long end = ledger.nextOffset();
-        if (!position.equals(ledger)) { // step 1
+        // Step 1: the index is new or has missed a commit or a seek, so discard it, and let this node's replica of the keys catch up.
+        if (!position.equals(ledger)) {
             close();
             table.catchUp();
         }
@@ -81,7 +85,8 @@ final class StreamIndex implements AutoCloseable {
                 reachBack(table, parts, budget);
             }
         }
-        OffsetRanges found = find(search.hashes(), run.timesMs()); // step 2
+        // Step 2: find the offsets at which equal keys may be stored, and read only those.
+        OffsetRanges found = find(search.hashes(), run.timesMs());
         if (!found.isEmpty()) {
             try (PartSnapshot parts = table.completeSnapshot(KeyTableRows.KEYS, run.range(), end)) {
                 table.read(parts, stream, end, span -> found.overlaps(span.firstOffset(), span.lastOffset()),
@@ -116,8 +121,8 @@ final class StreamIndex implements AutoCloseable {
     }
 
     /**
-     * Returns how far back keys can be loaded: the lowest offset such that the spans that end at or above it have at most {@code rowCount}
-     * rows.
+     * Returns how far back stored keys can be loaded into memory if at most {@code rowCount} may be. Keys are loaded in whole groups
+     * ({@code spans}), newest first. The result is the lowest Kafka offset such that all groups that end at or above it fit; 0 if all fit.
      */
     private static long offsetWithin(Stream<StreamSpan> spans, long rowCount) {
         long left = rowCount;
@@ -131,10 +136,10 @@ final class StreamIndex implements AutoCloseable {
     }
 
     /**
-     * Adds the keys of a committed block to the index (step 4). If the index is full, or is not at the position where the block began, it
-     * is discarded, and the next block starts a new one. This is also how the index gets rid of expired keys.
+     * Adds the deduplication keys of a committed block to the in-memory index (step 4). If the index is full, or does not end exactly where
+     * the block began, it is discarded, and the next block starts a new one. This is also how the index gets rid of expired keys.
      *
-     * @param passed the keys that passed; empty if the block's messages gave no row
+     * @param passed the keys of the rows that were kept; empty if the block's messages gave no row
      */
     void committed(Optional<PassedKeys> passed, Position before, Position after) {
         int count = passed.map(rows -> rows.hashes().rowCount()).orElse(0);
@@ -164,8 +169,9 @@ final class StreamIndex implements AutoCloseable {
     }
 
     /**
-     * Returns the ranges of offsets in which the key table must be searched for these keys: those where the index has a match, and all that
-     * it does not cover. The window around a row's timestamp touches at most two periods, so each key is looked up at most twice.
+     * Returns the ranges of offsets in which the stored deduplication keys must be searched for these hashes: those where the in-memory
+     * index has a match, and all that it does not cover. The index hashes a key together with the period of time that its timestamp lies
+     * in. The deduplication window around a timestamp touches at most two periods, so each key is looked up at most twice.
      */
     private OffsetRanges find(LongColumn hashes, LongColumn timesMs) {
         OffsetRanges found = new OffsetRanges();

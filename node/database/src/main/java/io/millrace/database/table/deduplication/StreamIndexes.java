@@ -17,8 +17,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * This node's cache of the in-memory indexes of its key tables, and of where each stream lies in their parts. An index outlasts the
- * consumer that used it, so that it need not be loaded again after an ALTER or a rebalance. Thread-safe.
+ * This node's cache of the in-memory indexes of deduplication keys, one for each topic partition of a Kafka table. It also remembers where
+ * each topic partition's rows lie in the parts that store those keys. An index outlasts the consumer that used it, so that it need not be
+ * loaded again after an ALTER or a rebalance of the consumer group. Thread-safe.
  */
 public final class StreamIndexes implements AutoCloseable {
     private static final Duration LONGEST_IDLE = Duration.ofMinutes(10);
@@ -50,8 +51,8 @@ public final class StreamIndexes implements AutoCloseable {
     }
 
     /**
-     * Returns the threads that search the topic partitions of one block in parallel. Ingestion's own pool is not used, because a node with
-     * two cores has none.
+     * Returns the threads that search the topic partitions of one block for duplicates in parallel. Ingestion's own pool is not used,
+     * because a node with two cores has none.
      */
     ThreadPool pool() {
         return pool;

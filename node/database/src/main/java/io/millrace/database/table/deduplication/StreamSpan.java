@@ -16,13 +16,14 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of one stream, which stands for a topic partition, in one granule of a key table. {@code firstOffset} and {@code lastOffset} are
- * the Kafka offsets of the first and the last of these rows.
+ * Locates the rows that one topic partition has in one granule (group of adjacent rows) of the table that stores deduplication keys.
+ * {@code firstOffset} and {@code lastOffset} are the Kafka offsets of the first and the last of these rows.
  */
 record StreamSpan(int granule, int firstRow, int endRowExclusive, long firstOffset, long lastOffset) {
     /**
-     * Returns all spans of a part, grouped by stream. The part's manifest describes a granule that has only one stream, so only the
-     * granules with several streams are read.
+     * Returns where each topic partition's rows lie in a part that stores deduplication keys, granule by granule. The map's key is the
+     * value of the column {@code stream}, which stands for the topic partition. The part's metadata has each granule's least and greatest
+     * values, so only the granules with several topic partitions are read.
      */
     static Map<Long, List<StreamSpan>> allIn(StoredPart part) {
         PartReader reader = part.newOnePassReader();

@@ -31,7 +31,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Computes the masks of one group of parts whose key ranges overlap (steps 1 to 4). An instance is used once, by the query's thread. */
+/**
+ * Computes which rows a query with FINAL must hide in a group of a ReplacingMergeTree's parts whose key ranges overlap: the deleted rows,
+ * and those that a newer row with the same key replaces. The result for each part is its mask. {@code package-info} has the steps. An
+ * instance is used once, by the query's thread.
+ */
 final class GroupMasks {
     /**
      * Limits how many new parts have their keys merged in one pass. A merge holds a granule of each part in memory, so parts are added to a
@@ -67,7 +71,8 @@ final class GroupMasks {
     }
 
     /**
-     * Returns the mask of each part of the group, in the order of {@code parts}.
+     * Returns the mask of each of these parts, whose key ranges overlap, in the order of {@code parts}. A mask is the set of the part's
+     * rows that FINAL hides, because they are deleted or replaced by a newer row with the same key.
      *
      * @param before the masks of an earlier set of parts, which are reused where possible
      * @param isGone tells whether a part is absent from the query's snapshot
@@ -93,8 +98,9 @@ final class GroupMasks {
     }
 
     /**
-     * Computes the group's masks by updating earlier ones. The result is empty if a row that a removed part had replaced is not hidden
-     * again (step 4), in which case the caller must start from scratch.
+     * Computes which rows of each part are hidden as deleted or replaced, by updating the result for an earlier set of parts. A row that
+     * was replaced by a row of a part which is gone now is normally replaced again, by the merged part. If such a row stays visible (step
+     * 4), the result is empty, and the caller must start from scratch.
      */
     private Optional<List<PartMask>> derive(TableMasks before, Predicate<PartId> isGone) {
         List<Integer> fresh = new ArrayList<>();
@@ -140,8 +146,9 @@ final class GroupMasks {
     }
 
     /**
-     * Merges the keys of some new parts, hides all but the winning row of each key, and compares the winners with the parts that were
-     * handled before (steps 2 and 3).
+     * Compares the rows of some new parts, and hides from FINAL each row that has a newer one with the same key. It merges the keys of the
+     * new parts, and hides all but the newest row of each key (step 2). Then it looks those keys up in the parts that were handled before,
+     * and hides the older row of each match (step 3).
      */
     private void compare(List<Integer> fresh) {
         List<PlacedKeys> sources = fresh.stream().map(PlacedKeys::new).toList();
@@ -173,8 +180,8 @@ final class GroupMasks {
     }
 
     /**
-     * Returns the winning row of each key, and hides the others (step 2). The highest version wins. Rows with the same key arrive in the
-     * order of the table, so the later row wins a tie.
+     * Takes rows that are sorted by key, returns the row with the highest version of each key, and marks the others as hidden from FINAL
+     * (step 2). Rows with the same key arrive in the order of the table, and among equal versions the last row is returned.
      */
     private KeyedBlock bestOfEachKey(KeyedBlock rows) {
         RowComparator keys = rows.keyComparator(rows);
@@ -196,8 +203,8 @@ final class GroupMasks {
     }
 
     /**
-     * Looks up the winning rows of new parts in the parts that were handled before, and hides the loser of each pair with equal keys (step
-     * 3).
+     * Takes the newest row that the new parts have of each key, and looks for rows with the same key in the parts that were handled before.
+     * The older row of each such pair is marked as hidden from FINAL (step 3).
      */
     private void lookUp(KeyedBlock best) {
         List<KeyLookup> lookups = compared.stream()
@@ -219,7 +226,8 @@ final class GroupMasks {
     }
 
     /**
-     * Reads the keys of a part granule by granule, and adds a last column with each row's place: its part's position and its row number.
+     * Reads the keys of a part granule by granule, and adds a last column that says where each row is stored: the part's index in the list
+     * of parts and the row's number, packed into one long.
      */
     private final class PlacedKeys implements SortedRows {
         private final int position;

@@ -16,8 +16,9 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * One task of looking up sorted keys in a few granules of a part, to find the rows that replace each other. The <i>place</i> of a row is a
- * long with the position of its part in the group in the high half, and its row number in the low half. Immutable and thread-safe.
+ * One task of looking up sorted keys in a few granules of a part, to find the rows that replace each other. Of two rows with the same key,
+ * the newer replaces the older. The <i>place</i> of a row says where it is stored: it is a long with the index of its part among the
+ * compared parts in the high half, and its row number in the low half. Immutable and thread-safe.
  *
  * @param sought the distinct keys to look up, sorted. Its columns are the version, if the table has one, and the place
  * @param reader reads the stored keys of a granule, given a {@link Slice#number}. It omits the versions if all stored versions are known to
@@ -30,8 +31,9 @@ record KeyLookup(KeyedBlock sought, int position, IntFunction<KeyedBlock> reader
     record Slice(int number, int granule, int fromRow, int endRowExclusive) {}
 
     /**
-     * Finds the granules of a part that may have the sought keys, and divides them into tasks. The granules are found by bisection of the
-     * part's marks, so the cost depends on the number of keys and hardly on the size of the part.
+     * Finds the granules of a part that may have the sought keys, and divides them into tasks. The granules are found by binary search in
+     * the part's sparse index, which has the first key of each granule, so the cost depends on the number of keys and hardly on the size of
+     * the part.
      */
     static List<KeyLookup> plan(KeyedParts source, VisiblePart part, int position, KeyedBlock sought) {
         KeyedBlock marks = source.marks(part);
@@ -47,7 +49,7 @@ record KeyLookup(KeyedBlock sought, int position, IntFunction<KeyedBlock> reader
                 if (from < end) {
                     slices.add(new Slice(slices.size(), granule, from, end));
                 }
-                // A key that equals the next mark may be in both granules, so it is sought in the next granule too.
+                // A key that equals the first key of the next granule may be in both granules, so it is sought in the next granule too.
                 row = Bisection.first(from, end, each -> order.compare(granule + 1, each) <= 0);
             }
             next = granule + 1;
@@ -75,8 +77,9 @@ record KeyLookup(KeyedBlock sought, int position, IntFunction<KeyedBlock> reader
     }
 
     /**
-     * Runs the lookup. For each stored row that has a sought key, the result has two places: that of the replaced row, and that of the
-     * winner.
+     * Runs the lookup, and returns two longs for each stored row that has one of the sought keys. Of the stored row and the sought row, the
+     * first long locates the older one, which must be hidden, and the second the newer one, which replaces it. Each long has the index of
+     * the row's part in its high half, and the row's number in its low half.
      */
     long[] pairs() {
         LongStream.Builder pairs = LongStream.builder();
@@ -92,8 +95,8 @@ record KeyLookup(KeyedBlock sought, int position, IntFunction<KeyedBlock> reader
         RowComparator versions = versions(stored, sought);
         LongColumn places = placesOf(sought);
         int at = 0;
-        // Skip the sought keys that are below the granule's first key. The slice can include such keys if the marks have only a prefix of
-        // the key.
+        // Skip the sought keys that are below the granule's first key. The slice can include such keys if the part's sparse index has only
+        // a prefix of the key.
         int fromRow = Bisection.first(slice.fromRow(), slice.endRowExclusive(), row -> keys.compare(0, row) <= 0);
         for (int row = fromRow; row < slice.endRowExclusive() && at < stored.rowCount(); row++) {
             int wanted = row;
@@ -113,7 +116,7 @@ record KeyLookup(KeyedBlock sought, int position, IntFunction<KeyedBlock> reader
      * Returns a comparator of the versions of {@code rows} with those of {@code placed}. All rows tie if the table has no version column.
      * If {@code rows} was read without its versions, its rows compare as older.
      *
-     * @param placed rows whose last column is the place
+     * @param placed rows whose columns are the version, if the table has one, and a number that says where the row is stored
      */
     static RowComparator versions(KeyedBlock rows, KeyedBlock placed) {
         if (placed.block().columns().size() == 1) {

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
-/** Gives access to what masks are computed from: the sorting keys, versions and delete flags of the parts of one snapshot. Thread-safe. */
+/**
+ * Reads the sorting keys, versions and delete flags of the parts in one snapshot of a ReplacingMergeTree. They determine which rows a query
+ * with FINAL hides as deleted or replaced. Thread-safe.
+ */
 public interface KeyedParts {
     /** Returns the parts in groups whose key ranges overlap. Within a group, the parts are in the order of the table. */
     List<List<VisiblePart>> groups();

@@ -27,34 +27,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Caches the masks of all tables of a node, which tell FINAL the rows to hide, and decides when computing them pays off. The masks take at
- * most a quarter of the node's memory for queries; the least recently used are evicted first. Thread-safe.
+ * Caches the masks of all tables of a node, and decides when computing them pays off. A mask lists the deleted and replaced rows of one
+ * part, so that a query with FINAL can skip them instead of merging the parts by key. The masks take at most a quarter of the node's memory
+ * for queries; the least recently used are evicted first. Thread-safe.
  */
 public final class MaskCache {
     private static final Logger LOG = LoggerFactory.getLogger(MaskCache.class);
     /** For the estimate of costs: searching this many stored rows for keys costs about as much as merging one row. */
     private static final int LOOKUPS_PER_MERGED_ROW = 16;
     /**
-     * Masks are computed once their estimated cost is at most this many times the rows that FINAL queries have merged without them. The
-     * factor is above 1 because computing masks reads only the keys, and later queries profit too.
+     * Masks, which list the rows that FINAL hides and so save it from merging the parts, are computed once their estimated cost is at most
+     * this many times the rows that FINAL queries have merged without them. The factor is above 1 because computing masks reads only the
+     * keys, and later queries profit too.
      */
     private static final int ADVANCE = 4;
     private static final long LOCK_CHECK_MS = 50;
 
     private final MemoryBudget memory;
-    /** The cached masks, from the least to the most recently used. Guarded by this object's monitor. */
+    /**
+     * For each table, the cached sets of rows that FINAL hides, from the least to the most recently used. Guarded by this object's monitor.
+     */
     private final Map<Key, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
     private long sizeBytes;
 
     /**
-     * Identifies one cached set of masks.
+     * Identifies one table's entry in the cache of the rows that FINAL hides.
      *
      * @param isByPartition whether FINAL treats each table partition separately, so that no row replaces a row of another partition
      */
     public record Key(UUID table, int schemaVersion, boolean isByPartition) {}
 
     /**
-     * A FINAL query's request for the masks of the parts that it reads.
+     * A FINAL query's request for the masks of the parts that it reads, which list the deleted and replaced rows that it must skip.
      *
      * @param rowCount how many rows the query would have to merge without masks
      * @param isPresent tells whether the table has a part now. The query's own parts may be from an older snapshot
@@ -64,16 +68,20 @@ public final class MaskCache {
 
     private static final class Entry {
         /**
-         * Held while this table's masks are computed. The lock is fair, so that queries with newer snapshots mostly get their turn later.
+         * Held while a query computes which rows of this table FINAL hides. The lock is fair, so that queries with newer snapshots mostly
+         * get their turn later.
          */
         private final Lock deriving = new ReentrantLock(true);
         /**
-         * How many rows FINAL queries have had to merge since the masks were last computed. Masks are computed again when this justifies
-         * the cost.
+         * How many rows FINAL queries have had to merge since the table's masks, which list the rows to hide and make merging unnecessary,
+         * were last computed. They are computed again when this count justifies the cost.
          */
         private final AtomicLong mergedRows = new AtomicLong();
         private volatile TableMasks masks = TableMasks.NONE;
-        /** The table's row count from which masks are not attempted, because an earlier attempt exceeded the memory limit. */
+        /**
+         * If the table has at least this many rows, the rows that FINAL hides are not computed in advance, because an earlier attempt
+         * exceeded the memory limit.
+         */
         private volatile long tooManyRows = Long.MAX_VALUE;
     }
 
@@ -90,8 +98,9 @@ public final class MaskCache {
     }
 
     /**
-     * Returns the masks for the request's parts, and computes them on the query's threads if they are not cached. The result is empty if
-     * merging the rows is cheaper, or if the masks do not fit into memory; the query must merge in that case.
+     * Returns the masks of the request's parts, which list the deleted and replaced rows that FINAL must skip. They are computed on the
+     * query's threads if they are not cached. The result is empty if merging the rows is cheaper, or if the masks do not fit into memory;
+     * the query must merge in that case.
      */
     public Optional<TableMasks> masksFor(Request request, QueryContext context) {
         Entry entry = entryOf(request.key());
@@ -108,7 +117,7 @@ public final class MaskCache {
         if (request.rowCount() >= work / ADVANCE) {
             lock(entry.deriving, context);
         } else if (!entry.deriving.tryLock()) {
-            // Another query is computing masks. This query is small, so merging its rows is quicker than waiting.
+            // Another query is computing which rows to hide. This query is small, so merging its rows is quicker than waiting.
             return Optional.empty();
         }
         try {
@@ -169,7 +178,8 @@ public final class MaskCache {
     }
 
     /**
-     * Throws if the table's masks exceed the cache's limit. They are not attempted again until the table has shrunk by a tenth of its rows.
+     * Throws if the table's masks, which list the rows that FINAL hides, take more bytes than the whole cache may. They are not computed
+     * again until the table has shrunk by a tenth of its rows.
      */
     private void requireRoom(Entry entry, Request request, long bytes) {
         if (bytes > limitBytes()) {
@@ -202,7 +212,7 @@ public final class MaskCache {
         memory.lend(moreBytes);
     }
 
-    /** Drops the cached masks of a table. Call this method when the table is altered, detached or dropped. */
+    /** Drops what is cached about the rows that FINAL hides in a table. Call this method when the table is altered, detached or dropped. */
     public synchronized void forget(UUID table) {
         for (Key key : entries.keySet().stream().filter(key -> key.table().equals(table)).toList()) {
             resize(Objects.requireNonNull(entries.remove(key)), TableMasks.NONE);

@@ -29,7 +29,10 @@ public final class MaskedGranules implements Granules {
     private final int[] rowCounts;
     private final AtomicReferenceArray<@Nullable Shown> recent = new AtomicReferenceArray<>(RECENT_COUNT);
 
-    /** Takes ownership of {@code stored}, which must read exactly the granules of {@code list}. */
+    /**
+     * Creates a view of {@code stored} without the rows that {@code masks} lists as deleted or replaced. Takes ownership of {@code stored},
+     * which must read exactly the granules of {@code list}.
+     */
     public MaskedGranules(Granules stored, GranuleList list, TableMasks masks) {
         this.stored = stored;
         this.list = list;
@@ -115,8 +118,9 @@ public final class MaskedGranules implements Granules {
     }
 
     /**
-     * Returns what is known about which granules have a row that meets the condition. The parts share this knowledge with all scans, also
-     * those without FINAL. So "no row matches" is not recorded for a granule with hidden rows, since a hidden row might match.
+     * Returns the cache of which granules have a row that meets the condition, which lets later scans skip the other granules. All scans
+     * share that cache, also those without FINAL. So "no row matches" is not recorded for a granule in which FINAL hides rows, since a
+     * hidden row might match.
      */
     @Override
     public KnownOutcomes outcomesOf(String condition, List<Integer> columns) {
@@ -142,7 +146,8 @@ public final class MaskedGranules implements Granules {
     }
 
     /**
-     * Returns the least or greatest value of each granule. The bounds include hidden rows, so it may be that no visible row has that value.
+     * Returns the least or greatest value of each granule. The bounds include the rows that FINAL hides, so it may be that no visible row
+     * has that value.
      */
     @Override
     public Optional<Column> bounds(int column, boolean isGreatest) {

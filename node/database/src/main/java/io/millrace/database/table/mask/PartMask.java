@@ -96,8 +96,8 @@ final class PartMask {
         long[] words = Objects.requireNonNull(hidden[granule]);
         int[] rows = new int[places.length];
         int word = 0;
-        // The variable left has the visible rows of the current word that are not passed yet, and place is the position of the first of
-        // them.
+        // The variable left has a bit for each visible row of the current 64-bit word that the loop has not reached yet. The variable place
+        // is the position of the first of them among all visible rows.
         long left = ~words[0];
         int place = 0;
         for (int i = 0; i < places.length; i++) {
@@ -113,8 +113,8 @@ final class PartMask {
     }
 
     /**
-     * Builds a mask by changing an earlier one. A granule's bits are copied only when they change, and are shared otherwise. Not
-     * thread-safe.
+     * Builds a part's mask, the set of its rows that FINAL hides, by changing an earlier one. A granule's bits are copied only when they
+     * change, and are shared otherwise. Not thread-safe.
      */
     static final class Builder {
         private final PartMask before;
@@ -128,7 +128,7 @@ final class PartMask {
             this.byReplacer = new HashMap<>(before.byReplacer);
         }
 
-        /** Makes the rows visible again that were replaced by a part that is gone (step 1). */
+        /** Makes those rows visible again that were hidden because of a newer row in a part which no longer exists (step 1). */
         void forget(Predicate<PartId> isGone) {
             before.byReplacer.forEach((replacer, rows) -> {
                 if (isGone.test(replacer)) {
@@ -139,7 +139,11 @@ final class PartMask {
             shownAgain.forEach((int row) -> ownWords(row)[row % GRANULE_ROWS / Long.SIZE] &= ~(1L << row));
         }
 
-        /** Returns whether every row that {@link #forget} made visible has been hidden again since (step 4). */
+        /**
+         * Returns whether every row that {@link #forget} made visible has been hidden again since (step 4). That method shows the rows
+         * whose newer version was in a part that is gone. If one is still visible, its newer version was removed and not merged into
+         * another part, and the hidden rows must be computed from scratch.
+         */
         boolean hidesAllAgain() {
             return shownAgain.stream().allMatch(this::isHidden);
         }
@@ -155,8 +159,8 @@ final class PartMask {
         /**
          * Hides a row because a row of another part, or of this one, replaces it. A row that is hidden already is left as it is.
          *
-         * @param replacer the part of the winning row. Either that part or this one is new, so the bitmap that is changed here is not
-         *     shared with the earlier mask
+         * @param replacer the part that has the newer row with the same key. Either that part or this one is new, so the bitmap that is
+         *     changed here is not shared with the earlier mask
          */
         void replace(int row, PartId replacer) {
             if (!isHidden(row)) {

@@ -47,7 +47,10 @@ public final class TableMasks {
         return PartLayout.granuleRows(part.fact().rowCount(), granule) - of(part).hiddenCount(granule);
     }
 
-    /** Returns a pruner that skips what {@code other} skips, and also the granules whose rows are all hidden. */
+    /**
+     * Returns a filter of the parts and granules that a scan reads. It skips what {@code other} skips, and also the granules in which FINAL
+     * hides every row as deleted or replaced.
+     */
     public GranulePruner narrowing(GranulePruner other) {
         return new GranulePruner() {
             @Override

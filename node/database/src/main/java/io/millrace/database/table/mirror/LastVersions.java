@@ -30,8 +30,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Fills in the values that Debezium has left out of a mirror's changes, such as a large value that an update did not touch. Each value is
- * looked up in the previous version of its row in the mirror's table. Thread-safe.
+ * Fills in the values that Debezium has left out of its change events, such as a large value that an update did not touch. Each value is
+ * looked up in the previous version of its row in the mirror, which is the table that copies the source table. Thread-safe.
  *
  * @param queue the mirror's Kafka table
  * @param key the columns of the mirror's key, by which the previous versions are found
@@ -40,7 +40,10 @@ public record LastVersions(TableEntry queue, List<String> key, Supplier<Catalog>
         TableServices services) {
     private static final String KEYS = "_cdc_keys";
 
-    /** Returns the look-up for a Kafka table. The result is empty unless the table feeds a mirror that has a key. */
+    /**
+     * Returns the object that fills in the values which Debezium left out of a Kafka table's messages. The result is empty unless the Kafka
+     * table feeds a copy of a source table (a mirror) that has a key, since the values are looked up there by key.
+     */
     public static Optional<LastVersions> of(TableEntry queue, KafkaTableSettings settings, Supplier<Catalog> catalog,
             TableResolver tables, TableServices services) {
         return settings.reading()
@@ -52,15 +55,17 @@ public record LastVersions(TableEntry queue, List<String> key, Supplier<Catalog>
     }
 
     /**
-     * Fills in the omitted values of dead letters that are being replayed. A replay cannot wait for a change from another topic partition,
-     * so a row that would have to wait is returned incomplete.
+     * Fills in the values that Debezium left out of failed messages (dead letters) that are being processed again. A row that has got a new
+     * key takes its values from the delete of its old key, which may be in another topic partition. This method cannot wait for that
+     * delete, so such a row is returned incomplete if the delete has not arrived.
      */
     public Block complete(Block rows, Allowance allowance) {
         return complete(rows, allowance::hold, allowance).rows();
     }
 
     /**
-     * Fills in the omitted values of a block that a consumer has read, and says which rows must wait for another topic partition.
+     * Fills in the values that Debezium left out of a block that a consumer has read, from the previous versions of the rows. The result
+     * also names the rows that must wait: they have got a new key, and the delete of the old key has not arrived from its topic partition.
      *
      * @param checkBytes is called with the number of bytes that the look-up has read or built so far, and throws if that is too much memory
      */
@@ -75,9 +80,11 @@ public record LastVersions(TableEntry queue, List<String> key, Supplier<Catalog>
         if (omitted.isEmpty()) {
             return new OmittedValues.Completed(rows, 0, new BitSet());
         }
-        List<Block> stored = read(omitted.keys(), omitted.wanted(), checkBytes, allowance); // step 1
+        // Step 1: read the stored versions of the rows that lack values.
+        List<Block> stored = read(omitted.keys(), omitted.wanted(), checkBytes, allowance);
         long readBytes = stored.stream().mapToLong(Block::sizeBytes).sum();
-        return omitted.complete(stored, bytes -> checkBytes.accept(2 * readBytes + bytes)); // step 2
+        // Step 2: take each missing value from the previous version of its row.
+        return omitted.complete(stored, bytes -> checkBytes.accept(2 * readBytes + bytes));
     }
 
     private List<Block> read(Block keys, Schema wanted, LongConsumer checkBytes, Allowance allowance) {
@@ -109,8 +116,8 @@ public record LastVersions(TableEntry queue, List<String> key, Supplier<Catalog>
     }
 
     /**
-     * Returns the SELECT that reads all stored versions of the wanted keys. The mirror's view may leave a column out of the target table,
-     * and the query gives the type's default for such a column.
+     * Returns the SELECT that reads all stored versions of the wanted keys. The materialized view that fills the target table may leave a
+     * column out of it, and the query gives the type's default for such a column.
      */
     private String query(TableEntry target, Schema wanted) {
         return wanted.fields()

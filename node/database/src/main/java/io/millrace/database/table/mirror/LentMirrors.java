@@ -14,9 +14,10 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Refuses DDL that would let its author use another user's rights through a mirror. A mirror reads, alters and creates tables as the
- * definer of its view, and the settings of its Kafka table decide which statements it runs. So only a user who may act as that definer may
- * connect a Kafka table to the view, or change those settings. The class has no state.
+ * Refuses DDL that would let its author use another user's rights through a mirror, which is a table that follows a source table through
+ * Debezium. A mirror reads, alters and creates tables as the definer of its view, and the settings of its Kafka table decide which
+ * statements it runs. So only a user who may act as that definer may connect a Kafka table to the view, or change those settings. The class
+ * has no state.
  */
 public final class LentMirrors {
     /**
@@ -29,8 +30,9 @@ public final class LentMirrors {
     private LentMirrors() {}
 
     /**
-     * Checks one DDL statement, given the catalogs before and after it. The author must be allowed to act as the definer of each view whose
-     * link to a mirror's Kafka table is new or has other settings.
+     * Checks one DDL statement, given the catalogs before and after it. The author must be allowed to act as the definer of each view that
+     * the statement connects to a mirror's Kafka table, or whose connected Kafka table it gives other settings. The reason is that a mirror
+     * (a copy of a source table) runs statements as that definer, and those settings decide which.
      *
      * @throws UserException ACCESS_DENIED (497) if the author may not act as such a definer
      */

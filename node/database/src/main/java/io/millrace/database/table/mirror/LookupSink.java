@@ -18,15 +18,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A sink that fills in the values which Debezium has left out of a mirror's block, and then passes the block on to the Kafka table's views.
- * If a row must wait for a change from another topic partition, the row's own topic partition stops at that message. Thread-safe.
+ * A sink that fills in the values which Debezium has left out of a block of changes, from the previous versions of the rows, and then
+ * passes the block on to the Kafka table's views. If a row must wait for a change from another topic partition, the row's own topic
+ * partition stops at that message. Thread-safe.
  */
 public record LookupSink(BlockSink views, LastVersions versions) implements ForwardingSink {
 
     @Override
     public PreparedInsert prepare(SourceBlock source) {
         OmittedValues.Completed completed = versions.complete(source.block(), source.made());
-        if (!completed.waiting().isEmpty()) { // step 3
+        // Step 3: a row with a new key lacks values that only the delete of its old key can give, so stop until that delete has arrived.
+        if (!completed.waiting().isEmpty()) {
             throw source.trace().isOn() ? stopAtWaitingRows(completed.waiting(), source.trace().messages())
                     : new PoisonException(waitingError());
         }

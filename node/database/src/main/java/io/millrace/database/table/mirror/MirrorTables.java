@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The catalog entries that together mirror one source table, all taken from the same catalog. Immutable.
+ * The catalog entries of the objects that together keep a copy of one source table (a mirror), all taken from the same catalog. Immutable.
  *
  * @param queue the Kafka table that reads Debezium's topic
  * @param view the materialized view that writes the changes to the target
@@ -32,7 +32,10 @@ import java.util.stream.Stream;
  * @param local the table that stores the rows: the target itself, or the table behind it if the target is Distributed
  */
 public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target, TableEntry local) {
-    /** The name of the Kafka table that says which topics a mirrored database follows. That table reads no messages itself. */
+    /**
+     * The name of the Kafka table that lists the topics of a mirrored database, which gets a copy of the source table behind each of those
+     * Debezium topics. That table reads no messages itself.
+     */
     public static final String TOPICS = "_topics";
     /**
      * The name of the view that shows the state of a mirrored database. The tables for new topics are created with the rights of this
@@ -40,8 +43,8 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
      */
     public static final String STATUS = "_status";
     /**
-     * The SETTINGS clause to append to a query that must see all committed rows of a mirror's table. It overrides the settings in the
-     * definer's profile that could leave rows out.
+     * The SETTINGS clause to append to a query that must see all committed rows of the copy of a source table. The query runs as the
+     * definer of a view, and the clause overrides the settings in that user's profile that could leave rows out.
      */
     public static final String ALL_ROWS = AllRows.CLAUSE + ", wait_for_kafka = 0, apply_mutations_on_fly = 1";
 
@@ -50,8 +53,8 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
     }
 
     /**
-     * Finds the view and the tables that belong to a Kafka table. The result is empty if the Kafka table is not a mirror's, or if one of
-     * the other objects is missing. Detached objects count as present.
+     * Finds the materialized view and the tables through which a Kafka table feeds a mirror, which is a copy of a source table. The result
+     * is empty if the Kafka table feeds no mirror, or if one of the other objects is missing. Detached objects count as present.
      */
     public static Optional<MirrorTables> of(TableEntry queue, Catalog catalog) {
         return setting(queue, DebeziumSettings.VIEW).filter(_ -> queue.kind() == TableKind.KAFKA)
@@ -66,7 +69,7 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
     }
 
     /**
-     * Finds the view and the tables that belong to a mirror's Kafka table.
+     * Finds the materialized view and the tables through which a Kafka table feeds a mirror, which is a copy of a source table.
      *
      * @throws UserException UNKNOWN_TABLE (60) if the view or its target is missing
      */
@@ -81,7 +84,7 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
 
     /**
      * Returns the view {@link #STATUS} of a mirrored database, given the Kafka table that lists the database's topics. The result is empty
-     * for any other table, and if the view is missing or has no rights of its own.
+     * for any other table, and if the view is missing or runs with the rights of its reader, not those of a definer.
      */
     public static Optional<TableEntry> statusViewOf(TableEntry topics, Catalog catalog) {
         return topics.kind() != TableKind.KAFKA || !topics.name().name().equals(TOPICS) ? Optional.empty()
@@ -140,8 +143,8 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
     }
 
     /**
-     * Checks that no row policy hides rows of the mirror's table from the definer. The mirror copies, deletes and looks up rows as that
-     * user, and would silently miss the hidden ones.
+     * Checks that no row policy hides rows of the mirror's table from the definer of its materialized view. The mirror copies, deletes and
+     * looks up rows as that user, and would silently miss the hidden ones.
      *
      * @throws UserException ACCESS_DENIED (497) if a row policy filters the target or the table behind it
      */
@@ -150,8 +153,8 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
     }
 
     /**
-     * Whether the mirror lacks a Distributed table that it needs. That is the case for a mirror with a key that was created on one shard,
-     * once the cluster has several shards.
+     * Whether the mirror, which is the copy of a source table, lacks the Distributed table that it needs to reach its rows on all shards.
+     * That is the case for a mirror with a key that was created on one shard, once the cluster has several shards.
      */
     public boolean needsDistributedTable(Topology cluster) {
         return !isSharded() && !cluster.isOneShard() && !history().key().isEmpty();

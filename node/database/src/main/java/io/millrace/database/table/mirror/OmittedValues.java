@@ -26,11 +26,11 @@ import java.util.stream.Stream;
  */
 final class OmittedValues {
     /**
-     * A block whose omitted values have been filled in.
+     * A block of changes in which the values that Debezium left out have been filled in from earlier versions of the rows.
      *
      * @param addedBytes the size of the values that were filled in
-     * @param waiting the rows that cannot be completed until a change from another topic partition has arrived; their topic partitions must
-     *     stop at them
+     * @param waiting the rows that have got a new key, and cannot be completed until the delete of the old key has arrived from another
+     *     topic partition; their topic partitions must stop at them
      */
     record Completed(Block rows, long addedBytes, BitSet waiting) {}
 
@@ -59,15 +59,16 @@ final class OmittedValues {
     }
 
     /**
-     * Returns the key columns of the rows that omit a value. The caller reads the stored versions of these keys from the mirror's table.
+     * Returns the key columns of the rows from which Debezium has left out a value. The caller reads the stored versions of these keys,
+     * from which the values are then taken.
      */
     Block keys() {
         return selectColumns(block, key).gather(omitting.stream().toArray(), omitting.cardinality());
     }
 
     /**
-     * Returns the columns that {@link #complete} needs of the stored versions: the key, the version, the delete flag, and every column that
-     * some row omits.
+     * Returns the columns that must be read of the rows' stored versions, so that {@link #complete} can fill in what Debezium left out: the
+     * key, the version, the delete flag, and every column that some row omits.
      */
     Schema wanted() {
         return selectColumns(block, Stream.concat(chainColumns().stream(), rowsByColumn.keySet().stream()).toList())
@@ -122,8 +123,9 @@ final class OmittedValues {
     }
 
     /**
-     * Replaces the columns for the version, the delete flag and the omitted names in {@code columns} by what the look-up has decided for
-     * each row. Only a row that could not be completed keeps its list of omitted names.
+     * Rewrites three bookkeeping columns in {@code columns} after the values that Debezium left out have been looked up: the version, the
+     * delete flag, and the list of omitted columns. A row that must not change the table gets the version 0 and the delete flag. The list
+     * is emptied, except in an insert or update whose values were not found, and in a row that must wait.
      *
      * @param first the index that the block's first row has in {@code chains}
      * @return the rows that must wait for a change from another topic partition

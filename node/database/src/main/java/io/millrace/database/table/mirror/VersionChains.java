@@ -26,17 +26,17 @@ import java.util.stream.Stream;
 final class VersionChains {
     private static final int NONE = -1;
 
-    /** What the look-up of omitted values has decided for one row of the block. */
+    /** What happens to one row of a block of changes, once the values that Debezium left out of it have been sought in earlier versions. */
     enum Outcome {
         /** The row omits no value, and stays as it is. */
         WHOLE,
         /** The row takes its omitted values from the earlier version that {@link #source} names. */
         COMPLETED,
-        /** The row is a delete marker for which no earlier values were found. It is stored without them. */
+        /** The row records a delete that was to carry the deleted row's last values, but none were found. It is stored without them. */
         MARKER,
         /** The table already has this change or a later one, so the row must not change the table. */
         NO_CHANGE,
-        /** No earlier version has the omitted values. The row stays incomplete, and becomes a dead letter. */
+        /** No earlier version has the omitted values. The row stays incomplete, and its message goes to the dead-letter queue. */
         LOST,
         /** The row has got a new key, and the delete of its old key, which carries the values, has not arrived yet. The row must wait. */
         WAITING
@@ -60,13 +60,15 @@ final class VersionChains {
     private int completedCount;
 
     /**
-     * Links the versions of each key, and decides the outcome of every row that omits values.
+     * Orders the versions of each key, and decides what happens to every row from which Debezium has left out values. Such a row takes the
+     * values from an earlier version, is ignored because the table already has the change, waits for a delete from another topic partition,
+     * or stays without the values because no version has them.
      *
      * @param rows the stored versions, followed by the rows of the block. The columns are those of the key, then the version, then the
      *     delete flag
      * @param storedCount how many of the rows are stored versions
      * @param omitting the rows that leave out columns
-     * @param moving the delete markers that only name the old key of the row after them, which has got a new key
+     * @param moving the helper rows, flagged as deleted, that only name the old key of the row after them, which has got a new key
      */
     VersionChains(Block rows, int storedCount, BitSet omitting, BitSet moving) {
         int keyCount = rows.columns().size() - 2;
@@ -102,9 +104,9 @@ final class VersionChains {
     }
 
     /**
-     * Returns one 64-bit word of the version of each row, as a column to sort by. A marker that names a row's old key has the offset of the
-     * new key's topic partition, which cannot be compared with the offset of the old key's delete. Such a marker gets the largest offset,
-     * so that it sorts after that delete.
+     * Returns one 64-bit word of the version of each row, as a column to sort by. When a row gets a new key, a helper row names its old
+     * key. The helper row has a Kafka offset of the new key's topic partition, which cannot be compared with the offset of the old key's
+     * delete. So the helper row gets the largest offset, and sorts after that delete.
      */
     private LongColumn wordsOf(int[] rows, int word) {
         long[] words = new long[rows.length];
@@ -132,8 +134,8 @@ final class VersionChains {
     }
 
     /**
-     * Returns the nearest earlier version of a row's key that counts, or {@link #NONE}. Rows that change nothing, and markers that only
-     * name an old key, are skipped.
+     * Returns the index of the nearest earlier version with the same key as this row, or {@link #NONE}. It skips the changes that are
+     * ignored because the table has them already, and the helper rows that only name the old key of a row whose key has changed.
      */
     private int previous(int row) {
         int previous = before[row];
@@ -146,15 +148,15 @@ final class VersionChains {
 
     /**
      * Whether the table already reflects a change, because the message is read a second time or a restarted connector has sent it again.
-     * Such a change must not be completed, since the version before it may hold values from later changes.
+     * The values that such a change leaves out must not be filled in, since the version before it may hold values from later changes.
      */
     private boolean isApplied(int row) {
         int previous = previous(row);
         if (previous == NONE || outcomes[previous] == Outcome.LOST || outcomes[previous] == Outcome.WAITING) {
             return superseded.get(row);
         }
-        // Several changes of one transaction may have the same place in the source's log. So a plain update at the place of the previous
-        // version is applied again, and only a repeated delete or change of key counts as applied.
+        // Several changes of one transaction may have the same position in the source database's log. So a plain update at the position of
+        // the previous version is applied again, and only a repeated delete or change of key counts as applied.
         boolean isSameKind = isDeleted(row) ? isDeleted(previous)
                 : row > 0 && moving.get(row - 1) && !isDeleted(previous);
         return superseded.get(row) || positionOf(row).isEarlierInLog(positionOf(previous))
@@ -175,10 +177,11 @@ final class VersionChains {
     }
 
     /**
-     * Decides the outcome of a row that has got a new key and omits values. The values come from the delete marker of its old key. If that
-     * delete has not arrived yet, the row waits.
+     * Decides what happens to a row that has got a new key, and from which Debezium has left out values. The row is ignored if the table
+     * already has the change. Otherwise it takes the values from the delete of its old key, and waits if that delete has not arrived yet.
+     * It stays incomplete if the delete has no values, or if the old key has later changes, so that the delete will not come.
      *
-     * @param oldKey the index of the marker that only names the old key; the row with the new key is the next one
+     * @param oldKey the index of the helper row that only names the old key; the row with the new key is the next one
      */
     private void decideMove(int oldKey) {
         int row = oldKey + 1;
@@ -237,9 +240,9 @@ final class VersionChains {
     }
 
     /**
-     * Returns the version to store for a row, as little-endian bytes. A row that changes nothing gets the version 0, which the mirror's
-     * view filters out. A delete marker that has got the row's last values has its lowest bit set, so that later look-ups know that it has
-     * them.
+     * Returns the version to store for a row, as little-endian bytes. A row that must not change the table gets the version 0, which the
+     * materialized view filters out. The row for a delete that has been filled with the deleted row's last values has its lowest bit set,
+     * so that later searches for omitted values know that it has them.
      */
     byte[] version(int row) {
         byte[] version = outcomes[row] == Outcome.NO_CHANGE ? new byte[versions.width()] : versions.copyBytesAt(row);
