@@ -17,7 +17,8 @@ import java.util.Optional;
  *
  * @param isNearEnd whether the job has nearly caught up with the inserts, because it has finished a round quickly. Only then may it make
  *     inserts wait for its last round. Doing so clears the flag, and so does the comparison of a rebuild
- * @param report is only shown to users, and no decision depends on it
+ * @param report the progress that users see. Its count of written rows also tells a failed POPULATE whether it has rows to take back. No
+ *     decision depends on its texts
  */
 public record JobCursor(String job, CursorPhase phase, boolean isNearEnd, Report report) {
     static final StoredAs<JobCursor, StoredCursor> STORED_AS = new StoredAs<>(JobCursor.class, StoredCursor.class,

@@ -9,8 +9,11 @@ import io.millrace.jobs.state.JobHeads;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -18,9 +21,11 @@ import java.util.stream.Collectors;
  *
  * @param own the source's log in this node's shard
  * @param sourceLogs the source's logs in all shards that the cluster has now
- * @param heads the head znodes, which hold the job's progress, of those logs and of any other log that the job has begun to read
+ * @param allHeads gives the head znodes, which hold the job's progress, of those logs and of any other log that the job has begun to read.
+ *     That takes a request for each shard, so it is called at most once, and only if this shard has nothing to do by itself
  */
-public record LogDecision(Job job, HeadAndEnd own, List<TablePath> sourceLogs, JobHeads heads, Timeouts timeouts) {
+public record LogDecision(Job job, HeadAndEnd own, List<TablePath> sourceLogs, Supplier<JobHeads> allHeads,
+        Timeouts timeouts) {
     /**
      * Returns what this node does next for the job: read more of the source, compare, make inserts wait or let them go on, make the job
      * take effect, or wait.
@@ -55,21 +60,26 @@ public record LogDecision(Job job, HeadAndEnd own, List<TablePath> sourceLogs, J
         if (needsRound) {
             return new JobStep.OpenRound(own, cursor);
         }
-        Optional<JobStep> ofAllLogs = heads.hasAll(sourceLogs) ? stepOfAllLogs() : Optional.empty();
+        JobHeads heads = allHeads.get();
+        Optional<JobStep> ofAllLogs = heads.hasAll(sourceLogs) ? stepOfAllLogs(heads) : Optional.empty();
         if (ofAllLogs.isPresent()) {
             return ofAllLogs.get();
         }
         if (freeze.isEmpty()) {
             return timeouts.isRoundDue() ? new JobStep.OpenRound(own, cursor) : new JobStep.Wait();
         }
-        return timeouts.isFreezeOverdue() ? new JobStep.Thaw(heads) : new JobStep.Wait();
+        // Inserts are let in only where this node has seen the overdue freeze, because the other logs were read later and may have a new
+        // one. The next step finds that the logs differ, and lets inserts into the rest.
+        return timeouts.isFreezeOverdue()
+                ? new JobStep.Thaw(new JobHeads(job.mark(), new TreeMap<>(Map.of(own.log(), own.head()))))
+                : new JobStep.Wait();
     }
 
     /**
      * Returns the step that concerns the source in all shards at once: making inserts wait, letting them go on, or making the job take
      * effect. The result is empty while some shard is not ready. The node that finishes last takes the step for all shards.
      */
-    private Optional<JobStep> stepOfAllLogs() {
+    private Optional<JobStep> stepOfAllLogs(JobHeads heads) {
         Set<String> freezes = heads.marks().map(marks -> marks.freezeOf(job.mark())).collect(Collectors.toSet());
         if (freezes.size() > 1) {
             return Optional.of(new JobStep.Thaw(heads)); // inserts go on in one shard already, or a shard was added

@@ -8,25 +8,18 @@ import io.millrace.jobs.state.TopicShare;
 import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /**
  * Decides the next step of a POPULATE whose source is a Kafka table.
  *
  * @param shards all shards that the cluster has now
- * @param ledgers the znodes with the consumers' committed offsets, by path, for all topic partitions that the job reads. They are needed
- *     only if {@link #needsLedgers} says so
+ * @param allLedgers gives the znodes with the consumers' committed offsets, by path, for all topic partitions that the job reads. There may
+ *     be thousands, so it is called at most once, and only when the job may be about to end
  */
-public record TopicDecision(Job job, String ownShard, List<String> shards, Map<String, Versioned<LedgerState>> ledgers,
-        Timeouts timeouts) {
-    /**
-     * Whether the job's next step may depend on the ledgers, the znodes with the consumers' committed offsets. A topic may have thousands,
-     * so they are not read while this shard still has messages to copy.
-     */
-    public static boolean needsLedgers(Job job, String ownShard) {
-        return job.shareOf(ownShard).isBetweenRounds() && job.shareOf(ownShard).isComplete();
-    }
-
+public record TopicDecision(Job job, String ownShard, List<String> shards,
+        Supplier<Map<String, Versioned<LedgerState>>> allLedgers, Timeouts timeouts) {
     /**
      * Returns what this node does next for the POPULATE: copy messages, look for new ones, pause the consumers or let them go on, make the
      * view go live, or wait.
@@ -43,11 +36,12 @@ public record TopicDecision(Job job, String ownShard, List<String> shards, Map<S
             return new JobStep.EndHold();
         }
         if (share.isComplete() && (share.isNearEnd() || isHeld) && job.areSharesComplete(shards)) {
-            if (lags().allMatch(lag -> lag == 0)) {
+            Map<String, Versioned<LedgerState>> ledgers = allLedgers.get();
+            if (lags(ledgers).allMatch(lag -> lag == 0)) {
                 return new JobStep.CutOverTopics(ledgers);
             }
             // After a seek backwards, a consumer's offset is below the job's. Pausing that consumer would keep the two from ever meeting.
-            if (!isHeld && lags().allMatch(lag -> lag >= 0)
+            if (!isHeld && lags(ledgers).allMatch(lag -> lag >= 0)
                     && job.progress().shares().values().stream().allMatch(TopicShare::isNearEnd)) {
                 return new JobStep.Hold();
             }
@@ -60,7 +54,7 @@ public record TopicDecision(Job job, String ownShard, List<String> shards, Map<S
      * Returns, for each topic partition of all shards, by how many offsets the consumers have committed further than the job has read. The
      * number is negative if the job is ahead.
      */
-    private LongStream lags() {
+    private LongStream lags(Map<String, Versioned<LedgerState>> ledgers) {
         return job.progress()
                 .shares()
                 .values()

@@ -210,13 +210,25 @@ final class JobRunner implements Loop.Step {
             case JobStep.EndHold _ -> topicSteps.endHold(running);
             case JobStep.CutOverTopics cutOver -> topicSteps.cutOver(running, cutOver.ledgers());
             case JobStep.FreezeTargets(JobHeads targets, JobHeads sources) ->
-                reprocessSteps.freeze(running, targets, sources);
+                ifAllClaimed(running, loop, () -> reprocessSteps.freeze(running, targets, sources));
             case JobStep.BoundHistory(JobHeads targets, JobHeads sources) ->
-                reprocessSteps.bound(running, targets, sources);
+                ifAllClaimed(running, loop, () -> reprocessSteps.bound(running, targets, sources));
             case JobStep.CompareTargets _ -> reprocessSteps.compare(running);
             case JobStep.Seal _ -> loop.pauseFor(reprocessSteps.seal(running));
             case JobStep.ReplacePartitions replace -> loop.pauseFor(swap.replace(running, replace));
             case JobStep.FinishReprocess _ -> swap.finish(running);
+        }
+    }
+
+    /**
+     * Runs a step that fixes which messages a REPROCESS reads, unless its topics have got partitions that no shard has taken yet. Those of this
+     * shard are then added to the job, and the runner waits for the other shards to add theirs.
+     */
+    private void ifAllClaimed(RunningJob running, Loop loop, Runnable step) {
+        if (!running.readsTopics() || topics.isStillComplete(running)) {
+            step.run();
+        } else {
+            loop.pauseFor(INTERVAL);
         }
     }
 
@@ -233,7 +245,10 @@ final class JobRunner implements Loop.Step {
             return;
         }
         Optional<Job> job = stored.map(Versioned::value);
-        boolean isRollbackLost = job.map(services.znodes()::heads).flatMap(JobHeads::rollbackLoss).isPresent();
+        boolean isRollbackLost = job.filter(each -> !each.isRunning())
+                .map(services.znodes()::heads)
+                .flatMap(JobHeads::rollbackLoss)
+                .isPresent();
         long nowMs = services.nowMs();
         switch (EndingStep.of(job, RunningJob.isIn(catalog, id), isRollbackLost, nowMs)) {
             case STOP -> loop.signalStop();

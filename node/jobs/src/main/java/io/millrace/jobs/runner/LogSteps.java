@@ -11,7 +11,6 @@ import io.millrace.database.round.RoundBatch;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.jobs.decision.LogDecision;
 import io.millrace.jobs.state.Job;
-import io.millrace.jobs.state.JobHeads;
 import io.millrace.jobs.state.JobZnodes;
 import io.millrace.jobs.state.RunningJob;
 import io.millrace.jobs.state.Totals;
@@ -32,16 +31,16 @@ import java.util.stream.Stream;
  */
 record LogSteps(JobServices services, Batches batches, RoundTimers timers) {
     /**
-     * Reads how far a POPULATE or a rebuild has got in the source's logs of all shards, and returns the object that decides the next step
+     * Reads how far a POPULATE or a rebuild has got in the source's log of this shard, and returns the object that decides the next step
      * from that.
      */
     LogDecision look(RunningJob running) {
         Job job = running.job();
         HeadAndEnd own = ownPosition(running);
         List<TablePath> logs = services.logsOf(running.source());
-        JobHeads heads = services.znodes()
-                .heads(job.id(), Stream.concat(logs.stream(), job.logs().stream()).distinct().toList());
-        return new LogDecision(job, own, logs, heads, timers.timeouts(own.marks().freezeOf(job.mark())));
+        List<TablePath> all = Stream.concat(logs.stream(), job.logs().stream()).distinct().toList();
+        return new LogDecision(job, own, logs, () -> services.znodes().heads(job.id(), all),
+                timers.timeouts(own.marks().freezeOf(job.mark())));
     }
 
     HeadAndEnd ownPosition(RunningJob running) {

@@ -76,9 +76,6 @@ record ReprocessSteps(JobServices services, LogSteps log, TopicBatches topics) {
      * inserted after this moment.
      */
     void freeze(RunningJob running, JobHeads targets, JobHeads sources) {
-        if (hasClaimedMore(running)) {
-            return;
-        }
         Job job = running.job().withLogs(Stream.of(targets, sources).flatMap(heads -> heads.byLog().keySet().stream()));
         String node = services.storage().nodeName();
         String token = services.node().newUuid().toString();
@@ -106,9 +103,6 @@ record ReprocessSteps(JobServices services, LogSteps log, TopicBatches topics) {
      * inserts into the targets have waited all the time.
      */
     void bound(RunningJob running, JobHeads targets, JobHeads sources) {
-        if (hasClaimedMore(running)) {
-            return;
-        }
         Job job = running.job().withLogs(sources.byLog().keySet().stream()); // a shard may have been added since the last step
         List<ZnodeOp> ops = new ArrayList<>();
         // The job reads nothing of a target table. Its progress is stored there only to keep the old parts from being merged with later
@@ -131,14 +125,6 @@ record ReprocessSteps(JobServices services, LogSteps log, TopicBatches topics) {
 
     private JobCursor roundToEnd(Job job, TablePath path) {
         return JobCursor.start(job.mark(), "").boundRound(services.rounds().look(path).end(), "");
-    }
-
-    /**
-     * Returns whether the source's topics have partitions that were not assigned to any shard of the job yet. Those of this shard are then
-     * stored in the job, and the caller must leave the next step to be decided again.
-     */
-    private boolean hasClaimedMore(RunningJob running) {
-        return running.readsTopics() && !topics.isStillComplete(running);
     }
 
     /**

@@ -66,10 +66,8 @@ final class TopicSteps {
      * step from them.
      */
     TopicDecision look(Job job) {
-        String shard = services.ownShard();
-        return new TopicDecision(job, shard, services.storage().topologies().current().names(),
-                TopicDecision.needsLedgers(job, shard) ? topics.ledgersOf(job.progress().shares().values().stream())
-                        : Map.of(),
+        return new TopicDecision(job, services.ownShard(), services.storage().topologies().current().names(),
+                () -> topics.ledgersOf(job.progress().shares().values().stream()),
                 timers.timeouts(job.progress().hold()));
     }
 

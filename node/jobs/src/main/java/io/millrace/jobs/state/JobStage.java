@@ -35,8 +35,8 @@ public enum JobStage {
     }
 
     /**
-     * Whether the job has finished its first pass over the source in some shard, and is in the middle of that pass in none. A shard without
-     * rows to read counts for neither.
+     * Whether the job has finished its first pass over the source in some shard, and is in the middle of that pass in none. A shard that
+     * has found its source empty does not count as either.
      */
     private static boolean isFirstRoundOver(Job job, JobHeads heads) {
         Collection<TopicShare> shares = job.progress().shares().values();

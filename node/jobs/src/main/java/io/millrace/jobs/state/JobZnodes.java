@@ -92,7 +92,7 @@ public record JobZnodes(Znodes znodes, WriterFence fence) {
     }
 
     /**
-     * Returns the operation that changes a job. It fails if the job has changed since it was read. Every change of a job is made here.
+     * Returns the operation that changes a job. It fails if the job has changed since it was read. Every change after the creation is made here.
      *
      * @throws IllegalStateException the new phase is no successor of the old one
      */

@@ -16,6 +16,7 @@ import static io.millrace.jobs.state.SampleJobs.share;
 import static io.millrace.jobs.state.SampleJobs.swapped;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.ledger.LedgerState;
@@ -96,7 +97,7 @@ final class DecisionsTest {
     private static Supplier<JobStep> inLogs(Job job, Timeouts timeouts, JobMarks... marks) {
         JobHeads heads = heads(SOURCES, marks);
         HeadAndEnd own = new HeadAndEnd(SOURCES.getFirst(), heads.byLog().get(SOURCES.getFirst()), 9);
-        return new LogDecision(job, own, SOURCES, heads, timeouts)::next;
+        return new LogDecision(job, own, SOURCES, () -> heads, timeouts)::next;
     }
 
     private static Stream<Row> fromLogs() {
@@ -145,9 +146,7 @@ final class DecisionsTest {
         Versioned<LedgerState> ledger = new Versioned<>(
                 new LedgerState("id", ledgerOffset, 0, "n1", 1, Counters.ZERO, List.of(), "t"), 1);
         return new TopicDecision(job, "01", SHARDS,
-                TopicDecision.needsLedgers(job, "01") ? Map.of("/kafka/g/t/0", ledger, "/kafka/g/t/1", ledger)
-                        : Map.of(),
-                timeouts)::next;
+                () -> Map.of("/kafka/g/t/0", ledger, "/kafka/g/t/1", ledger), timeouts)::next;
     }
 
     private static Stream<Row> fromTopics() {
@@ -236,6 +235,24 @@ final class DecisionsTest {
     void everyStepIsDecidedInSomeRow() {
         assertThat(rows().<Class<?>> map(Row::expected).distinct())
                 .containsExactlyInAnyOrder(JobStep.class.getPermittedSubclasses());
+    }
+
+    @Test
+    void aShardWithWorkOfItsOwnDoesNotReadWhatTheOthersHave() {
+        for (JobMarks marks : List.of(NONE, OPEN, READING, FAR, FROZEN)) {
+            HeadAndEnd own = new HeadAndEnd(SOURCES.getFirst(), heads(SOURCES, marks).byLog().firstEntry().getValue(),
+                    9);
+            assertThat(new LogDecision(POPULATE, own, SOURCES, () -> fail("read"), IN_TIME).next())
+                    .isNotInstanceOf(Wait.class);
+        }
+        Job oneShare = POPULATE.withShare("01", share(0, 5, 5).withNearEnd(true));
+        assertThat(new TopicDecision(oneShare, "01", SHARDS, () -> fail("read"), IN_TIME).next())
+                .isInstanceOf(Wait.class);
+    }
+
+    @Test
+    void anOverdueFreezeIsEndedOnlyWhereItWasSeen() {
+        assertThat(inLogs(POPULATE, OVERDUE, READ_WHOLE, FROZEN).get()).isEqualTo(new Thaw(heads(SOURCES, READ_WHOLE)));
     }
 
     @Test

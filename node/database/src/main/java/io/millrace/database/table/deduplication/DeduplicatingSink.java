@@ -41,6 +41,7 @@ public record DeduplicatingSink(ViewSink views, Supplier<Optional<Deduplication>
         if (deduplication == null) {
             return views.prepare(source);
         }
+        var _ = views.requirePlanFor(source);
         source.requireColumns(deduplication.rows().requiredColumns());
         Deduplicator.Decided decided = deduplication.rows().decide(source);
         return new WithRepeats(views.prepare(decided.passed(), new ViewSink.SideRows(deduplication.keyPlan(),

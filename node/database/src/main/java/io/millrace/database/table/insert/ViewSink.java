@@ -124,18 +124,27 @@ public final class ViewSink implements BlockSink {
     }
 
     /**
+     * Returns the newest plan, and throws if its views cannot take the block. A decorator calls this before it spends work on the block.
+     *
+     * @throws RetriableException the last view was dropped while the block was being filled, so its rows must stay in Kafka
+     */
+    public InsertPlan requirePlanFor(SourceBlock source) {
+        InsertPlan plan = plans.get();
+        if (plan.views().isEmpty()) {
+            throw new RetriableException("no materialized view reads from " + table);
+        }
+        source.requireColumns(plan.columnsOfViews());
+        return plan;
+    }
+
+    /**
      * Returns the Kafka table's newest insert plan. It also notes how long the plan's tables want the consumer to fill its next blocks, and
      * to pause between flushes.
      *
      * @param sideDelay the pause that the table of the block's {@link SideRows} asks for; empty if there are none
      */
     private InsertPlan planFor(SourceBlock source, Optional<FlushDelay> sideDelay) {
-        InsertPlan plan = plans.get();
-        if (plan.views().isEmpty()) {
-            // The last view was dropped while the block was being filled, so its rows must stay in Kafka.
-            throw new RetriableException("no materialized view reads from " + table);
-        }
-        source.requireColumns(plan.columnsOfViews());
+        InsertPlan plan = requirePlanFor(source);
         leastBlockAge = plan.tables()
                 .map(TableEngine::leastBlockAge)
                 .max(Comparator.naturalOrder())
