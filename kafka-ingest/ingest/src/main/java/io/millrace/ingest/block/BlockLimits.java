@@ -3,7 +3,7 @@ package io.millrace.ingest.block;
 import java.time.Duration;
 
 /**
- * When an open block is cut; whichever comes first. A block is only ever cut at a message's end, so the first two can be
+ * When an open block is closed; whichever comes first. A block is only ever cut at a message's end, so the first two can be
  * exceeded by one message.
  *
  * @param maxRows  rows

@@ -9,7 +9,7 @@ import java.time.Duration;
  */
 public record FlushDelay(Duration period, String reason) {
     public static final FlushDelay NONE = new FlushDelay(Duration.ZERO, "");
-    /** The default flush interval, after which a block is cut in any case. */
+    /** The default flush interval, after which a block is closed in any case. */
     public static final Duration LONGEST = Duration.ofMillis(7500);
 
     /** For a queue that should stay short. The delay begins at a quarter of {@code mostCount}, and is the longest at all of it. */

@@ -19,7 +19,7 @@ public final class PolledRecords {
         runs.addAll(polled);
     }
 
-    /** Puts what was cut off the first run back in front of it. */
+    /** Puts what was split off the first run back in front of it. */
     public void addFirst(List<BatchSlice> slices) {
         slices.reversed().forEach(runs::addFirst);
     }

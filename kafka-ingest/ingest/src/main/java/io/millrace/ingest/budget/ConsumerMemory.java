@@ -63,7 +63,7 @@ public final class ConsumerMemory implements AutoCloseable {
     }
 
     /**
-     * The size at which blocks are cut on a node with this heap, if that is more than the least. It is the block of one grant, so it does not
+     * The size at which blocks are closed on a node with this heap, if that is more than the least. It is the block of one grant, so it does not
      * shrink with the number of consumers.
      */
     public static long blockBytesFor(long heapBytes) {
@@ -163,7 +163,7 @@ public final class ConsumerMemory implements AutoCloseable {
         return rooms.blockBytes();
     }
 
-    /** Call it before the open block outgrows its reservation. If false, the block is to be cut. */
+    /** Call it before the open block outgrows its reservation. If false, the block is to be closed. */
     public boolean admitsBlock(long bytes) {
         if (growBlock(bytes)) {
             return true;
@@ -195,7 +195,7 @@ public final class ConsumerMemory implements AutoCloseable {
     }
 
     /** The open block was handed over. Returns whether the reservation has shrunk, so that the builders must be made anew. */
-    public boolean cut(long blockBytes) {
+    public boolean blockClosed(long blockBytes) {
         flightBytes = blockBytes;
         long fair = Math.max(least.blockBytes(), blockWithin(account.shareBytes(), rooms.unpackBytes()));
         long enough = Math.min(fair, Math.max(MAX_STEP_BYTES, 4 * blockBytes));
@@ -272,7 +272,7 @@ public final class ConsumerMemory implements AutoCloseable {
         return viewFactor < MAX_VIEW_FACTOR;
     }
 
-    /** For the block that was cut last. Its size must be exact: an estimate would yield too small a factor. */
+    /** For the block that was closed last. Its size must be exact: an estimate would yield too small a factor. */
     public ViewRoom newViewRoom(long blockBytes) {
         return new ViewRoom(Math.max(1, blockBytes), viewBytes(Math.max(flightBytes, rooms.blockBytes())));
     }

@@ -10,7 +10,7 @@
  * <h2>Steps</h2>
  * <pre>
  * 1 grow       before it allocates, a consumer asks for a larger reservation; it gets one up to its share, unless another consumer waits
- * 2 refused    it cuts its block early, or leaves a response in the socket; if it cannot go on at all, it is short
+ * 2 refused    it closes its block early, or leaves a response in the socket; if it cannot go on at all, it is short
  * 3 give back  a consumer that is short commits its block, forgets what it has fetched, and then holds nothing
  * 4 wait       in a queue, still polling for its group; the consumers that hold most must give back (3) when their grant ends
  * 5 grant      the head of the queue gets a grant, or more if one response, batch or message needs more

@@ -113,8 +113,8 @@ final class BlockFiller {
      *
      * @param isEarly whether the block is closed only because of an {@link EarlyFlush}
      */
-    ClosedBlock cut(boolean isEarly) {
-        skips.cut(open, isEarly, timing.nowNs());
+    ClosedBlock closeBlock(boolean isEarly) {
+        skips.blockClosed(open, isEarly, timing.nowNs());
         log.filled(open.ageNs(timing.nowNs()), decodeNs);
         long sizeBytes = Math.max(open.sizeBytes(), rows.sizeBytes());
         builderBytes = Math.max(builderBytes, sizeBytes);
@@ -122,7 +122,7 @@ final class BlockFiller {
                 decoder.unknownFields().take(), blocks.pool());
         usualBlocksLeft = Math.max(0, usualBlocksLeft - 1);
         spare = new SpareArrays();
-        if (memory.cut(sizeBytes) || rows.sizeBytes() > 2 * blocks.largeLimits().maxBytes()) {
+        if (memory.blockClosed(sizeBytes) || rows.sizeBytes() > 2 * blocks.largeLimits().maxBytes()) {
             renewBuilders(); // do not keep builders that one giant message has inflated
         }
         open = newBlock();
@@ -297,8 +297,8 @@ final class BlockFiller {
     private void fillFirst(MessageRun polledFirst, OwnedPartition partition) {
         isUsed = true;
         hasDecoded = true;
-        boolean isCut = mayDecodeAhead(polledFirst, partition) && ahead.start(polled, polledFirst, open, virtuals);
-        MessageRun run = isCut ? Objects.requireNonNull(polled.first()) : polledFirst;
+        boolean isSliced = mayDecodeAhead(polledFirst, partition) && ahead.start(polled, polledFirst, open, virtuals);
+        MessageRun run = isSliced ? Objects.requireNonNull(polled.first()) : polledFirst;
         open.enter(partition);
         DecodedSlice slice = polled.takeDecoded(run);
         if (slice != null && isUsable(slice, partition)) {
@@ -313,7 +313,7 @@ final class BlockFiller {
                 polled.removeFirst();
                 return;
             }
-        } else if (slice != null || isCut) {
+        } else if (slice != null || isSliced) {
             decodesAhead = false;
         }
         switch (fill(run, partition)) {

@@ -185,7 +185,7 @@ final class ConsumerLog {
         meters.rowsRejected().add(rows);
     }
 
-    /** A block was cut: how long it was open, and how much of that went into decoding. */
+    /** A block was closed: how long it was open, and how much of that went into decoding. */
     void filled(long openNs, long decodeNs) {
         meters.fill().record(openNs);
         meters.decode().record(decodeNs);

@@ -207,8 +207,9 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
      */
     private boolean handOver(long nowNs) {
         OpenBlock open = filler.open();
-        boolean isCut = open.isFull() || open.isDue(nowNs) || steering.wantsFlush() || hasGap() || turns.isYielding();
-        if (!isCut) {
+        boolean mustClose = open.isFull() || open.isDue(nowNs) || steering.wantsFlush() || hasGap()
+                || turns.isYielding();
+        if (!mustClose) {
             return wantsEarlyFlush(nowNs) && submit(true);
         }
         if (!open.hasProgress()) {
@@ -237,8 +238,8 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         }
         setup.failpoints().reach(ConsumerFailpoints.BEFORE_HAND_OVER);
         turns.handedOver(filler.open().sizeBytes());
-        ClosedBlock closed = filler.cut(isEarly);
-        early.cut(timing.nowNs());
+        ClosedBlock closed = filler.closeBlock(isEarly);
+        early.blockClosed(timing.nowNs());
         pipeline.submit(closed, memory.newViewRoom(closed.block().sizeBytes())); // consume.5
         steering.blockEnded();
         return true;

@@ -63,7 +63,7 @@ final class DecodeAhead {
         }
         List<BatchSlice> slices = new ArrayList<>();
         try {
-            cut(run, open, slices);
+            slice(run, open, slices);
         } finally {
             polled.addFirst(slices);
         }
@@ -79,7 +79,7 @@ final class DecodeAhead {
         return !slices.isEmpty();
     }
 
-    private void cut(MessageRun run, OpenBlock open, List<BatchSlice> slices) {
+    private void slice(MessageRun run, OpenBlock open, List<BatchSlice> slices) {
         int sliceBytes = Math.clamp(run.divisibleBytes() / SLICES_FOR_EACH_THREAD / pool.threadCount(),
                 LEAST_SLICE_BYTES, MOST_SLICE_BYTES);
         long plannedBytes = 0;

@@ -77,7 +77,7 @@ final class EarlyFlush {
     }
 
     /** Records that a block was closed, for whatever reason, and starts the period until the next early flush. */
-    void cut(long nowNs) {
+    void blockClosed(long nowNs) {
         closedNs = nowNs;
         behind = null;
         blocks.commits()

@@ -90,7 +90,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
      *
      * @param baseFormat format settings of the server; those of the table are laid over them
      * @param pool       where large runs are decoded
-     * @param largeBlockBytes at which blocks are cut, if it is more than the tuning says
+     * @param largeBlockBytes at which blocks are closed, if it is more than the tuning says
      */
     public record Environment(Ledgers ledgers, FormatSettings baseFormat, Tuning tuning, Threads threads, Ticker ticker,
             InstantSource clock, RandomGenerator random, Failpoints failpoints, Meters meters, IngestBudget memory,

@@ -42,7 +42,7 @@ final class MemoryBackoff {
     private long attendedNs;
     /** When it was last seen not to be halted. */
     private long runningNs;
-    /** The size of the blocks that were cut during this grant. */
+    /** The size of the blocks that were closed during this grant. */
     private long closedBytes;
     /** Nothing was read during this grant yet. The response that it waited for may have timed out, and the known lag be older still. */
     private boolean expectsInput;
@@ -138,7 +138,7 @@ final class MemoryBackoff {
             }
         }
         if (filler.open().hasProgress()) {
-            return; // it is cut as soon as the pipeline is free
+            return; // it is closed as soon as the pipeline is free
         }
         filler.release();
         memory.emptied();
@@ -174,7 +174,7 @@ final class MemoryBackoff {
         closedBytes += blockBytes;
     }
 
-    /** Whether nothing may be read, and the open block is to be cut. */
+    /** Whether nothing may be read, and the open block is to be closed. */
     boolean isYielding() {
         return phase == Phase.RETURNING || phase == Phase.WAITING;
     }

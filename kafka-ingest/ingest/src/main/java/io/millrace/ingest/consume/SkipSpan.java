@@ -27,7 +27,7 @@ final class SkipSpan {
                 || rowCount + open.rowCount() >= limits.maxRows() || sizeBytes + open.sizeBytes() >= limits.maxBytes();
     }
 
-    void cut(OpenBlock open, boolean isEarly, long nowNs) {
+    void blockClosed(OpenBlock open, boolean isEarly, long nowNs) {
         if (isOver(open, nowNs)) {
             startNs = nowNs;
             rowCount = 0;

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * Limits and timeouts that have no {@code kafka_*} setting.
  *
- * @param maxBlockBytes  heap bytes of the columns at which a block is cut; a consumer holds the builders of one, the copy
+ * @param maxBlockBytes  heap bytes of the columns at which a block is closed; a consumer holds the builders of one, the copy
  *                       that is being written, and a second copy while that one is sorted
  * @param revokeDeadline how long a rebalance may be held up to commit what was read
  * @param brokerTimeout  wait for an answer of a broker other than a poll's

@@ -20,7 +20,7 @@
  *                 (step 0 of the commit)
  * 2 poll          messages of a topic partition in order ({@link io.millrace.ingest.fetch}); an offset below the expected one is a duplicate and passed over
  * 3 decode        straight into the open block; a message gives all its rows or none
- * 4 cut           by rows, bytes, or age, or early ({@code EarlyFlush}); at a message's end
+ * 4 close         by rows, bytes, or age, or early ({@code EarlyFlush}); at a message's end
  * 5 hand over     when the block in flight is done; otherwise pause and keep polling
  * 6 prepare       the sink runs views and writes parts (step 1 of the commit)
  * 7 commit        the sink's one multi: targets and ledgers, each ledger expecting the version of the write before

@@ -1,6 +1,6 @@
 package io.millrace.ingest.fetch;
 
-/** Whole record batches that were cut off the front of a run. */
+/** Whole record batches that were split off the front of a run. */
 public interface BatchSlice extends MessageRun {
     /** As the broker sent them. */
     int sizeBytes();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** How far a topic partition has been fetched. Owned by the consumer's thread. */
 final class FetchedPartition {
     private static final int NO_NODE = -1;
-    /** A portion of this many messages is cut between batches, so that it can be divided further. */
+    /** A portion of this many messages ends between batches, so that it can be divided further. */
     private static final int LEAST_RECORDS_BY_BATCH = 4096;
     private static final int MOST_FETCH_FACTOR = 8;
     /** A shorter wait for an answer, or one for less of the reader's time, is no sign of distance. */

@@ -17,12 +17,12 @@ import java.util.Set;
  * @param formatSchema      {@code file:Message}, or empty
  * @param clientId          empty: the node chooses
  * @param consumerCount     1 or more
- * @param maxBlockRows      rows of a block as ClickHouse cuts it: by default the consumers share {@code max_insert_block_size}
- * @param largeBlockRows    the same without that division, which is where blocks are cut unless they must be small
+ * @param maxBlockRows      rows of a block as ClickHouse closes it: by default the consumers share {@code max_insert_block_size}
+ * @param largeBlockRows    the same without that division, which is where blocks are closed unless they must be small
  * @param skipBrokenMessages broken messages passed over per block, in {@link ErrorMode#DEFAULT}
  * @param pollMaxBatch      messages per poll
- * @param flushInterval     age at which a block is cut
- * @param flushesEarly      nobody has named that age, so a consumer that has caught up cuts its block sooner
+ * @param flushInterval     age at which a block is closed
+ * @param flushesEarly      nobody has named that age, so a consumer that has caught up closes its block sooner
  * @param pollTimeout       wait of one poll
  * @param reschedule        first pause after a failure
  * @param maxRowsPerMessage rows per message of INSERT with row formats; 1 or more

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When blocks are cut before they are full or due, in simulated time. */
+/** When blocks are closed before they are full or due, in simulated time. */
 final class EarlyFlushTest {
     private static final BlockLimits LIMITS = new BlockLimits(1000, 1 << 20, FlushDelay.LONGEST);
     private static final long SECOND_NS = 1_000_000_000;
@@ -165,7 +165,7 @@ final class EarlyFlushTest {
             oldestMs = oldestMs < 0 && hasMessage ? nowMs : oldestMs;
             boolean isDue = nowMs - openedMs >= LIMITS.maxAge().toMillis();
             if (oldestMs >= 0 && (isDue || early.isDue(nowMs * 1_000_000))) {
-                early.cut(nowMs * 1_000_000);
+                early.blockClosed(nowMs * 1_000_000);
                 waitsMs.add(nowMs - oldestMs);
                 oldestMs = -1;
                 openedMs = nowMs;
