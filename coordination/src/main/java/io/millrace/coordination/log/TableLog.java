@@ -142,11 +142,16 @@ public final class TableLog {
         return Math.max(last, firstKeptIndex() - 1);
     }
 
-    /** Whether no entry is above this index, by two requests and without a listing. It may say no although there is none. */
+    /**
+     * Whether no entry is above this index, by three requests and without a listing. It may say no although there is none. The count of
+     * entries is too low once the sequence has skipped numbers, so it must fit the index exactly, and the next number must be free.
+     */
     public boolean hasNothingAbove(long index) {
         LogHead head = requireHead();
         int created = counts(head, head.generation()).createdEver();
-        return created == 0 ? head.generation() == 0 : index >= LogIndexes.of(head.generation(), created - 1);
+        return created == 0 ? head.generation() == 0
+                : index == LogIndexes.of(head.generation(), created - 1)
+                        && !znodes.exists(head.directory(table) + "/" + LogIndexes.name(index + 1));
     }
 
     /** Everything below this index has been, or is being, deleted. */

@@ -65,6 +65,7 @@ public abstract class CommitContract extends CommitFixture {
             long index = indexOf(committer.commit(
                     new BlockCommit(token, List.of(), List.of(target(token, T1, i), target(token, T1, 100 + i)))), 1);
             assertThat(index).isGreaterThan(last);
+            assertThat(new TableLog(other, T1).hasNothingAbove(last)).isFalse();
             last = index;
             skipSequence(T1);
         }
