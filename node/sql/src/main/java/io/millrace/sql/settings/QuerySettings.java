@@ -364,6 +364,8 @@ public final class QuerySettings {
     public static final SettingKey<String> DEDUPLICATE_INSERT = oneOf("deduplicate_insert",
             "enable", List.of("backward_compatible_choice", "enable", "disable"),
             "With disable, INSERT blocks are not deduplicated.");
+    public static final SettingKey<String> EXACTLY_ONCE = oneOf("exactly_once", "default", List.of("default", "strict"),
+            "With strict, whatever could lose, double or leave out rows is refused, and blocks need a majority of replicas.");
     public static final SettingKey<Boolean> INSERT_DEDUPLICATE = bool("insert_deduplicate", true,
             "Deduplicate INSERT blocks into Replicated tables by their content.");
     public static final SettingKey<String> INSERT_DEDUPLICATION_TOKEN = text("insert_deduplication_token", "",

@@ -1,5 +1,6 @@
 package io.millrace.database.table.mergetree;
 
+import io.millrace.sql.settings.ExactlyOnce;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.storage.merge.MergeSettings;
@@ -20,7 +21,8 @@ public record InsertLimits(Quorum quorum, Duration quorumTimeout, int partsToDel
 
     public static InsertLimits of(SettingValues settings) {
         int size = toInt(settings.get(QuerySettings.INSERT_QUORUM).orElse(Quorum.MAJORITY));
-        return new InsertLimits(new Quorum(size, settings.get(QuerySettings.INSERT_QUORUM_PARALLEL)),
+        Quorum asked = new Quorum(size, settings.get(QuerySettings.INSERT_QUORUM_PARALLEL));
+        return new InsertLimits(ExactlyOnce.isStrict(settings) ? asked.atLeastMajority() : asked,
                 settings.get(QuerySettings.INSERT_QUORUM_TIMEOUT),
                 toInt(settings.get(QuerySettings.PARTS_TO_DELAY_INSERT)),
                 toInt(settings.get(QuerySettings.PARTS_TO_THROW_INSERT)),
