@@ -20,6 +20,7 @@ import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;
 import io.millrace.database.statement.need.RequestScope;
 import io.millrace.database.statement.need.StatementNeeds;
+import io.millrace.database.table.CurrentReplicas;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
 import io.millrace.sql.access.Principal;
@@ -143,6 +144,7 @@ public final class StatementRunner implements QueryService {
         RescueRule.check(statement, rescue, context);
         showAnsweredInserts(statement, context);
         context.usage().waitForKafkaWith(tables.kafkaWaits().of(context)::await);
+        context.usage().checkReplicasWith(new CurrentReplicas(tables.services().storage())::require);
         return Invoker.during(context.principal(), () -> tasks.run(statement, call));
     }
 

@@ -20,6 +20,7 @@ final class CountFromParts implements Rule.Improvement {
                 || rewrite.context().settings().get(QuerySettings.SELECT_SEQUENTIAL_CONSISTENCY) != 0) {
             return node;
         }
+        rewrite.context().usage().requireCurrent(whole.scan().table().definition(), rewrite.context());
         return whole.scan().table().exactRowCount().<PlanNode> map(rows -> {
             rewrite.context().usage().snapshotTaken(whole.scan().table().definition().uuid());
             Column count = ColumnShapes.ofLongs(NumberType.UINT64, new long[] {rows}, 1);

@@ -15,6 +15,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The tables that a statement uses, how much it has written, and its notices. Thread-safe. */
 public final class QueryUsage {
@@ -32,7 +33,8 @@ public final class QueryUsage {
     private volatile LongSupplier writtenBytes = () -> 0;
     private volatile Consumer<QualifiedName> beforeFirstUse = _ -> {};
     private volatile BiConsumer<QualifiedName, Duration> kafkaWait = (_, _) -> {};
-    private volatile Consumer<UUID> afterSnapshot = _ -> {};
+    private volatile BiConsumer<TableDefinition, QueryContext> beforeSnapshot = (_, _) -> {};
+    private volatile @Nullable Consumer<UUID> afterSnapshot;
     private volatile BiConsumer<Long, Long> afterRead = (_, _) -> {};
 
     /** What a statement has written to temporary files. */
@@ -77,7 +79,25 @@ public final class QueryUsage {
 
     /** Records that the rows that a scan reads of this table are now fixed. */
     public void snapshotTaken(UUID table) {
-        afterSnapshot.accept(table);
+        Consumer<UUID> check = afterSnapshot;
+        if (check != null) {
+            check.accept(table);
+        }
+    }
+
+    /** Whether the statement reads this node's tables in place of all shards, because the cluster has only one. */
+    public boolean readsOwnShardAsCluster() {
+        return afterSnapshot != null;
+    }
+
+    /** Sets what {@link #requireCurrent} does. The node's own work, such as a view, has no such action. */
+    public void checkReplicasWith(BiConsumer<TableDefinition, QueryContext> action) {
+        beforeSnapshot = action;
+    }
+
+    /** Call it before the rows of a replica are fixed. If the replica is behind, this waits, sends a notice or throws. */
+    public void requireCurrent(TableDefinition table, QueryContext reading) {
+        beforeSnapshot.accept(table, reading);
     }
 
     /** Both counters are read by other threads while the statement runs. */

@@ -31,7 +31,12 @@ final class PollInterval {
 
     /** Whether the log is to be read now. */
     boolean isLookDue(long nowNs) {
-        return isLogDue || nowNs - lookedAtNs >= WAITS_PER_LOOK * idleWait().toNanos();
+        return isLogDue || nowNs - lookedAtNs >= betweenLooks().toNanos();
+    }
+
+    /** How long a replica goes without reading its log if it gets no notification. Any thread may ask. */
+    Duration betweenLooks() {
+        return idleWait().multipliedBy(WAITS_PER_LOOK);
     }
 
     /** Call it before the read: what arrives meanwhile causes another. */

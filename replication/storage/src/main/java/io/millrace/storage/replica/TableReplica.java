@@ -64,6 +64,7 @@ public final class TableReplica {
     private final PartLosses losses;
     private final ReplicaPresence presence;
     private final PollInterval pace;
+    private final ReplicaLag lag;
     private final LogComparison comparison;
     private final LogReachability standing;
     private final OwnEntries own = new OwnEntries();
@@ -76,6 +77,7 @@ public final class TableReplica {
 
     TableReplica(ReplicaSpec spec, ReplicaContext context, FetchQueue fetches, PollInterval pace) {
         this.pace = pace;
+        this.lag = new ReplicaLag(context.ticker(), pace);
         this.spec = spec;
         this.context = context;
         this.fetches = fetches;
@@ -267,6 +269,15 @@ public final class TableReplica {
         wake();
     }
 
+    public ReplicaLag lag() {
+        return lag;
+    }
+
+    /** Whether queries see all rows of the applied blocks up to this log index. */
+    public boolean showsUpTo(long logIndex) {
+        return storage.index().holds(Long.MIN_VALUE, logIndex) && !storage.swap().isPending();
+    }
+
     void failed(String error) {
         lastError = error;
     }
@@ -301,6 +312,7 @@ public final class TableReplica {
                 }
             }
             if (phase == ReplicaPhase.FOLLOWING) {
+                lag.update(this::showsUpTo);
                 firstFill.update(state.progress().appliedIndex(), this::settledEnd);
                 undecided.judge(state.progress().appliedIndex(), () -> deadline(SETTLE_TIMEOUT));
                 publisher.publish(state.progress(), done == 0 && !isReplyAwaited());
@@ -428,6 +440,9 @@ public final class TableReplica {
             int done = follow();
             standing.setAwaitsPeer(false);
             logReadAtMs = context.clock().millis();
+            if (reader.isAtEnd() && stops.isEmpty()) {
+                lag.logRead(nowNs, state.progress().appliedIndex());
+            }
             if (!reader.isAtEnd() || undecided.hasLeftovers()) {
                 pace.lookSoon();
             }

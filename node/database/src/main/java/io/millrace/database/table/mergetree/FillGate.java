@@ -3,6 +3,7 @@ package io.millrace.database.table.mergetree;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
+import io.millrace.sql.settings.ExactlyOnce;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
@@ -34,7 +35,7 @@ final class FillGate {
         FirstFill fill = table.replica().firstFill();
         FirstFill.Access access = fill.access();
         for (; access == FirstFill.Access.FILLING; access = fill.access()) {
-            if (context.settings().get(QuerySettings.SKIP_UNAVAILABLE_PARTS) && fill.awaitsOnlyPartsOfJob()) {
+            if (skipsParts(context) && fill.awaitsOnlyPartsOfJob()) {
                 context.notice("The answer may be incomplete: this node is still copying table "
                         + table.definition().fullName());
                 break;
@@ -59,7 +60,7 @@ final class FillGate {
                         .distinct()
                         .filter(neededBy(table, request, context))
                         .toList();
-                if (lacked.isEmpty() || context.settings().get(QuerySettings.SKIP_UNAVAILABLE_PARTS)) {
+                if (lacked.isEmpty() || skipsParts(context)) {
                     lacked.forEach(part -> context.notice("The answer is incomplete: it lacks part " + part.name()
                             + " of table " + table.definition().fullName()));
                     return snapshot.share();
@@ -70,6 +71,10 @@ final class FillGate {
                 }
             }
         }
+    }
+
+    private static boolean skipsParts(QueryContext context) {
+        return context.settings().get(QuerySettings.SKIP_UNAVAILABLE_PARTS) && !ExactlyOnce.isStrict(context.settings());
     }
 
     /** With FINAL, a row of a part that is not wanted may replace a row of one that is. */

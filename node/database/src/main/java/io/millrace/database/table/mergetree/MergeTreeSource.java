@@ -284,6 +284,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         if (only.isPresent()) {
             return only.get().share();
         }
+        context.usage().requireCurrent(definition, context);
         PartSnapshot snapshot = context.settings().get(QuerySettings.SELECT_SEQUENTIAL_CONSISTENCY) == 0
                 ? replica.storage().snapshot()
                 : SequentialRead.snapshot(definition.fullName(), replica);

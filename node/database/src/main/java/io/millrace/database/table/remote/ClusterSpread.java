@@ -10,6 +10,7 @@ import io.millrace.database.table.distributed.ShardingKey;
 import io.millrace.database.table.remote.FragmentReply.Opened;
 import io.millrace.database.table.remote.FragmentReply.PlacementMark;
 import io.millrace.database.table.remote.FragmentRequest.Work;
+import io.millrace.sql.settings.ExactlyOnce;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.ClusterCall.Reach;
@@ -100,7 +101,7 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
                     "To read " + table.fullName() + ", the query would be passed on from node to node more than "
                             + maxDepth + " times (see " + QuerySettings.MAX_DISTRIBUTED_DEPTH + ")");
         }
-        Work work = new Work(fragment, reach == Reach.ALL_NODES && !settings.get(QuerySettings.WAIT_FOR_KAFKA),
+        Work work = new Work(fragment, reach == Reach.ALL_NODES && !settings.get(QuerySettings.WAIT_FOR_KAFKA) && !ExactlyOnce.isStrict(settings),
                 reads.initialOf(context), QueryOwner.of(context),
                 context.currentUser(), context.principal(), settings,
                 context.parameters(), context.currentDatabase(), context.now(), context.serverZone(),

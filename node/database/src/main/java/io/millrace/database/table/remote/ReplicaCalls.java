@@ -7,6 +7,7 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.database.session.UserErrors;
 import io.millrace.database.table.remote.FragmentReply.Stale;
 import io.millrace.database.table.remote.FragmentRequest.Work;
+import io.millrace.sql.settings.ExactlyOnce;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.storage.call.PeerCall;
 import io.millrace.storage.call.PeerLostException;
@@ -80,7 +81,8 @@ final class ReplicaCalls implements Runnable {
         boolean mayBeStale = work.mayBePartial() && !work.settings().get(QuerySettings.WAIT_FOR_KAFKA);
         FragmentRequest last = new FragmentRequest(work, shard.number(),
                 mayBeStale ? LAST_TIMEOUT : TIMEOUT_IF_STORED, mayBeStale
-                        && work.settings().get(QuerySettings.FALLBACK_TO_STALE_REPLICAS_FOR_DISTRIBUTED_QUERIES));
+                        && work.settings().get(QuerySettings.FALLBACK_TO_STALE_REPLICAS_FOR_DISTRIBUTED_QUERIES)
+                        && !ExactlyOnce.isStrict(work.settings()));
         // One that was not ready, or is being drained, is better than none.
         List<NodeInfo> leastStaleFirst = replicas.stream()
                 .filter(node -> !hasChoice || missingRows.containsKey(node) || unready.contains(node))
@@ -187,7 +189,8 @@ final class ReplicaCalls implements Runnable {
         if (!missingRows.isEmpty()) {
             throw new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE, "No replica of " + shard.title()
                     + " is sure to have all rows: " + why + ". "
-                    + (work.mayBePartial() ? "Try again later, or set "
+                    + (ExactlyOnce.isStrict(work.settings()) ? ExactlyOnce.STRICT_TEXT + " refuses such an answer. Try again later"
+                    : work.mayBePartial() ? "Try again later, or set "
                             + QuerySettings.FALLBACK_TO_STALE_REPLICAS_FOR_DISTRIBUTED_QUERIES + " = 1"
                             : "The result would be stored, so it must be whole. Try again later"));
         }

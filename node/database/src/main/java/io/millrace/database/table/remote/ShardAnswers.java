@@ -7,6 +7,7 @@ import io.millrace.coordination.time.Retry;
 import io.millrace.database.table.remote.FragmentReply.Opened;
 import io.millrace.database.table.remote.FragmentReply.Progress;
 import io.millrace.database.table.remote.FragmentRequest.Work;
+import io.millrace.sql.settings.ExactlyOnce;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ReadLimits;
@@ -260,6 +261,10 @@ final class ShardAnswers implements TableSpread.Answers {
             throw new UserException(ErrorCode.ALL_CONNECTION_TRIES_FAILED, "No answer from " + away + ". "
                     + (work.mayBePartial() ? "To read the others, set " + QuerySettings.SKIP_UNAVAILABLE_SHARDS + " = 1"
                             : "The result would be stored, so nothing may be skipped"));
+        }
+        if (ExactlyOnce.isStrict(context.settings())) {
+            throw new UserException(ErrorCode.ALL_CONNECTION_TRIES_FAILED,
+                    "No answer from " + away + ". " + ExactlyOnce.STRICT_TEXT + " lets no shard be skipped");
         }
         long maxCount = context.settings().get(QuerySettings.MAX_SKIP_UNAVAILABLE_SHARDS_NUM);
         double maxRatio = context.settings().get(QuerySettings.MAX_SKIP_UNAVAILABLE_SHARDS_RATIO);

@@ -146,7 +146,7 @@ final class WholeSnapshots implements AutoCloseable {
     /** Empty if all blocks up to this one are here. */
     private Optional<Stale> awaitParts(MergeTreeSource table, long lastBlock, boolean haveRowsMoved) {
         TableReplica replica = table.replica();
-        if (replica.storage().index().holds(Long.MIN_VALUE, lastBlock) && !replica.storage().swap().isPending()) {
+        if (replica.showsUpTo(lastBlock)) {
             return Optional.empty();
         }
         await(() -> {

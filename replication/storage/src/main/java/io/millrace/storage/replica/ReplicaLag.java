@@ -1,0 +1,68 @@
+package io.millrace.storage.replica;
+
+import io.millrace.coordination.time.Ticker;
+import java.time.Duration;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows without asking ZooKeeper whether a replica has kept up: whether it shows every block that was committed more than a short time ago.
+ * That time is twice the interval at which an idle replica reads its log, so 10 seconds on a node with up to 80 tables. The replica's
+ * thread records its progress, and any thread may ask.
+ */
+public final class ReplicaLag {
+    private final Ticker ticker;
+    private final PollInterval pace;
+    /** The last read that reached the end of the log; null before the first. */
+    private volatile @Nullable Read last;
+    /** The last read whose parts are all here. */
+    private volatile @Nullable Read whole;
+    /** The read whose parts are awaited. It stays while newer reads come, or a replica that always fetches would never be whole. */
+    private @Nullable Read awaited;
+
+    /** @param beganNs every block that was committed before this time has at most the log index {@code endIndex} */
+    private record Read(long beganNs, long endIndex) {}
+
+    ReplicaLag(Ticker ticker, PollInterval pace) {
+        this.ticker = ticker;
+        this.pace = pace;
+    }
+
+    void logRead(long beganNs, long endIndex) {
+        last = new Read(beganNs, endIndex);
+    }
+
+    /** @param holdsUpTo whether queries see all rows of the blocks up to a log index */
+    void update(LongPredicate holdsUpTo) {
+        Read newest = last;
+        if (newest == null || newest.equals(whole)) {
+            return;
+        }
+        if (holdsUpTo.test(newest.endIndex())) {
+            whole = newest;
+            awaited = null;
+        } else if (awaited == null || holdsUpTo.test(awaited.endIndex())) {
+            whole = awaited == null ? whole : awaited;
+            awaited = newest;
+        }
+    }
+
+    /** How old a block may be that the replica does not show yet. */
+    public Duration limit() {
+        return pace.betweenLooks().multipliedBy(2);
+    }
+
+    /** Whether the replica has read its log to the end within the {@link #limit}. */
+    public boolean knowsLog() {
+        return isRecent(last);
+    }
+
+    /** Whether the replica shows all blocks that are older than the {@link #limit}. */
+    public boolean hasKeptUp() {
+        return isRecent(whole);
+    }
+
+    private boolean isRecent(@Nullable Read read) {
+        return read != null && ticker.nanoTime() - read.beganNs() <= limit().toNanos();
+    }
+}
