@@ -118,16 +118,22 @@ public final class DdlLog {
     }
 
     /**
-     * A check that fails once a statement above this index is appended. It does not notice those of nodes of the previous format level.
+     * A check that fails once a statement above this index is appended.
      *
      * @return empty if there is one already
      */
     public Optional<ZnodeOp> endsAt(long index) {
-        znodes.ensurePath(LOG);
-        int version = znodes.read(LOG)
-                .orElseThrow(() -> new RetriableException("the ZooKeeper server lags: no " + LOG))
-                .version();
-        return lastIndex().orElse(START) > index ? Optional.empty() : Optional.of(new ZnodeOp.Check(LOG, version));
+        ZnodeOp unchanged = unchanged();
+        return lastIndex().orElse(START) > index ? Optional.empty() : Optional.of(unchanged);
+    }
+
+    /** Returns a check that fails once another statement is appended. While it holds, reads after this call have seen the whole log. */
+    public ZnodeOp unchanged() {
+        Znode log = znodes.read(LOG).or(() -> {
+            znodes.ensurePath(LOG);
+            return znodes.read(LOG);
+        }).orElseThrow(() -> new RetriableException("the ZooKeeper server lags: no " + LOG));
+        return new ZnodeOp.Check(LOG, log.version());
     }
 
     /**

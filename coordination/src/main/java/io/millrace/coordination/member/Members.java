@@ -7,6 +7,7 @@ import io.millrace.coordination.ephemeral.Hold;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.znode.Watch;
+import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeName;
 import io.millrace.coordination.znode.ZnodeOp;
@@ -108,6 +109,11 @@ public final class Members {
             return znode.text().equals(closed) || znode.text().equals(NEWEST_FORMAT.encode(fields)) ? Optional.empty()
                     : Optional.of(new ZnodeOp.SetData(CLUSTER_ID, closed, znode.version()));
         });
+    }
+
+    /** Returns the ZooKeeper transaction since which a node has been listed as live without a break. It is empty if the node is not live. */
+    public static Optional<Long> liveSinceTxn(Znodes znodes, String name) {
+        return znodes.read(path(name)).map(Znode::writtenTxn);
     }
 
     static String path(String name) {

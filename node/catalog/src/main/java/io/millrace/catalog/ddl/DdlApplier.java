@@ -238,7 +238,7 @@ public final class DdlApplier implements Runnable {
         Catalog before = holder.catalog();
         CatalogStep step;
         try {
-            step = ShadowRules.withShadows(stepOf(indexed.statement(), before.at(indexed.index())));
+            step = stepOf(indexed, before);
         } catch (UserException e) {
             // Refused by every node alike; only the index moves.
             Catalog moved = before.at(indexed.index());
@@ -270,13 +270,20 @@ public final class DdlApplier implements Runnable {
         }
     }
 
-    private static CatalogStep stepOf(LoggedStatement entry, Catalog catalog) {
-        return StagingEntries.decode(entry)
+    /**
+     * Returns what a logged statement makes of the catalog before it. This is a pure function.
+     *
+     * @throws UserException every node refuses the statement
+     */
+    static CatalogStep stepOf(IndexedStatement indexed, Catalog before) {
+        LoggedStatement entry = indexed.statement();
+        Catalog catalog = before.at(indexed.index());
+        return ShadowRules.withShadows(StagingEntries.decode(entry)
                 .map(staging -> staging.apply(catalog))
                 .or(() -> ShadowEntries.decode(entry).map(step -> step.apply(catalog)))
                 .or(() -> AccessEntries.decode(entry).map(change -> AccessStep.apply(catalog, change)))
                 .orElseGet(() -> new StatementTerms(entry.attributes()).apply(catalog,
-                        (DdlStatement) SqlParser.parse(entry.statement()).statement()));
+                        (DdlStatement) SqlParser.parse(entry.statement()).statement())));
     }
 
     private void publish() {

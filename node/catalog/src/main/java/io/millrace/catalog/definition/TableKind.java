@@ -43,6 +43,9 @@ public enum TableKind {
     /** Stored by a version that knew more than this one. It can be dropped, and is kept as it is until then. */
     UNREADABLE;
 
+    /** The kinds that take an INSERT while ZooKeeper is away. */
+    public static final Set<TableKind> WITHOUT_ZOOKEEPER = Set.of(MEMORY, FILE, KAFKA, REDIS);
+
     /** What code outside an engine asks about, so that it need not list kinds. */
     public enum Feature {
         /** Has sorting and partition keys, and keeps parts in a replica. */

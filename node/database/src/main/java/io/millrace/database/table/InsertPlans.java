@@ -4,6 +4,7 @@ import io.millrace.catalog.definer.Definers;
 import io.millrace.catalog.definer.ViewErrors;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.KafkaKeyTables;
+import io.millrace.catalog.definition.RowFlow;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.ViewSources;
 import io.millrace.coordination.failure.RetriableException;
@@ -29,6 +30,7 @@ import io.millrace.database.table.insert.TableWriter;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.ingest.settings.DeduplicationSettings;
 import io.millrace.sql.access.Principal;
+import io.millrace.sql.settings.ExactlyOnce;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.SubplanCache;
 import io.millrace.storage.partrepair.BlockReplay;
@@ -227,6 +229,7 @@ public final class InsertPlans {
             TableWriter writer = new TableWriter(new PlansOf(entry, viewSettings), shards, options,
                     services.storage().ticker());
             writer.setViewErrors(errors);
+            writer.setStrict(ExactlyOnce.isStrict(settings));
             return writer;
         } catch (UserException e) {
             throw errors.shown(e);
@@ -252,6 +255,27 @@ public final class InsertPlans {
                 }
                 awaitChange(); // a view may be giving way to another
                 return planOf(table, viewSettings);
+            }
+        }
+
+        @Override
+        public InsertPlan after(InsertPlan outdated, Deadline deadline) {
+            RowFlow before = outdated.flow();
+            try {
+                long loggedIndex = shards.logged().known(tables.catalog()).catalog().ddlIndex();
+                var _ = Retry.doubling(Duration.ofMillis(1), Duration.ofMillis(50))
+                        .await(deadline, () -> tables.catalog().ddlIndex() >= loggedIndex, Allowance::checkCurrent);
+                InsertPlan next = newest();
+                // An INSERT follows its table through a RENAME only if it may have begun before that statement was acknowledged.
+                if (!next.flow().start().name().equals(before.start().name())
+                        && !shards.logged().wasAwaitedAfter(before.catalog())) {
+                    throw new UserException(ErrorCode.TABLE_IS_READ_ONLY, "The rows were not inserted, they may be sent"
+                            + " again: table " + before.start().name() + " was renamed while this node was cut off");
+                }
+                return next;
+            } catch (RetriableException e) {
+                throw new UserException(ErrorCode.TABLE_IS_READ_ONLY,
+                        "The rows were not inserted, they may be sent again: " + e.getMessage(), e);
             }
         }
 

@@ -1,5 +1,6 @@
 package io.millrace.jobs.runner;
 
+import io.millrace.database.table.insert.RetypedColumns;
 import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.failure.RequestTooLargeException;
 import io.millrace.coordination.failure.RetriableException;

@@ -1,5 +1,6 @@
 package io.millrace.jobs.runner;
 
+import io.millrace.database.table.insert.RetypedColumns;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.ShadowJob;
 import io.millrace.catalog.definition.TableEntry;

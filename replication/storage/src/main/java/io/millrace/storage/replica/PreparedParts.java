@@ -438,6 +438,11 @@ public final class PreparedParts implements AutoCloseable {
         }
     }
 
+    /** Whether some table gets parts, on this node or in another shard. */
+    public boolean hasTargets() {
+        return !wanted().isEmpty() || !held.targets().isEmpty();
+    }
+
     private static void judgeLater(List<OfTarget> wanted, Map<TablePath, Long> decidedBy) {
         for (OfTarget target : wanted) {
             Long logIndex = decidedBy.get(target.target().table().path());

@@ -67,8 +67,6 @@ import org.jspecify.annotations.Nullable;
 /** INSERT. Stateless; any thread. */
 public final class Inserts implements StatementTask<Statement.Insert> {
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(60);
-    private static final Set<TableKind> WITHOUT_ZOOKEEPER = Set.of(TableKind.MEMORY, TableKind.FILE, TableKind.KAFKA,
-            TableKind.REDIS);
 
     private final CatalogHolder catalog;
     private final LiveTables tables;
@@ -189,7 +187,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
     }
 
     private TableEntry target(QualifiedName name) {
-        if (!WITHOUT_ZOOKEEPER.contains(catalog.catalog().require(name).kind())) {
+        if (!TableKind.WITHOUT_ZOOKEEPER.contains(catalog.catalog().require(name).kind())) {
             storage.awaitDefinitions(); // a missed view would never get the rows
         }
         return catalog.catalog().require(name);

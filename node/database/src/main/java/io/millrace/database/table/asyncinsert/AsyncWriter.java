@@ -100,9 +100,11 @@ public final class AsyncWriter implements InsertWriter {
         AsyncInsertLog.Sent sent = new AsyncInsertLog.Sent(context.queryId(), context.currentUser(),
                 "INSERT INTO " + SqlText.name(table.name()) + " FORMAT " + format, table.name(), format, writtenRows(),
                 writtenBytes());
+        writer.setQueued(true);
         Optional<QueuedInsert> queued = queues.offer(key, epoch, held, sent,
                 settings.get(QuerySettings.WAIT_FOR_ASYNC_INSERT));
         if (queued.isEmpty()) {
+            writer.setQueued(false);
             stopGathering();
         } else if (queued.get().isAwaited) {
             context.allowance().close(); // the queue counts the rows now

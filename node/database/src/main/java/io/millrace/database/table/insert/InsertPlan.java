@@ -1,6 +1,7 @@
 package io.millrace.database.table.insert;
 
 import io.millrace.catalog.definer.ViewErrors;
+import io.millrace.catalog.definition.RowFlow;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.table.definition.Constraints;
 import io.millrace.database.table.definition.SmallRows;
@@ -39,24 +40,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param columns fills in defaults and converts types; null for a Kafka table that is consumed, whose blocks have all columns already
  * @param constraints null for rows that the table has accepted before, and that are only read again
- * @param ddlIndex the version of the catalog (an index of the DDL log) that the plan was made of
+ * @param flow the catalog that the plan was made of, with the table as that catalog has it
  * @param ownRows makes a view that reads an earlier table of its own chain see the block's rows there exactly once. Only the value of the
  *     outermost plan counts
  */
 public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nullable Constraints constraints,
-        List<View> views, long ddlIndex, OwnRows ownRows) {
+        List<View> views, RowFlow flow, OwnRows ownRows) {
     public InsertPlan {
         views = List.copyOf(views);
     }
 
     InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nullable Constraints constraints, List<View> views,
-            long ddlIndex) {
-        this(table, columns, constraints, views, ddlIndex, OwnRows.NEW);
+            RowFlow flow) {
+        this(table, columns, constraints, views, flow, OwnRows.NEW);
     }
 
-    boolean hasFilledView() {
-        return views.stream()
-                .anyMatch(view -> (view.isFilled() && view.copy().isEmpty()) || view.target().hasFilledView());
+    /** Returns the version of the catalog (an index of the DDL log) that the plan was made of. */
+    public long ddlIndex() {
+        return flow.catalog().ddlIndex();
     }
 
     /**
@@ -158,11 +159,11 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
     }
 
     InsertPlan withViews(List<View> others) {
-        return new InsertPlan(table, columns, constraints, others, ddlIndex, ownRows);
+        return new InsertPlan(table, columns, constraints, others, flow, ownRows);
     }
 
     public InsertPlan withOwnRows(OwnRows other) {
-        return new InsertPlan(table, columns, constraints, views, ddlIndex, other);
+        return new InsertPlan(table, columns, constraints, views, flow, other);
     }
 
     /**

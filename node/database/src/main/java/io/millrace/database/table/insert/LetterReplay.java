@@ -301,7 +301,7 @@ public final class LetterReplay {
                 new PreparedWrites.Rules(services.kafka().maxPartitions(), optimize,
                         () -> InsertLimits.of(context.settings()),
                         Stream::empty),
-                shards)) {
+                shards).plannedAs(plan)) {
             CommitOutcome outcome = Retry.every(PAUSE)
                     .call(Deadline.after(services.storage().ticker(), TIMEOUT),
                             List.of(RetriableException.class, UnknownOutcomeException.class),

@@ -8,6 +8,7 @@ import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.commit.PlacementGuard;
 import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.commit.TargetResult;
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.log.SourceRange;
@@ -42,6 +43,7 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -80,7 +82,7 @@ final class PreparedWrites implements PreparedInsert {
     private final Participants holders;
     private final PreparedParts parts;
     private final QuorumInsert quorum;
-    private final CommitGuard guard;
+    private CommitGuard guard;
     /**
      * For each table that gets parts, whether its rows have a block hash to recognise a repeat by. The key is the chain of views that leads
      * to the table.
@@ -88,7 +90,10 @@ final class PreparedWrites implements PreparedInsert {
     private final Map<String, Boolean> hashed = new HashMap<>();
     /** The block hashes that must be looked up in all shards, each with the logs of its table. */
     private final Map<BlockHash, List<TablePath>> spread = new HashMap<>();
+    /** Proves the plan of a block without a transaction. It does nothing for a writer that has no {@link PlanGuard}. */
+    private Runnable confirmation = () -> {};
     private boolean isSent;
+    private boolean hasSentRows;
     private boolean isLocalWritten;
     private List<Rejection> rejections = List.of();
     private Runnable onVisible = () -> {};
@@ -244,7 +249,11 @@ final class PreparedWrites implements PreparedInsert {
         quorum.begin(ledgers);
         holders.beginQuorum(() -> rules.limits().get().quorum(), ledgers);
         if (!isSent) {
+            if (ledgers.isEmpty() && !parts.hasTargets()) {
+                confirmation.run();
+            }
             beforeCommit.forEach(Runnable::run); // step 2: send the rows that cannot be part of the transaction
+            hasSentRows = !beforeCommit.isEmpty();
             isSent = true;
         }
         CommitOutcome outcome;
@@ -327,6 +336,39 @@ final class PreparedWrites implements PreparedInsert {
             });
         }
         return dropped;
+    }
+
+    /**
+     * Makes the commit fail with a {@link StaleViewsException} if a statement has changed where the rows of the plan go. Jobs and refreshes
+     * do without this, because they begin with a catalog that has the whole DDL log. Returns this object.
+     *
+     * @param isQueued whether the rows are of asynchronous inserts. The thread {@code ddl} waits for those before it changes the tables, so
+     *     they cannot get a newer plan
+     * @param ifUnconfirmed gets the failure if the block has no transaction and ZooKeeper does not answer. It throws to refuse the block
+     */
+    PreparedWrites plannedAs(InsertPlan plan, boolean isQueued, Consumer<RetriableException> ifUnconfirmed) {
+        // Rows that were sent before the commit would be sent again with a new plan. But an outbox must take no rows after its DROP.
+        PlanGuard current = new PlanGuard(shards.logged(), plan.flow(),
+                () -> isQueued || (hasSentRows && outboxes.targets().isEmpty()));
+        guard = guard.and(current);
+        parts.guardBy(guard);
+        confirmation = () -> {
+            try {
+                current.confirm(shards.storage().context().znodes());
+            } catch (StaleBlockException e) {
+                throw e;
+            } catch (RetriableException e) {
+                ifUnconfirmed.accept(e);
+            }
+        };
+        return this;
+    }
+
+    /** Does the same for a block with a ledger, which always has a transaction. */
+    PreparedWrites plannedAs(InsertPlan plan) {
+        return plannedAs(plan, false, failure -> {
+            throw failure;
+        });
     }
 
     /** Records the Kafka messages that views have failed on and left out of this block. Returns this object. */

@@ -3,13 +3,16 @@ package io.millrace.database.table.insert;
 import io.millrace.coordination.commit.BlockRecord;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.TargetResult;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.storage.part.ContentHash;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Writes the notices that the client of an INSERT gets when its block was taken for a repeat. All methods are pure functions. */
+/** Writes the notices and errors that the client of an INSERT gets when its block was taken for a repeat. All methods are pure functions. */
 final class RepeatNotices {
     private static final String SEPARATOR = "~";
 
@@ -30,35 +33,51 @@ final class RepeatNotices {
     }
 
     /**
-     * Returns the warnings for the client of an INSERT whose block was taken for a repeat, if that may have left rows out or stored them
-     * twice. Usually there are none.
+     * Whether a table has dropped a block for its deduplication token, although the earlier block is known to have had other rows.
      *
      * @param contentEnding the result of {@link #contentEndingOf} for the block, or empty if the block has no deduplication token
      */
-    static List<String> of(CommitOutcome outcome, String table, String contentEnding, InsertPlan plan) {
-        List<TargetResult.AlreadyThere> repeats = outcome.targets()
+    static boolean hasOtherRows(CommitOutcome outcome, String contentEnding) {
+        return repeatsOf(outcome).anyMatch(there -> hasOtherContent(there.existingToken(), contentEnding));
+    }
+
+    static String otherRows(String table) {
+        return "A block for " + table + " was dropped, although it has other rows than the block that"
+                + " was inserted with the same insert_deduplication_token. A token counts for the whole table,"
+                + " not for each partition. To store these rows, insert them with another token.";
+    }
+
+    /** Returns the error for an INSERT that would both drop blocks with other rows and store new ones. */
+    static UserException mixedBlocks(String table, String token) {
+        return new UserException(ErrorCode.INCORRECT_DATA, "An earlier INSERT into " + table + " with the token "
+                + SqlText.string(token) + " has stored only some blocks, and this one has other rows in them. Going on"
+                + " would lose some rows and store others twice. Delete the rows with this token, and insert all again with"
+                + " a new token and ORDER BY ALL");
+    }
+
+    /** Returns the notice for a repeated block whose dropped rows cannot be told from the others any more. */
+    static Optional<String> ofFormerKey(CommitOutcome outcome, String table) {
+        return repeatsOf(outcome).filter(there -> there.droppedPartitions().contains(BlockRecord.OF_FORMER_KEY))
+                .findFirst()
+                .map(_ -> wasDropped(table) + "They are not inserted again, because REBUILD has changed the partition key."
+                        + " If they are still missing, insert them without the others.");
+    }
+
+    /** Returns the error for a repeated block of which a populated view may have any share. */
+    static UserException unknownToView(String table, String view) {
+        return new UserException(ErrorCode.INCORRECT_DATA, wasDropped(table) + "POPULATE has filled the view " + view
+                + " after that INSERT, so the view may have those rows or not. Nothing of the block was inserted. Insert only"
+                + " the missing rows, and REPROCESS the view if it then has them twice");
+    }
+
+    private static String wasDropped(String table) {
+        return "A block was inserted into " + table + " before, and some of its rows were dropped since. ";
+    }
+
+    private static Stream<TargetResult.AlreadyThere> repeatsOf(CommitOutcome outcome) {
+        return outcome.targets()
                 .stream()
-                .flatMap(
-                        result -> result instanceof TargetResult.AlreadyThere there ? Stream.of(there) : Stream.empty())
-                .toList();
-        List<String> dropped = repeats.stream().flatMap(there -> there.droppedPartitions().stream()).toList();
-        String wasDropped = "A block was inserted into " + table + " before, and some of its rows were dropped since. ";
-        List<String> notices = new ArrayList<>();
-        if (repeats.stream().anyMatch(there -> hasOtherContent(there.existingToken(), contentEnding))) {
-            notices.add("A block for " + table + " was dropped, although it has other rows than the block that"
-                    + " was inserted with the same insert_deduplication_token. A token counts for the whole table,"
-                    + " not for each partition. To store these rows, insert them with another token.");
-        }
-        if (dropped.contains(BlockRecord.OF_FORMER_KEY)) {
-            notices.add(wasDropped + "They are not inserted again, because REBUILD has changed the partition key."
-                    + " If they are still missing, insert them without the others.");
-        }
-        // RepeatedBlocks cannot tell whether POPULATE has read the rows before they were dropped, so the view has got the whole block.
-        if (!BlockRecord.isWholeRepeat(dropped) && outcome instanceof CommitOutcome.Committed && plan.hasFilledView()) {
-            notices.add(wasDropped
-                    + "A view that POPULATE has filled has got all of it again. REPROCESS VIEW mends that view.");
-        }
-        return notices;
+                .flatMap(result -> result instanceof TargetResult.AlreadyThere there ? Stream.of(there) : Stream.empty());
     }
 
     /**

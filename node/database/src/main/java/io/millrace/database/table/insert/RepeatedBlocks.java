@@ -51,6 +51,14 @@ record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<B
                         .map(this::witnessesOf)
                         .orElse(List.of());
         if (!earlier.stream().allMatch(BlockRecord.Witness::isWholeRepeat)) {
+            plan.views()
+                    .stream()
+                    .filter(view -> view.isFilled() && view.copy().isEmpty())
+                    .filter(view -> areAllNew(routed.stream().filter(rows -> isBelow(rows, below(path, view.id()))).toList()))
+                    .findFirst()
+                    .ifPresent(view -> {
+                        throw RepeatNotices.unknownToView(source.name().toString(), view.name());
+                    });
             // The table takes only the rows that were dropped from it since, while a hidden table that gets a copy of its inserts could
             // take only all rows or none.
             plan.views()
@@ -69,11 +77,20 @@ record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<B
         for (InsertPlan.View view : plan.views()) {
             String own = below(path, view.id());
             if (witness.isPresent() && view.isFilled()) {
-                routed.removeIf(rows -> (rows.viewPath() + "/").startsWith(own + "/"));
+                routed.removeIf(rows -> isBelow(rows, own));
             } else {
                 remove(view.target(), own, routed);
             }
         }
+    }
+
+    /** Whether there are rows, and none of their tables has had them before. This asks ZooKeeper. */
+    boolean areAllNew(List<InsertPlan.Routed> routed) {
+        return !routed.isEmpty() && routed.stream().allMatch(rows -> witnessesOf(rows).isEmpty());
+    }
+
+    private static boolean isBelow(InsertPlan.Routed rows, String viewPath) {
+        return (rows.viewPath() + "/").startsWith(viewPath + "/");
     }
 
     private static String below(String path, String view) {

@@ -79,7 +79,7 @@ public final class ReplayPlan {
                 .stream()
                 .map(view -> view.withTarget(pruned(view.target())))
                 .filter(view -> isTarget(view.target().table()) || !view.target().views().isEmpty())
-                .toList(), from.ddlIndex(), from.ownRows());
+                .toList(), from.flow(), from.ownRows());
     }
 
     private boolean isTarget(TableEngine table) {

@@ -1,5 +1,6 @@
 package io.millrace.database.table.insert;
 
+import io.millrace.catalog.ddl.LoggedCatalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.commit.ViewsGuard;
@@ -27,6 +28,7 @@ public final class ShardWrites {
     private final StorageServices storage;
     private final Supplier<QueryContext> contexts;
     private final ShardRouter router;
+    private final LoggedCatalog logged;
     /** The sharding keys that were parsed under the present catalog. A value is empty if the key no longer fits its table. */
     private final Map<PlacedTable, Optional<ShardingKey>> keys = new ConcurrentHashMap<>();
 
@@ -36,6 +38,15 @@ public final class ShardWrites {
         this.storage = storage;
         this.contexts = contexts;
         this.router = new ShardRouter(storage);
+        this.logged = new LoggedCatalog(storage.context().znodes(), storage.context().fence());
+    }
+
+    public LoggedCatalog logged() {
+        return logged;
+    }
+
+    Supplier<QueryContext> contexts() {
+        return contexts;
     }
 
     StorageServices storage() {

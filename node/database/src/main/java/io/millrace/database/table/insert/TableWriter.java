@@ -1,6 +1,8 @@
 package io.millrace.database.table.insert;
 
 import io.millrace.catalog.definer.ViewErrors;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.commit.BlockRecord;
 import io.millrace.coordination.commit.CommitOutcome;
@@ -21,6 +23,7 @@ import io.millrace.database.table.distributed.ShardChoice;
 import io.millrace.database.table.mergetree.InsertLimits;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.formats.input.OmittedMask;
+import io.millrace.sql.settings.ExactlyOnce;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.storage.part.ContentHash;
 import io.millrace.storage.replica.InsertTarget;
@@ -61,6 +64,8 @@ public final class TableWriter implements InsertWriter {
      */
     private volatile InsertPlan plan;
     private final TableDefinition definition;
+    /** The table as it was when the INSERT began. */
+    private final TableEntry first;
     private final ShardWrites shards;
     private final Options options;
     private final Ticker ticker;
@@ -77,6 +82,12 @@ public final class TableWriter implements InsertWriter {
      */
     private String contentEnding = "";
     private boolean hasMetOtherRows;
+    private boolean hasStoredBlock;
+    /** Whether a block was dropped for its {@code insert_deduplication_token}, although the earlier block had other rows. */
+    private boolean hasDroppedOtherRows;
+    /** Whether a block waits in a batch of asynchronous inserts, whose thread then reads this field. */
+    private volatile boolean isQueued;
+    private boolean isStrict;
     private boolean isKeeperMapStrict;
     private boolean ignoresViewErrors;
     private ShardChoice shardChoice = ShardChoice.BY_KEY;
@@ -101,9 +112,16 @@ public final class TableWriter implements InsertWriter {
         }
     }
 
-    /** Gives a running INSERT a newer plan, after one of its tables has got a populated view or was replaced by another table. */
+    /** Gives a running INSERT a newer plan, after a statement has changed where its rows go. */
     public interface Replanning {
         InsertPlan newest();
+
+        /**
+         * Returns the plan that takes the place of an outdated one. It waits until this node has applied the statements that it knows of.
+         *
+         * @throws UserException the INSERT cannot go on, for example because its table was dropped
+         */
+        InsertPlan after(InsertPlan outdated, Deadline deadline);
 
         /**
          * Whether a failure may be due to a table that has got a new view or was replaced since {@code plan} was made, so that the block
@@ -116,6 +134,7 @@ public final class TableWriter implements InsertWriter {
         this.plans = plans;
         this.plan = plans.newest();
         this.definition = plan.table().describe();
+        this.first = plan.table().entry();
         this.shards = shards;
         this.options = options;
         this.ticker = ticker;
@@ -150,6 +169,9 @@ public final class TableWriter implements InsertWriter {
         BiFunction<String, Boolean, Optional<BlockHash>> hashes = (viewPath, isDeduplicating) -> hash(viewPath,
                 isDeduplicating, source, number);
         List<InsertPlan.Routed> routed = route(block, omitted, hashes);
+        if (hasDroppedOtherRows && patiently(() -> new RepeatedBlocks(shards, hashes).areAllNew(routed))) {
+            throw RepeatNotices.mixedBlocks(definition.fullName(), options.token());
+        }
         try {
             Optional<SmallInsert> small = later == null ? Optional.empty()
                     : SmallInsert.of(this, block, omitted, routed, hashes);
@@ -187,6 +209,7 @@ public final class TableWriter implements InsertWriter {
     /** Runs the defaults and the views on a block, and returns the rows for each target. Nothing is written. */
     List<InsertPlan.Routed> route(Block block, @Nullable OmittedMask omitted,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
+        requireSameValues(block);
         RepeatedBlocks repeats = new RepeatedBlocks(shards, hashes);
         RepeatedOwnRows ownRows = new RepeatedOwnRows();
         while (true) {
@@ -202,6 +225,27 @@ public final class TableWriter implements InsertWriter {
             if (!patiently(() -> ownRows.findRepeats(repeats))) {
                 return patiently(() -> repeats.withoutThoseOfFilledViews(plan, routed));
             }
+        }
+    }
+
+    /** After a new plan, the table may have other columns than the blocks of this INSERT. No value may be changed or left out by that. */
+    private void requireSameValues(Block block) {
+        TableEntry now = plan.table().entry();
+        if (now.columns().equals(first.columns())) {
+            return;
+        }
+        for (CatalogColumn column : first.columns()) {
+            if (block.schema().indexOf(column.name()) >= 0 && now.columns()
+                    .stream()
+                    .anyMatch(later -> later.id() == column.id() && !later.name().equals(column.name()))) {
+                throw new UserException(ErrorCode.ABORTED, "Column " + column.name() + " of " + definition.fullName()
+                        + " was renamed during the INSERT. This block and the later ones were not inserted");
+            }
+        }
+        try {
+            new RetypedColumns(first, block.schema(), now, shards.contexts()).check(block);
+        } catch (UserException e) {
+            throw e.withDetail(": the type has changed during the INSERT. This block and the later ones were not inserted");
         }
     }
 
@@ -247,7 +291,7 @@ public final class TableWriter implements InsertWriter {
                 }
                 Allowance.checkCurrent();
                 if (stale.get() instanceof StaleViewsException) {
-                    replan();
+                    replan(deadline);
                 }
                 stale = tryCommit(again.get(), hashes, options.optimize());
             }
@@ -258,9 +302,9 @@ public final class TableWriter implements InsertWriter {
         }
     }
 
-    private void replan() {
+    private void replan(Deadline deadline) {
         try {
-            plan = plans.newest();
+            plan = plans.after(plan, deadline);
         } catch (UserException e) {
             throw shown.apply(e);
         }
@@ -288,7 +332,7 @@ public final class TableWriter implements InsertWriter {
             if (hasMetOtherRows) {
                 return Optional.empty();
             }
-            RepeatNotices.of(outcome, definition.fullName(), contentEnding, plan).forEach(this::warn);
+            judgeRepeat(outcome);
             insert.prepareDropped(outcome).ifPresent(dropped -> {
                 try (dropped) {
                     dropped.awaitSent(commit(dropped));
@@ -317,6 +361,39 @@ public final class TableWriter implements InsertWriter {
                             + e.getMessage(),
                     e);
         }
+    }
+
+    /**
+     * A token names blocks only by their numbers. If a repeat has its rows in another order, the blocks that it drops and those that it
+     * stores do not add up to all rows once, so it must not do both.
+     */
+    private void judgeRepeat(CommitOutcome outcome) {
+        boolean hasOtherRows = RepeatNotices.hasOtherRows(outcome, contentEnding);
+        if (hasOtherRows && hasStoredBlock) {
+            throw RepeatNotices.mixedBlocks(definition.fullName(), options.token());
+        }
+        hasDroppedOtherRows |= hasOtherRows;
+        hasStoredBlock |= outcome.targets().stream().noneMatch(TargetResult.AlreadyThere.class::isInstance);
+        if (hasOtherRows) {
+            allowWeaker(RepeatNotices.otherRows(definition.fullName()));
+        }
+        RepeatNotices.ofFormerKey(outcome, definition.fullName()).ifPresent(this::allowWeaker);
+    }
+
+    private void allowWeaker(String risk) {
+        if (isStrict) {
+            throw ExactlyOnce.refusal(risk);
+        }
+        warn(risk);
+    }
+
+    /** Memory, File, Kafka and Redis tables take rows while ZooKeeper is away, although a new view may then miss them. */
+    private void unconfirmed(RetriableException failure) {
+        if (!TableKind.WITHOUT_ZOOKEEPER.contains(first.kind())) {
+            throw failure;
+        }
+        allowWeaker("This node cannot reach ZooKeeper. If a materialized view on " + definition.fullName()
+                + " was created meanwhile, it misses these rows. Insert them on a node that is ready.");
     }
 
     private void warn(String text) {
@@ -377,7 +454,8 @@ public final class TableWriter implements InsertWriter {
     PreparedWrites prepare(String token, List<InsertPlan.Routed> routed,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
         return new PreparedWrites(token, routed, List.of(), hashes,
-                new PreparedWrites.Rules(options.maxPartitions(), optimize, options::limits, Stream::empty), shards);
+                new PreparedWrites.Rules(options.maxPartitions(), optimize, options::limits, Stream::empty), shards)
+.plannedAs(plan, isQueued, this::unconfirmed);
     }
 
     public Options options() {
@@ -501,6 +579,16 @@ public final class TableWriter implements InsertWriter {
     /** Sets who gets the notices about repeated blocks. Without this call, they only go to the log. */
     public void setNotices(Consumer<String> reader) {
         notices = reader;
+    }
+
+    /** Sets whether {@code exactly_once} is strict, which turns the notices about rows at risk into errors. */
+    public void setStrict(boolean strict) {
+        isStrict = strict;
+    }
+
+    /** Sets whether the block waits in a batch of asynchronous inserts. */
+    public void setQueued(boolean queued) {
+        isQueued = queued;
     }
 
     public void setShardChoice(ShardChoice choice) {

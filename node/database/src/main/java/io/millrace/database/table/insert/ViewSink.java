@@ -210,7 +210,7 @@ public final class ViewSink implements BlockSink {
                 new PreparedWrites.Rules(maxPartitions, profile.get().settings().get(QuerySettings.OPTIMIZE_ON_INSERT),
                         () -> InsertLimits.of(profile.get().settings()), plan::quorums, "",
                         sideRows.stream().map(rows -> rows.table().entry().uuid()).collect(Collectors.toSet())),
-                shards).without(rejections);
+                shards).plannedAs(plan).without(rejections);
     }
 
     @Override

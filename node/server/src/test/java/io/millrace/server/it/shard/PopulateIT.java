@@ -189,16 +189,16 @@ final class PopulateIT {
     }
 
     @Test
-    void aRepeatOfAPartlyDroppedBlockSaysThatTheViewGetsItAgain() throws Exception {
+    void aRepeatOfAPartlyDroppedBlockIsRefusedIfTheViewMayHaveIt() throws Exception {
         String insert = "INSERT INTO halved VALUES (1), (2)";
         one().run("CREATE TABLE halved (n UInt64) ENGINE = ReplicatedMergeTree PARTITION BY n ORDER BY n", insert,
                 "CREATE MATERIALIZED VIEW halved_mv ENGINE = ReplicatedMergeTree ORDER BY n POPULATE AS SELECT n FROM halved",
                 "ALTER TABLE halved DROP PARTITION 2");
 
-        assertThat(one().send("", insert).headers().allValues("X-Millrace-Notice"))
-                .anyMatch(notice -> notice.contains("has got all of it again"));
-        assertThat(one().send("", insert).headers().allValues("X-Millrace-Notice")).isEmpty();
-        one().run("REPROCESS VIEW halved_mv PARTITION ALL SETTINGS compare_before_swap = 0");
+        assertThat(one().ask(insert)).contains("Code: 117", "halved_mv", "may have those rows or not");
+        assertThat(ask("arraySort(groupArray(n))", "halved_mv")).isEqualTo("[1,2]");
+
+        one().run("INSERT INTO halved VALUES (2)", "REPROCESS VIEW halved_mv PARTITION ALL SETTINGS compare_before_swap = 0");
         assertThat(ask("arraySort(groupArray(n))", "halved_mv")).isEqualTo("[1,2]");
     }
 

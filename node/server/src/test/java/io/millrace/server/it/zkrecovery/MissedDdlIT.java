@@ -8,6 +8,7 @@ import io.millrace.server.main.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,43 @@ final class MissedDdlIT {
             catchUp();
             late.run("INSERT INTO t VALUES (7)");
             assertThat(late.ask("SELECT k FROM copy")).isEqualTo("7");
+        }
+    }
+
+    /** The node has noticed nothing, as after a pause of its process. */
+    @Test
+    void anInsertProvesThatItsPlanIsCurrent() throws Exception {
+        try (TestNode other = start("other", "01")) {
+            List<String> sources = List.of("parts", "memory", "nothing");
+            other.run("CREATE TABLE parts (k UInt8) ORDER BY k", "CREATE TABLE memory (k UInt8) ENGINE = Memory",
+                    "CREATE TABLE nothing (k UInt8) ENGINE = Null", "CREATE TABLE copy AS parts",
+                    "CREATE TABLE unconcerned AS parts");
+
+            for (String source : sources) {
+                miss(other, "CREATE MATERIALIZED VIEW " + source + "_mv TO copy AS SELECT k FROM " + source);
+                late.run("INSERT INTO unconcerned VALUES (1)");
+                assertThat(late.ask("max_execution_time=0.2", "INSERT INTO " + source + " VALUES (1)")).as(source)
+                        .startsWith("Code: ");
+                catchUp();
+                late.run("INSERT INTO " + source + " VALUES (7)");
+            }
+
+            assertThat(late.ask("SELECT groupArray(k) FROM copy")).isEqualTo("[7,7,7]");
+            assertThat(late.ask("SELECT groupArray(k) FROM parts")).isEqualTo("[7]");
+        }
+    }
+
+    @Test
+    void aDroppedTableTakesNoRows() throws Exception {
+        try (TestNode other = start("other", "01")) {
+            other.run("CREATE TABLE t (k UInt8) ORDER BY k");
+            miss(other, "DROP TABLE t");
+
+            assertThat(late.ask("max_execution_time=0.2", "INSERT INTO t VALUES (1)")).startsWith("Code: ");
+            catchUp();
+            other.run("UNDROP TABLE t");
+
+            assertThat(late.ask("SELECT count() FROM t")).isEqualTo("0");
         }
     }
 

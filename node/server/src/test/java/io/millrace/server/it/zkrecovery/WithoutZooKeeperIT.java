@@ -2,6 +2,7 @@ package io.millrace.server.it.zkrecovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.http.NoticeHeader;
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.server.main.NodeProcess;
 import java.io.IOException;
@@ -34,10 +35,13 @@ final class WithoutZooKeeperIT {
             assertThat(node.ask("CREATE TABLE t (a UInt8) ENGINE = MergeTree ORDER BY a")).isEmpty();
             assertThat(node.ask("INSERT INTO t VALUES (1)")).isEmpty();
 
+            assertThat(node.ask("CREATE TABLE everywhere AS t ENGINE = Distributed(default, default, t)")).isEmpty();
+            assertThat(node.ask("CREATE TABLE m AS t ENGINE = Memory")).isEmpty();
             zooKeeper.close();
             assertRefusedInTime(node); // the outcome of its commit may be unknown
             assertRefusedInTime(node); // nothing of this one was sent
             assertThat(node.ask("SELECT a FROM t")).isEqualTo("1");
+            assertSaysThatItIsCutOff(node);
             node.awaitLogged("The session with ZooKeeper .* has expired");
 
             long startNs = System.nanoTime();
@@ -48,6 +52,18 @@ final class WithoutZooKeeperIT {
             assertThat(logged(node, "ZooKeeper at")).hasSize(3); // connected, lost, over
             assertThat(logged(node, "\tat ")).isEmpty();
         }
+    }
+
+    /** It cannot know of newer rows, views or shards. */
+    private static void assertSaysThatItIsCutOff(NodeProcess node) throws IOException, InterruptedException {
+        for (String statement : List.of("SELECT a FROM t", "SELECT count() FROM everywhere", "INSERT INTO m VALUES (1)")) {
+            assertThat(node.send("", statement).headers().allValues(NoticeHeader.NAME)).as(statement)
+                    .anyMatch(notice -> NoticeHeader.decode(notice).contains("ZooKeeper"));
+            assertThat(node.send("exactly_once=strict", statement).body()).as(statement).contains("Code: ", "exactly_once");
+        }
+        assertThat(node.send("fallback_to_stale_replicas_for_distributed_queries=0", "SELECT a FROM everywhere").body())
+                .contains("Code: 369");
+        assertThat(node.ask("SELECT count() FROM m")).isEqualTo("1");
     }
 
     private static void assertRefusedInTime(NodeProcess node) throws IOException, InterruptedException {

@@ -1,4 +1,4 @@
-package io.millrace.jobs.runner;
+package io.millrace.database.table.insert;
 
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.definition.SmallRows;
@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
  * Finds values that would change if they were stored with the column types of the other table of a rebuild. It is immutable and
  * thread-safe.
  */
-final class RetypedColumns {
+public final class RetypedColumns {
     private final Supplier<QueryContext> contexts;
     private final List<Retyped> columns;
 
@@ -47,9 +47,9 @@ final class RetypedColumns {
      *
      * @param stored the schema of the table's rows
      */
-    RetypedColumns(TableEntry table, Schema stored, TableEntry shadow, Supplier<QueryContext> contexts) {
+    public RetypedColumns(TableEntry table, Schema stored, TableEntry shadow, Supplier<QueryContext> contexts) {
         this.contexts = contexts;
-        this.columns = shadow.retypedSince(table).stream().map(column -> {
+        this.columns = shadow.retypedSince(table).stream().filter(column -> stored.indexOf(column.name()) >= 0).map(column -> {
             DataType old = table.column(column.name()).orElseThrow().type();
             Expression value = Expression.Identifier.of(column.name());
             Expression next = SmallRows.cast(value, column.type());
@@ -97,7 +97,7 @@ final class RetypedColumns {
      *
      * @throws UserException INCORRECT_DATA (117) with the first value that would, or the error of a conversion
      */
-    void check(Block rows) {
+    public void check(Block rows) {
         for (Retyped column : columns) {
             LongColumn flags = (LongColumn) Columns.full(column.isChanged().apply(rows).getFirst());
             IntStream.range(0, rows.rowCount()).filter(row -> flags.valueAt(row) != 0).findFirst().ifPresent(first -> {

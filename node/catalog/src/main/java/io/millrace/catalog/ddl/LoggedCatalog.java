@@ -1,0 +1,98 @@
+package io.millrace.catalog.ddl;
+
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.coordination.commit.StaleViewsException;
+import io.millrace.coordination.ddl.DdlLog;
+import io.millrace.coordination.ddl.DdlTruncatedException;
+import io.millrace.coordination.ddl.IndexedStatement;
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.fence.WriterFence;
+import io.millrace.coordination.member.Members;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.coordination.znode.Znodes;
+import io.millrace.values.error.UserException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The catalog at the end of the DDL log. It is computed from the logged statements, without waiting until this node's tables have
+ * followed them, so a writer can tell at once whether a new statement concerns it. A node has one instance. Thread-safe.
+ */
+public final class LoggedCatalog {
+    private static final int BATCH = 100;
+
+    private final Znodes znodes;
+    private final String node;
+    private final DdlLog log;
+    /** The last end that was read. Racing threads may replace it by an older one, whose check then fails. */
+    private volatile @Nullable End last;
+
+    /** @param check fails a transaction unless the log still ends with the last statement of the catalog */
+    public record End(Catalog catalog, ZnodeOp check) {}
+
+    public LoggedCatalog(Znodes znodes, WriterFence fence) {
+        this.znodes = znodes;
+        this.node = fence.node();
+        this.log = new DdlLog(znodes, fence);
+    }
+
+    /**
+     * Returns the end as it was last read. ZooKeeper is asked only if the caller's catalog is newer.
+     *
+     * @throws RetriableException the log cannot be read now
+     */
+    public End known(Catalog applied) {
+        End known = last;
+        return known != null && known.catalog().ddlIndex() >= applied.ddlIndex() ? known : read(applied);
+    }
+
+    /**
+     * Reads the log to its end.
+     *
+     * @throws RetriableException the log cannot be read now
+     */
+    public End read(Catalog applied) {
+        End known = last;
+        Catalog catalog = known != null && known.catalog().ddlIndex() > applied.ddlIndex() ? known.catalog() : applied;
+        ZnodeOp check = log.unchanged();
+        for (var some = after(catalog.ddlIndex()); !some.isEmpty(); some = after(catalog.ddlIndex())) {
+            for (IndexedStatement statement : some) {
+                catalog = next(catalog, statement);
+            }
+        }
+        End end = new End(catalog, check);
+        last = end;
+        return end;
+    }
+
+    private List<IndexedStatement> after(long index) {
+        try {
+            return log.read(index, BATCH);
+        } catch (DdlTruncatedException e) {
+            throw new StaleViewsException("its plan is older than the statements that the DDL log keeps");
+        } catch (CorruptionException e) {
+            throw new RetriableException("this node cannot tell which views exist: " + e.getMessage(), e);
+        }
+    }
+
+    private static Catalog next(Catalog before, IndexedStatement statement) {
+        try {
+            return DdlApplier.stepOf(statement, before).next();
+        } catch (UserException refusedByEveryNode) {
+            return before.at(statement.index());
+        }
+    }
+
+    /**
+     * Whether this node has been live since before the first statement after this catalog was logged. The author of a statement waits for
+     * the live nodes. So whatever this node has planned with that catalog began before any later statement was acknowledged.
+     */
+    public boolean wasAwaitedAfter(Catalog planned) {
+        return after(planned.ddlIndex()).stream()
+                .findFirst()
+                .flatMap(first -> log.txnAt(first.index()))
+                .flatMap(loggedTxn -> Members.liveSinceTxn(znodes, node).filter(liveTxn -> liveTxn < loggedTxn))
+                .isPresent();
+    }
+}

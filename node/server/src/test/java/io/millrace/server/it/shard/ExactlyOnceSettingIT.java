@@ -1,0 +1,153 @@
+package io.millrace.server.it.shard;
+
+import io.millrace.server.main.TestNode;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.api.http.NoticeHeader;
+import io.millrace.coordination.commit.CommitFailpoints;
+import io.millrace.server.main.ShardedCluster;
+import io.millrace.storage.replica.ReplicaFailpoints;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What reads and INSERTs promise on one shard of two replicas, by default and with {@code exactly_once = 'strict'}. */
+final class ExactlyOnceSettingIT {
+    private static final String STRICT = "exactly_once=strict";
+    private static final String INCOMPLETE = "The answer may be incomplete";
+
+    private static ShardedCluster cluster;
+    private static TestNode writer;
+    private static TestNode reader;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws Exception {
+        cluster = ShardedCluster.of(dir, "test: {failpoints: true}\n", 2);
+        writer = cluster.node("s1r1");
+        reader = cluster.node("s1r2");
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void aReplicaThatLacksAPartSaysSoOrRefuses() throws Exception {
+        writer.run("CREATE TABLE behind (k UInt8) ORDER BY k", "CREATE TABLE kept AS behind",
+                "CREATE TABLE behind_all AS behind ENGINE = Distributed(default, default, behind)");
+        pause("s1r2", ReplicaFailpoints.BEFORE_FETCH);
+        try {
+            writer.run("INSERT INTO behind VALUES (1)");
+
+            assertThat(noticesOf(reader, "", "SELECT count() FROM behind_all")).singleElement()
+                    .asString()
+                    .contains(INCOMPLETE, "s1r2", "default.behind");
+            assertThat(reader.ask(STRICT, "SELECT k FROM behind")).contains("Code: 369", "exactly_once");
+            assertTimeoutPreemptively(Duration.ofSeconds(60), () -> {
+                while (noticesOf(reader, "", "SELECT k FROM behind").isEmpty()) {
+                    Thread.sleep(100);
+                }
+            });
+            assertThat(noticesOf(reader, "", "SELECT count() FROM behind")).singleElement()
+                    .asString()
+                    .contains(INCOMPLETE, "more than 10 s behind");
+            assertThat(reader.ask("fallback_to_stale_replicas_for_distributed_queries=0", "SELECT k FROM behind_all"))
+                    .contains("Code: 369");
+            assertThat(reader.ask("INSERT INTO kept SELECT k FROM behind_all")).contains("Code: 369", "stored");
+        } finally {
+            resume("s1r2", ReplicaFailpoints.BEFORE_FETCH);
+        }
+
+        reader.await("SELECT count() FROM behind", "1");
+        assertThat(reader.ask(STRICT, "SELECT k FROM behind")).isEqualTo("1");
+        assertThat(noticesOf(reader, "", "SELECT k FROM behind_all")).isEmpty();
+    }
+
+    @Test
+    void aStrictInsertIsAcknowledgedOnlyWithAMajority() throws Exception {
+        writer.run("CREATE TABLE copied (k UInt8) ORDER BY k");
+        pause("s1r2", ReplicaFailpoints.BEFORE_FETCH);
+        try {
+            assertThat(writer.ask(STRICT + "&insert_quorum_timeout=200", "INSERT INTO copied VALUES (1)"))
+                    .contains("Code: 319", "quorum");
+        } finally {
+            resume("s1r2", ReplicaFailpoints.BEFORE_FETCH);
+        }
+
+        assertThat(writer.ask(STRICT, "INSERT INTO copied VALUES (2)")).isEmpty();
+        assertThat(reader.ask("SELECT max(k) FROM copied")).isEqualTo("2");
+    }
+
+    @Test
+    void aQueryOfTheClusterSeesEveryAcknowledgedInsert() throws Exception {
+        writer.run("CREATE TABLE fresh (k UInt8) ORDER BY k",
+                "CREATE TABLE fresh_all AS fresh ENGINE = Distributed(default, default, fresh)");
+        List<String> queries = List.of("SELECT count() FROM fresh_all", "SELECT max(k) FROM cluster(default, default.fresh)",
+                "SELECT count() FROM fresh SETTINGS exactly_once = 'strict'");
+
+        for (int count = 1; count <= 30; count++) {
+            writer.run("INSERT INTO fresh VALUES (" + count + ")");
+            assertThat(reader.ask(queries.get(count % queries.size()))).isEqualTo(String.valueOf(count));
+        }
+    }
+
+    @Test
+    void aRepeatInAnotherOrderStoresNoBlock() throws Exception {
+        String small = "max_block_size=10&min_insert_block_size_rows=10&max_threads=1&insert_deduplication_token=t";
+        writer.run("CREATE TABLE once (n UInt64) ORDER BY n");
+        assertThat(writer.ask(small, "INSERT INTO once SELECT number + throwIf(number = 25) FROM numbers(40)"))
+                .contains("Code: 395");
+
+        assertThat(writer.ask(small, "INSERT INTO once SELECT 39 - number FROM numbers(40)"))
+                .contains("Code: 117", "other rows", "ORDER BY ALL");
+        assertThat(writer.ask("SELECT count(), uniqExact(n) FROM once")).isEqualTo("20\t20");
+
+        assertThat(writer.ask(small, "INSERT INTO once SELECT number FROM numbers(40)")).isEmpty();
+        assertThat(writer.ask("SELECT count(), uniqExact(n) FROM once")).isEqualTo("40\t40");
+        assertThat(writer.ask(small + "&" + STRICT, "INSERT INTO once VALUES (99)")).contains("Code: 344", "other rows");
+    }
+
+    @Test
+    void anInsertAcrossARollbackWrapsNoNumber() throws Exception {
+        writer.run("CREATE TABLE narrow (k UInt8, n UInt32) ORDER BY k", "INSERT INTO narrow VALUES (1, 1)",
+                "REBUILD TABLE narrow MODIFY COLUMN n UInt64");
+        String slow = "INSERT INTO narrow SELECT 2, if(number = 0, 2, 5000000000) FROM numbers(2)";
+        pause("s1r1", CommitFailpoints.AFTER_MULTI);
+        CompletableFuture<HttpResponse<String>> answer = writer.client()
+                .sendAsync(writer.request("max_block_size=1&min_insert_block_size_rows=1&max_threads=1")
+                        .POST(HttpRequest.BodyPublishers.ofString(slow))
+                        .build(), HttpResponse.BodyHandlers.ofString());
+        try {
+            cluster.awaitPaused("s1r1", CommitFailpoints.AFTER_MULTI);
+            reader.run("REBUILD TABLE narrow ROLLBACK");
+        } finally {
+            resume("s1r1", CommitFailpoints.AFTER_MULTI);
+        }
+
+        assertThat(answer.get().body()).contains("Code: 117", "5000000000", "705032704");
+        assertThat(writer.ask(STRICT, "SELECT arraySort(groupArray(n)) FROM narrow")).isEqualTo("[1,2]");
+    }
+
+    private static void pause(String node, String failpoint) {
+        cluster.admin(node, "failpoint", "arm", failpoint + "=pause:120000").expect(0);
+    }
+
+    private static void resume(String node, String failpoint) {
+        cluster.admin(node, "failpoint", "disarm", failpoint).expect(0);
+    }
+
+    private static List<String> noticesOf(TestNode node, String parameters, String statement) throws Exception {
+        HttpResponse<String> answer = node.send(parameters, statement);
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        return answer.headers().allValues(NoticeHeader.NAME).stream().map(NoticeHeader::decode).toList();
+    }
+}
