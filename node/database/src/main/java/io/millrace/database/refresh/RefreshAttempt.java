@@ -43,7 +43,7 @@ final class RefreshAttempt {
     /** Sends the transaction of step 3 with these operations. Returns false if the claim has ended. */
     @FunctionalInterface
     interface Commit {
-        boolean send(Supplier<List<ZnodeOp>> ops);
+        boolean send(boolean hasRunQuery, Supplier<List<ZnodeOp>> ops);
     }
 
     private final RefreshServices shared;
@@ -92,7 +92,7 @@ final class RefreshAttempt {
         RefreshShare share = RefreshShare.of(view, shared.catalog().applied().get(),
                 shared.storage().topologies().current());
         if (share == RefreshShare.NOTHING) {
-            return commit.send(List::of);
+            return commit.send(false, List::of);
         }
         InsertPlan plan = shared.tables().inserts().planner().planRefresh(view);
         TableEntry target = plan.table().entry();
@@ -158,7 +158,7 @@ final class RefreshAttempt {
                     context.checkRunning();
                     requireTarget(shared.catalog().require(), target);
                     insert.beforeCommit();
-                    return commit.send(() -> {
+                    return commit.send(true, () -> {
                         List<ZnodeOp> ops = insert.ops();
                         shared.node().failpoints().reach(RefreshFailpoints.BEFORE_COMMIT);
                         return ops;

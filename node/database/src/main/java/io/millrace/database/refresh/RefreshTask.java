@@ -14,6 +14,7 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Watch;
+import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.session.UserErrors;
 import io.millrace.database.system.RefreshStatus;
 import io.millrace.sql.settings.QuerySettings;
@@ -22,9 +23,12 @@ import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -210,6 +214,9 @@ final class RefreshTask implements Loop.Step {
         if (isStopped || state.isStopped()) {
             return LONGEST_WAIT;
         }
+        if (sharedSlots(view).takeOver(view)) {
+            return Duration.ZERO;
+        }
         if (!hasRequest() && !view.isDue(nowMs)) {
             return view.schedule().isBlocked(state) ? LONGEST_WAIT
                     : Duration.ofMillis(Math.min(view.schedule().dueMs(state) - nowMs, LONGEST_WAIT.toMillis()));
@@ -273,8 +280,7 @@ final class RefreshTask implements Loop.Step {
 
     private void refresh(RefreshView view, Versioned<RefreshState> claim, RefreshAttempt running) {
         try {
-            if (running.run(ops -> view.znode()
-                    .replace(claim, view.schedule().succeeded(claim.value(), shared.nowMs()), ops))) {
+            if (running.run((hasRunQuery, ops) -> commit(view, claim, hasRunQuery, ops))) {
                 shared.successes().increment();
             } else {
                 LOG.info("The refresh of {} was stopped or taken over", view.entry().name());
@@ -286,6 +292,19 @@ final class RefreshTask implements Loop.Step {
                     .replace(claim, running.isCancelled() ? afterCancel(view, claim.value())
                             : afterFailure(view, claim.value(), e));
         }
+    }
+
+    private boolean commit(RefreshView view, Versioned<RefreshState> claim, boolean hasRunQuery,
+            Supplier<List<ZnodeOp>> ops) {
+        RefreshState next = view.schedule().succeeded(claim.value(), shared.nowMs());
+        return view.znode()
+                .replace(claim, next, !hasRunQuery ? ops
+                        : () -> Stream.concat(sharedSlots(view).record(next.slots().doneUpToMs()).stream(), ops.get().stream())
+                                .toList());
+    }
+
+    private SharedSlots sharedSlots(RefreshView view) {
+        return new SharedSlots(shared, view.entry(), definition.catalog());
     }
 
     private RefreshState afterCancel(RefreshView view, RefreshState claimed) {

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 record RefreshZnode(ReplicaContext node, String path, boolean isOfNode, boolean isVolatile) {
     private static final String ROOT = "/refreshes";
     /** Other children may belong to a table whose path starts with the same word. */
-    private static final Pattern NAME = Pattern.compile("[-0-9a-f]{36}[.](shard|node)[.].*");
+    private static final Pattern NAME = Pattern.compile("[-0-9a-f]{36}[.]((shard|node)[.].*|shared)");
 
     static RefreshZnode of(TableEntry view, Catalog catalog, StorageServices storage) {
         RefreshClause clause = view.refresh().orElseThrow();
@@ -46,6 +46,11 @@ record RefreshZnode(ReplicaContext node, String path, boolean isOfNode, boolean 
         String owner = isOfNode ? "node." + storage.nodeName() : "shard." + storage.macros().shard();
         return new RefreshZnode(storage.context(), ROOT + "/" + view.uuid() + "." + ZnodeName.escape(owner),
                 isOfNode, isInMemory && !clause.isAppend());
+    }
+
+    /** Returns the path of the view's {@link SharedSlots}. */
+    static String sharedPathOf(TableEntry view) {
+        return ROOT + "/" + view.uuid() + ".shared";
     }
 
     /** Deletes the states of views that are gone for good. */

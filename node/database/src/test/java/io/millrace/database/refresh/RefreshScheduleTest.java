@@ -111,6 +111,17 @@ final class RefreshScheduleTest {
     }
 
     @Test
+    void theSharedSlotsAreThoseOfTheGoldenFile() throws IOException {
+        SharedSlots.Done done = new SharedSlots.Done("01", 1);
+
+        try (InputStream in = RefreshScheduleTest.class.getResourceAsStream("refresh-shared-v1.txt")) {
+            String golden = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(SharedSlots.Done.CODEC.text(done)).isEqualTo(golden);
+            assertThat(SharedSlots.Done.CODEC.parse(golden, "golden")).isEqualTo(done);
+        }
+    }
+
+    @Test
     void theStateIsThatOfTheGoldenFile() throws IOException {
         RefreshState state = new RefreshState(new RefreshState.Slots(1, Map.of("d", 2L), 3, 4),
                 new RefreshState.Success(5, 6, 7), new RefreshState.Attempt("n", "i", 8, true, 9, "bad"), false);

@@ -35,9 +35,7 @@ public enum RefreshShare {
         if (topology.isOwnEmptied()) {
             return NOTHING;
         }
-        Set<RowOrigin> origins = RowOrigin.ofRows(view.query().orElseThrow(), view.database(), catalog);
-        boolean differs = origins.contains(RowOrigin.OWN_SHARD) || origins.contains(RowOrigin.OWN_NODE)
-                || RefreshSettings.of(clause).isOnAllReplicas();
+        boolean differs = differsByShard(view, catalog);
         if (!clause.isAppend() && (target.kind() == TableKind.DISTRIBUTED || (differs && isOfAllShards(target)))) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
                     "On several shards, a refresh of " + view.name() + " cannot replace the rows of " + target.name()
@@ -50,6 +48,19 @@ public enum RefreshShare {
             return NOTHING;
         }
         return isReadAsOne(target, catalog) ? NO_ROWS : ROWS;
+    }
+
+    /** Whether the view appends rows that are the same for all shards, so that only one shard may refresh each slot. */
+    public static boolean appendsForAllShards(TableEntry view, Catalog catalog) {
+        return view.refresh().orElseThrow().isAppend()
+                && view.target().flatMap(catalog::attached).filter(target -> target.kind() != TableKind.MEMORY).isPresent()
+                && !differsByShard(view, catalog);
+    }
+
+    private static boolean differsByShard(TableEntry view, Catalog catalog) {
+        Set<RowOrigin> origins = RowOrigin.ofRows(view.query().orElseThrow(), view.database(), catalog);
+        return origins.contains(RowOrigin.OWN_SHARD) || origins.contains(RowOrigin.OWN_NODE)
+                || RefreshSettings.of(view.refresh().orElseThrow()).isOnAllReplicas();
     }
 
     private static boolean isOfAllShards(TableEntry table) {
