@@ -69,6 +69,7 @@ final class Examination {
                 System.currentTimeMillis()), "SELECT ON system.asynchronous_metrics", ALL_TABLES));
         check("Background tasks", this::backgroundTasks);
         check("Backups", this::backups);
+        check("Exactly once", this::guarantees);
         check("Configuration",
                 () -> given(() -> NodeChecks.warnings(ofNodes("message", "warnings", "")), "SELECT ON system.warnings",
                         ALL_TABLES));
@@ -164,6 +165,11 @@ final class Examination {
         }
         return given(() -> StorageChecks.backups(ask(StorageChecks.BACKUP_QUERY), maxBackupAge),
                 "SELECT ON system.backups");
+    }
+
+    private List<Finding> guarantees() throws ClientFailure, InterruptedException {
+        return GuaranteeChecks.of(ask(GuaranteeChecks.SETTINGS_QUERY),
+                !isInRescueMode && has("SELECT ON system.kafka_ledger") ? ask(GuaranteeChecks.TOPICS_QUERY) : List.of());
     }
 
     private void pipelines() throws InterruptedException {

@@ -316,6 +316,7 @@ public final class Consumption implements AutoCloseable {
     /** The plan of the newest catalog: a view may have come or gone since the consumer started. */
     private InsertPlan planOf(TableEntry entry) {
         InsertPlan plan = inserts.planOf(entry);
+        WeakOutputs.requireNone(plan, services.contexts().get().settings());
         if (plan.table().entry().schemaVersion() != entry.schemaVersion()) {
             // Only a consumer that did not stop in time gets here.
             throw new RetriableException("table " + entry.name() + " was altered; the block is read again");

@@ -6,6 +6,7 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.catalog.definition.RowFlow;
 import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.meter.Counter;
@@ -226,7 +227,12 @@ public final class InsertPlans {
         SettingValues viewSettings = InheritedSettings.of(settings, services.contexts().get().settings());
         ViewErrors errors = ViewErrors.ofStatement(tables.catalog());
         try {
-            TableWriter writer = new TableWriter(new PlansOf(entry, viewSettings), shards, options,
+            PlansOf plansOf = new PlansOf(entry, viewSettings);
+            // The views of a Kafka table run when its messages are read, and not for an INSERT.
+            if (entry.kind() != TableKind.KAFKA) {
+                WeakOutputs.requireNone(plansOf.newest(), settings);
+            }
+            TableWriter writer = new TableWriter(plansOf, shards, options,
                     services.storage().ticker());
             writer.setViewErrors(errors);
             writer.setStrict(ExactlyOnce.isStrict(settings));

@@ -41,6 +41,7 @@ import io.millrace.database.resource.CpuShare;
 import io.millrace.database.resource.QueryResources;
 import io.millrace.database.resource.QueryThreads;
 import io.millrace.database.resource.TemporaryDisk;
+import io.millrace.database.statement.define.WeakOutputHook;
 import io.millrace.database.statement.insert.QueryLogViews;
 import io.millrace.database.system.AccessListing;
 import io.millrace.database.system.AccessTables;
@@ -55,6 +56,7 @@ import io.millrace.database.table.KeyExpiry;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.ReusedUuids;
 import io.millrace.database.table.TableLifecycle;
+import io.millrace.database.table.WeakOutputs;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
 import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.Macros;
@@ -106,6 +108,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The catalog and the tables: made in step 4 of the start, opened in step 5. Used by the thread {@code startup}. */
 final class TableWiring {
@@ -218,7 +221,8 @@ final class TableWiring {
         systemTables.add(SystemTables.builtIn(running, meters,
                 new StorageFacts(start.store(), storage.merges().history(), sweeps, cluster.inspector,
                         services.contexts()),
-                Ticker.SYSTEM, live::collections, activity, history, registry::warnings,
+                Ticker.SYSTEM, live::collections, activity, history,
+() -> Stream.concat(registry.warnings().stream(), WeakOutputs.warningsIn(catalog.catalog())).toList(),
                 new RevealingViews(owners, principals)::warnings));
         systemTables.add(AuditTables.of(config.nodeName(), start.audit()));
         systemTables.add(AccessTables.of(listing));
@@ -226,6 +230,7 @@ final class TableWiring {
         systemTables.add(List.of(BackgroundTaskTable.of(start.loops())));
         FeatureContext context = new FeatureContext(live, services, catalog::catalog, current, running, resources, cuts,
                 heldCuts, meters);
+        registry.addDdlHook(new WeakOutputHook());
         features.forEach(feature -> feature.register(context, registry));
         KafkaGauges.showIn(meters, running, InstantSource.system());
         TableGauges.showIn(meters, running, Ticker.SYSTEM);

@@ -14,6 +14,7 @@ import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.insert.TableWriter;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
+import io.millrace.sql.settings.ExactlyOnce;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
@@ -66,11 +67,9 @@ public record Population(CatalogHolder catalog, LiveTables tables, Definers defi
         if (!s.orReplace() && catalog.catalog().entry(name).isPresent()) {
             return ddl.run(create, call);
         }
-        if (context.usage().notices().isEmpty()) {
-            context.notice(
-                    name + " misses rows that are inserted while it is being created. POPULATE is an exact job only "
-                            + JOB_NEEDS + ".");
-        }
+        ExactlyOnce.allowWeaker(context.settings(), context::notice,
+                name + " misses rows that are inserted while it is being created. POPULATE is an exact job only "
+                        + JOB_NEEDS + ".");
         QueryContext asDefiner = asDefiner(s.security(), context);
         ViewSources.of(NameQualifier.qualify(s.query(), context.currentDatabase(), Set.of()))
                 .flatMap(catalog.catalog()::attached)

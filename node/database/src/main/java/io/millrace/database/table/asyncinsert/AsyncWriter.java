@@ -110,6 +110,8 @@ public final class AsyncWriter implements InsertWriter {
             context.allowance().close(); // the queue counts the rows now
             client.releaseSlot();
             await(queued.get());
+        } else {
+            context.notice("The rows are not stored yet, because wait_for_async_insert is 0. A crash or an error loses them.");
         }
     }
 

@@ -6,6 +6,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.znode.Versioned;
+import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.distributed.ShardingKey;
 import io.millrace.database.table.remote.FragmentReply.Opened;
 import io.millrace.database.table.remote.FragmentReply.PlacementMark;
@@ -110,10 +111,15 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
         return ShardAnswers.open(reads.initiator(),
                 attempt -> stricter.apply(round(filter, attempt, settings), attempt),
                 work,
-                settings.isSet(QuerySettings.SKIP_UNAVAILABLE_SHARDS)
-                        ? settings.get(QuerySettings.SKIP_UNAVAILABLE_SHARDS)
-                        : skipsAbsent,
-                context);
+                maySkip(settings), context);
+    }
+
+    /** Even a strict query may leave out the system tables of a node that is down, since that is when people need the others. */
+    private boolean maySkip(SettingValues settings) {
+        boolean isAsked = settings.isSet(QuerySettings.SKIP_UNAVAILABLE_SHARDS)
+                ? settings.get(QuerySettings.SKIP_UNAVAILABLE_SHARDS)
+                : skipsAbsent;
+        return isAsked && (!ExactlyOnce.isStrict(settings) || table.database().equals(SystemTables.DATABASE));
     }
 
     private ShardAnswers.Round round(Optional<ScanPredicate> filter, int attempt, SettingValues settings) {

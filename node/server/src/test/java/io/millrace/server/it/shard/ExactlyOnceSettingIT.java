@@ -1,15 +1,16 @@
 package io.millrace.server.it.shard;
 
-import io.millrace.server.main.TestNode;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.millrace.api.http.NoticeHeader;
 import io.millrace.coordination.commit.CommitFailpoints;
+import io.millrace.server.main.DoctorRun;
 import io.millrace.server.main.ShardedCluster;
+import io.millrace.server.main.TestNode;
 import io.millrace.storage.replica.ReplicaFailpoints;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -135,6 +136,51 @@ final class ExactlyOnceSettingIT {
 
         assertThat(answer.get().body()).contains("Code: 117", "5000000000", "705032704");
         assertThat(writer.ask(STRICT, "SELECT arraySort(groupArray(n)) FROM narrow")).isEqualTo("[1,2]");
+    }
+
+    @Test
+    void whatIsWeakerByDesignSaysSoOrIsRefused() throws Exception {
+        String view = "CREATE MATERIALIZED VIEW to_memory TO scratch AS SELECT k FROM source";
+        String populate = "CREATE MATERIALIZED VIEW copy ORDER BY k POPULATE AS SELECT k FROM scratch";
+        writer.run("CREATE TABLE source (k UInt8) ORDER BY k", "CREATE TABLE scratch (k UInt8) ENGINE = Memory");
+
+        assertThat(writer.ask(STRICT, view)).contains("Code: 344", "Memory table default.scratch");
+        assertThat(writer.ask(STRICT, populate)).contains("Code: 344", "misses rows");
+        assertThat(writer.ask("SELECT count() FROM system.tables WHERE name IN ('to_memory', 'copy')")).isEqualTo("0");
+
+        assertThat(noticesOf(writer, "", view)).singleElement().asString().contains("a restart loses them");
+        assertThat(noticesOf(writer, "", populate)).singleElement().asString().contains("misses rows");
+        assertThat(writer.ask(STRICT, "INSERT INTO source VALUES (1)")).contains("Code: 344", "default.scratch");
+        assertThat(noticesOf(writer, "", "INSERT INTO source VALUES (1)")).isEmpty();
+        assertThat(noticesOf(writer, "async_insert=1&wait_for_async_insert=0", "INSERT INTO copy VALUES (2)"))
+                .singleElement()
+                .asString()
+                .contains("not stored yet");
+        assertThat(DoctorRun.report(writer, "default").replaceAll("\\s+", " ")).contains("exactly_once is not 'strict'", "one disk",
+                "View default.to_memory writes to the Memory table default.scratch");
+    }
+
+    @Test
+    void aNewFirstShardAppendsNoSlotTwiceAndAStoppedOneIsNotSkipped(@TempDir Path dir) throws Exception {
+        try (ShardedCluster growing = new ShardedCluster(dir, "")) {
+            TestNode old = growing.add("old", "02");
+            old.run("CREATE TABLE slots (n UInt8) ORDER BY n",
+                    "CREATE MATERIALIZED VIEW yearly REFRESH EVERY 1 YEAR APPEND TO slots AS SELECT 1 AS n");
+            old.await("SELECT count() FROM slots", "1");
+
+            TestNode first = growing.add("first", "01");
+            first.await("SELECT next_refresh_time > now() FROM system.view_refreshes", "1");
+            assertThat(first.ask("SELECT count() FROM cluster(default, default.slots)")).isEqualTo("1");
+
+            first.run("SYSTEM REFRESH VIEW yearly", "SYSTEM WAIT VIEW yearly");
+            assertThat(first.ask("SELECT count() FROM cluster(default, default.slots)")).isEqualTo("2");
+
+            growing.stop("old");
+            String skipping = STRICT + "&skip_unavailable_shards=1";
+            assertThat(first.ask(skipping, "SELECT count() FROM cluster(default, default.slots)"))
+                    .contains("Code: 279", "exactly_once");
+            assertThat(first.ask(skipping, "SELECT count() FROM clusterAllReplicas(default, system.one)")).isEqualTo("1");
+        }
     }
 
     private static void pause(String node, String failpoint) {

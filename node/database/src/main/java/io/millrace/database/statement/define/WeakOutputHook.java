@@ -1,0 +1,47 @@
+package io.millrace.database.statement.define;
+
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogStep;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.database.table.WeakOutputs;
+import io.millrace.sql.settings.ExactlyOnce;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.table.QueryContext;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Tells the author of a statement that lets a view write to a {@linkplain WeakOutputs target without transactions}, or refuses it. */
+public final class WeakOutputHook implements DdlHook {
+    @Override
+    public DdlStatement complete(DdlStatement statement, String database) {
+        return statement;
+    }
+
+    @Override
+    public void checkDrop(TableEntry table, Catalog catalog, QueryContext context) {
+        // Dropping a table gives no view a new target.
+    }
+
+    @Override
+    public Guard guard(DdlStatement statement, QueryContext context) {
+        Set<String> notices = new LinkedHashSet<>();
+        return new Guard() {
+            @Override
+            public void check(Catalog before, CatalogStep step) {
+                List<String> known = WeakOutputs.risksIn(before);
+                List<String> risks = WeakOutputs.risksIn(step.next());
+                if (risks.size() > known.size()) {
+                    risks.stream()
+                            .filter(risk -> !known.contains(risk))
+                            .forEach(risk -> ExactlyOnce.allowWeaker(context.settings(), notices::add, risk));
+                }
+            }
+
+            @Override
+            public void finish() {
+                notices.forEach(context::notice);
+            }
+        };
+    }
+}
