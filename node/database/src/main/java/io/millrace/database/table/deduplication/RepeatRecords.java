@@ -13,9 +13,9 @@ final class RepeatRecords {
 
     private final MessageRuns.Run run;
     /**
-     * For each row, the highest generation among its stored records. The generation rises each time that a new read of the message reverses
-     * the decision to drop the row (even) or keep it (odd). The array stays empty until a record is added, since most messages are read for
-     * the first time.
+     * For each row of the message, the generation of the newest decision about it that the key table has stored. The generation rises
+     * each time that a new read of the message reverses the decision to drop the row (even) or keep it (odd). The array stays empty until
+     * such a decision is added, since most messages are read for the first time.
      */
     private long[] generations = new long[0];
     private final BitSet repeats = new BitSet();

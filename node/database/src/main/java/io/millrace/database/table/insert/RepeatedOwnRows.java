@@ -20,8 +20,9 @@ import java.util.stream.Collectors;
  */
 final class RepeatedOwnRows implements OwnRows {
     /**
-     * The tables that a view has read with the block's uncommitted rows added, and that have not been asked since whether they have had the
-     * block before. The key is the chain of views that leads to the table.
+     * A view that reads an earlier table of its chain is shown that table together with the block's new rows. If the block is a repeat,
+     * the table has those rows already, and the view has seen them twice. This map has the tables that were shown in that way and for which
+     * {@link #findRepeats} has not looked up the block yet. The key is the chain of views that leads to the table.
      */
     private final Map<String, InsertPlan.Routed> unchecked = new HashMap<>();
     /**
