@@ -106,6 +106,8 @@ final class DecisionsTest {
         return Stream.of(new Row("no cursor yet", StartInLog.class, inLogs(POPULATE, IN_TIME, NONE, NEAR)),
                 new Row("an open round", BoundRound.class, inLogs(POPULATE, IN_TIME, OPEN, NEAR)),
                 new Row("rows to read", CopyParts.class, inLogs(POPULATE, IN_TIME, READING, NEAR)),
+                new Row("the job has taken effect meanwhile", Wait.class,
+                        inLogs(POPULATE, ROUND_DUE, NONE.with(START.boundRound(9, "").endRound(true).seal()), NEAR)),
                 new Row("the last round was long", OpenRound.class, inLogs(POPULATE, IN_TIME, FAR, NEAR)),
                 new Row("the other shard has not begun", Wait.class, inLogs(POPULATE, IN_TIME, NEAR, NONE)),
                 new Row("the other shard has no log yet", Wait.class, inLogs(POPULATE, IN_TIME, NEAR)),

@@ -95,6 +95,8 @@ final class JobPhaseTest {
         assertThat(JobStage.of(oneShare.withShare("02", share(1, 0, 5)), heads(SOURCES))).isEqualTo(JobStage.READING);
         assertThat(JobStage.of(oneShare.withShare("02", share(1, 0, 0)), heads(SOURCES)))
                 .isEqualTo(JobStage.CATCHING_UP);
+        assertThat(JobStage.of(POPULATE, heads(SOURCES, empty, empty))).isEqualTo(JobStage.READING);
+        assertThat(JobStage.of(POPULATE.withShare("01", share(0, 0, 0)), heads(SOURCES))).isEqualTo(JobStage.READING);
         assertThat(JobStage.of(sealed(REPROCESS), heads(SOURCES))).isEqualTo(JobStage.REPLACING);
         assertThat(JobStage.of(swapped(REBUILD), heads(SOURCES))).isEqualTo(JobStage.ENDING);
         assertThat(JobStage.values()).extracting(JobStage::shownName)
