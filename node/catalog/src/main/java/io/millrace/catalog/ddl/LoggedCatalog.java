@@ -28,8 +28,11 @@ public final class LoggedCatalog {
     /** The last end that was read. Racing threads may replace it by an older one, whose check then fails. */
     private volatile @Nullable End last;
 
-    /** @param check fails a transaction unless the log still ends with the last statement of the catalog */
-    public record End(Catalog catalog, ZnodeOp check) {}
+    /**
+     * @param check       fails a transaction unless the log still ends with the last statement of the catalog
+     * @param changeIndex the last statement that the nodes do not refuse. A node's tables follow only such statements
+     */
+    public record End(Catalog catalog, ZnodeOp check, long changeIndex) {}
 
     public LoggedCatalog(Znodes znodes, WriterFence fence) {
         this.znodes = znodes;
@@ -54,14 +57,15 @@ public final class LoggedCatalog {
      */
     public End read(Catalog applied) {
         End known = last;
-        Catalog catalog = known != null && known.catalog().ddlIndex() > applied.ddlIndex() ? known.catalog() : applied;
         ZnodeOp check = log.unchanged();
-        for (var some = after(catalog.ddlIndex()); !some.isEmpty(); some = after(catalog.ddlIndex())) {
+        End end = known != null && known.catalog().ddlIndex() > applied.ddlIndex()
+                ? new End(known.catalog(), check, known.changeIndex())
+                : new End(applied, check, applied.ddlIndex());
+        for (var some = after(end.catalog().ddlIndex()); !some.isEmpty(); some = after(end.catalog().ddlIndex())) {
             for (IndexedStatement statement : some) {
-                catalog = next(catalog, statement);
+                end = next(end, statement);
             }
         }
-        End end = new End(catalog, check);
         last = end;
         return end;
     }
@@ -76,11 +80,11 @@ public final class LoggedCatalog {
         }
     }
 
-    private static Catalog next(Catalog before, IndexedStatement statement) {
+    private static End next(End before, IndexedStatement statement) {
         try {
-            return DdlApplier.stepOf(statement, before).next();
+            return new End(DdlApplier.stepOf(statement, before.catalog()).next(), before.check(), statement.index());
         } catch (UserException refusedByEveryNode) {
-            return before.at(statement.index());
+            return new End(before.catalog().at(statement.index()), before.check(), before.changeIndex());
         }
     }
 

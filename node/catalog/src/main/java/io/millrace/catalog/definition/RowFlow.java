@@ -12,17 +12,43 @@ import java.util.stream.Stream;
 
 /**
  * Where the rows of one table go under one catalog: through which views, with which queries, into which tables. Statements that leave
- * the flow as it is, such as ADD COLUMN or the CREATE of another table, do not outdate a block that is being inserted. Immutable.
+ * the flow as it is, such as ADD COLUMN or the CREATE of another table, do not outdate a block that is being inserted. Thread-safe.
  */
-public record RowFlow(Catalog catalog, TableEntry start) {
+public final class RowFlow {
+    private final Catalog catalog;
+    private final TableEntry start;
+    /** The index of the last catalog that was found to have the same flow. Each block asks, and a comparison looks at all views. */
+    private volatile long sameIndex;
+
     /** One step of the rows, from a table into a view, or from a view, Buffer or Distributed table into its target. */
     private record Edge(UUID from, UUID to, Optional<Query> query) {}
 
+    public RowFlow(Catalog catalog, TableEntry start) {
+        this.catalog = catalog;
+        this.start = start;
+        this.sameIndex = catalog.ddlIndex();
+    }
+
+    public Catalog catalog() {
+        return catalog;
+    }
+
+    public TableEntry start() {
+        return start;
+    }
+
     /** Whether the table is attached under the same name in a later catalog, and its rows go the same ways there. */
     public boolean isSameIn(Catalog later) {
-        return later.ddlIndex() == catalog.ddlIndex() || later.attached(start.name())
+        if (later.ddlIndex() == sameIndex) {
+            return true;
+        }
+        boolean isSame = later.attached(start.name())
                 .filter(now -> now.uuid().equals(start.uuid()) && edgesOf(later, now).equals(edgesOf(catalog, start)))
                 .isPresent();
+        if (isSame) {
+            sameIndex = later.ddlIndex();
+        }
+        return isSame;
     }
 
     private static Set<Edge> edgesOf(Catalog catalog, TableEntry start) {

@@ -14,6 +14,7 @@ import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.statement.StatementSettings;
 import io.millrace.database.statement.insert.BackgroundInsert;
 import io.millrace.database.system.RefreshStatus;
+import io.millrace.database.table.WeakOutputs;
 import io.millrace.database.table.distributed.RefreshShare;
 import io.millrace.database.table.insert.InsertPlan;
 import io.millrace.database.table.insert.StagedInsert;
@@ -95,6 +96,8 @@ final class RefreshAttempt {
             return commit.send(false, List::of);
         }
         InsertPlan plan = shared.tables().inserts().planner().planRefresh(view);
+        WeakOutputs.requireNone(view, plan.flow().catalog(), context.settings());
+        WeakOutputs.requireNone(plan, context.settings());
         TableEntry target = plan.table().entry();
         boolean isSwap = !view.refresh().orElseThrow().isAppend();
         Optional<TableMerges> merges = shared.storage().merging().merges().find(target.uuid());

@@ -144,7 +144,7 @@ public final class StatementRunner implements QueryService {
         RescueRule.check(statement, rescue, context);
         showAnsweredInserts(statement, context);
         context.usage().waitForKafkaWith(tables.kafkaWaits().of(context)::await);
-        context.usage().checkReplicasWith(new CurrentReplicas(tables.services().storage())::require);
+        context.usage().checkReplicasWith(new CurrentReplicas(tables.services().storage(), context.principal())::require);
         return Invoker.during(context.principal(), () -> tasks.run(statement, call));
     }
 

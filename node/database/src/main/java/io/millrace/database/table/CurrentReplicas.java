@@ -6,6 +6,7 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.ConfirmedRead;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.ExactlyOnce;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingKey;
@@ -35,12 +36,15 @@ public final class CurrentReplicas {
     private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(1);
 
     private final StorageServices storage;
+    private final Principal reader;
     /** For each table that was checked, whether that check has caught up with the log. */
     private final Map<UUID, Boolean> checked = new ConcurrentHashMap<>();
     private volatile boolean hasPassedLeader;
 
-    public CurrentReplicas(StorageServices storage) {
+    /** @param reader who gets the answer, and is not told the names of tables that only a view's definer may see */
+    public CurrentReplicas(StorageServices storage, Principal reader) {
         this.storage = storage;
+        this.reader = reader;
     }
 
     /** @throws UserException ALL_REPLICAS_ARE_STALE (369) if the replica is behind and the statement does not accept that */
@@ -56,7 +60,8 @@ public final class CurrentReplicas {
         Optional<String> lack = isCutOff() ? Optional.of("has no connection to ZooKeeper, so it may lack the latest rows of")
                 : catchesUp ? catchUp(replica, context) : lagOf(replica, context);
         if (lack.isPresent()) {
-            String text = "node " + storage.nodeName() + " " + lack.get() + " " + table.fullName();
+            String text = "node " + storage.nodeName() + " " + lack.get() + " "
+                    + (reader.maySee(table.database(), table.name()) ? table.fullName() : "a table that the query reads");
             Optional<String> refusal = isStrict ? Optional.of(ExactlyOnce.STRICT_TEXT + " refuses such an answer")
                     : isOfCluster ? whyNotStale(context) : Optional.empty();
             if (refusal.isPresent()) {

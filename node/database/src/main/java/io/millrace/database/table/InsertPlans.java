@@ -268,7 +268,7 @@ public final class InsertPlans {
         public InsertPlan after(InsertPlan outdated, Deadline deadline) {
             RowFlow before = outdated.flow();
             try {
-                long loggedIndex = shards.logged().known(tables.catalog()).catalog().ddlIndex();
+                long loggedIndex = shards.logged().known(tables.catalog()).changeIndex();
                 var _ = Retry.doubling(Duration.ofMillis(1), Duration.ofMillis(50))
                         .await(deadline, () -> tables.catalog().ddlIndex() >= loggedIndex, Allowance::checkCurrent);
                 InsertPlan next = newest();

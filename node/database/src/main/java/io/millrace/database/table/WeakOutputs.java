@@ -21,34 +21,52 @@ import java.util.stream.Stream;
  * are pure functions.
  */
 public final class WeakOutputs {
+    /** The risk, for a user who may not be allowed to see the view or its target. */
+    public static final String UNNAMED = "A view writes the rows to a table without transactions, which can lose them or get"
+            + " them twice. system.warnings names it.";
+
     private static final String DELIVERY = "kafka_view_delivery";
 
     private WeakOutputs() {}
 
-    /** Returns what each such view risks, in whole sentences. */
-    public static List<String> risksIn(Catalog catalog) {
+    /**
+     * What one view risks.
+     *
+     * @param text whole sentences, which name both tables
+     */
+    public record Risk(QualifiedName view, QualifiedName target, String text) {}
+
+    public static List<Risk> risksIn(Catalog catalog) {
         return catalog.tables()
                 .filter(view -> view.kind() == TableKind.MATERIALIZED_VIEW && !view.isDetached())
-                .flatMap(view -> targetOf(view, catalog)
-                        // Each node refreshes a Memory table from the same rows, and again after a restart.
-                        .filter(target -> view.refresh().isEmpty() || target.kind() != TableKind.MEMORY)
-                        .flatMap(WeakOutputs::riskOf)
-                        .map(risk -> "View " + view.name() + " writes to " + risk)
-                        .stream())
+                .flatMap(view -> riskOf(view, catalog).stream())
                 .toList();
+    }
+
+    private static Optional<Risk> riskOf(TableEntry view, Catalog catalog) {
+        return targetOf(view, catalog)
+                // Each node refreshes a Memory table from the same rows, and again after a restart.
+                .filter(target -> view.refresh().isEmpty() || target.kind() != TableKind.MEMORY)
+                .flatMap(target -> riskOf(target)
+                        .map(risk -> new Risk(view.name(), target.name(), "View " + view.name() + " writes to " + risk)));
     }
 
     /** Returns the same as rows of {@code system.warnings}. */
     public static Stream<ShardWarning> warningsIn(Catalog catalog) {
-        return risksIn(catalog).stream().map(risk -> new ShardWarning(risk, "View {} writes to {}"));
+        return risksIn(catalog).stream().map(risk -> new ShardWarning(risk.text(), "View {} writes to {}"));
     }
 
     /** @throws UserException SUPPORT_IS_DISABLED (344) if the settings are strict, and a view of the plan has such a target */
-    static void requireNone(InsertPlan plan, SettingValues settings) {
-        if (ExactlyOnce.isStrict(settings)) {
-            plan.tables().skip(1).flatMap(table -> riskOf(table.entry()).stream()).findFirst().ifPresent(risk -> {
-                throw ExactlyOnce.refusal("The rows of " + plan.table().entry().name() + " reach " + risk);
-            });
+    public static void requireNone(InsertPlan plan, SettingValues settings) {
+        if (ExactlyOnce.isStrict(settings) && plan.tables().skip(1).anyMatch(table -> riskOf(table.entry()).isPresent())) {
+            throw ExactlyOnce.refusal(UNNAMED);
+        }
+    }
+
+    /** Does the same for the target of a refreshable view. */
+    public static void requireNone(TableEntry view, Catalog catalog, SettingValues settings) {
+        if (ExactlyOnce.isStrict(settings) && riskOf(view, catalog).isPresent()) {
+            throw ExactlyOnce.refusal(UNNAMED);
         }
     }
 

@@ -9,7 +9,9 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.table.QueryContext;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Tells the author of a statement that lets a view write to a {@linkplain WeakOutputs target without transactions}, or refuses it. */
 public final class WeakOutputHook implements DdlHook {
@@ -29,11 +31,14 @@ public final class WeakOutputHook implements DdlHook {
         return new Guard() {
             @Override
             public void check(Catalog before, CatalogStep step) {
-                List<String> known = WeakOutputs.risksIn(before);
-                List<String> risks = WeakOutputs.risksIn(step.next());
+                List<WeakOutputs.Risk> known = WeakOutputs.risksIn(before);
+                List<WeakOutputs.Risk> risks = WeakOutputs.risksIn(step.next());
                 if (risks.size() > known.size()) {
                     risks.stream()
                             .filter(risk -> !known.contains(risk))
+                            .map(risk -> Stream.of(risk.view(), risk.target())
+                                    .allMatch(name -> context.principal().maySee(Objects.requireNonNull(name.database()), name.name()))
+                                            ? risk.text() : WeakOutputs.UNNAMED)
                             .forEach(risk -> ExactlyOnce.allowWeaker(context.settings(), notices::add, risk));
                 }
             }

@@ -11,6 +11,7 @@ import io.millrace.database.table.insert.InsertWriter;
 import io.millrace.database.table.insert.SmallInsert;
 import io.millrace.database.table.insert.TableWriter;
 import io.millrace.formats.input.OmittedMask;
+import io.millrace.sql.settings.ExactlyOnce;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.SqlText;
@@ -50,9 +51,9 @@ public final class AsyncWriter implements InsertWriter {
                 options.token()));
     }
 
-    /** Whether the statement asks for it, or else the table. An insert with a quorum is never gathered. */
+    /** Whether the statement asks for it, or else the table. An insert with {@code insert_quorum} is not gathered, unless it is strict. */
     public static boolean isWanted(TableEntry table, SettingValues settings, TableWriter.Options options) {
-        if (options.limits().quorum().isOn()) {
+        if (options.limits().quorum().isOn() && !ExactlyOnce.isStrict(settings)) {
             return false;
         }
         if (settings.isSet(QuerySettings.ASYNC_INSERT) || !table.kind().has(TableKind.Feature.PARTS)) {
@@ -102,7 +103,7 @@ public final class AsyncWriter implements InsertWriter {
                 writtenBytes());
         writer.setQueued(true);
         Optional<QueuedInsert> queued = queues.offer(key, epoch, held, sent,
-                settings.get(QuerySettings.WAIT_FOR_ASYNC_INSERT));
+                settings.get(QuerySettings.WAIT_FOR_ASYNC_INSERT) || ExactlyOnce.isStrict(settings));
         if (queued.isEmpty()) {
             writer.setQueued(false);
             stopGathering();

@@ -84,7 +84,8 @@ final class ExactlyOnceSettingIT {
             resume("s1r2", ReplicaFailpoints.BEFORE_FETCH);
         }
 
-        assertThat(writer.ask(STRICT, "INSERT INTO copied VALUES (2)")).isEmpty();
+        assertThat(writer.ask(STRICT + "&async_insert=1&wait_for_async_insert=0", "INSERT INTO copied VALUES (2)")).isEmpty();
+        assertThat(writer.ask("SELECT count() FROM system.asynchronous_insert_log WHERE table = 'copied'")).isEqualTo("1");
         assertThat(reader.ask("SELECT max(k) FROM copied")).isEqualTo("2");
     }
 
@@ -150,7 +151,7 @@ final class ExactlyOnceSettingIT {
 
         assertThat(noticesOf(writer, "", view)).singleElement().asString().contains("a restart loses them");
         assertThat(noticesOf(writer, "", populate)).singleElement().asString().contains("misses rows");
-        assertThat(writer.ask(STRICT, "INSERT INTO source VALUES (1)")).contains("Code: 344", "default.scratch");
+        assertThat(writer.ask(STRICT, "INSERT INTO source VALUES (1)")).contains("Code: 344", "without transactions");
         assertThat(noticesOf(writer, "", "INSERT INTO source VALUES (1)")).isEmpty();
         assertThat(noticesOf(writer, "async_insert=1&wait_for_async_insert=0", "INSERT INTO copy VALUES (2)"))
                 .singleElement()
