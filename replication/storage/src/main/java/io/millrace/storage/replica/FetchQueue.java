@@ -297,6 +297,13 @@ final class FetchQueue implements AutoCloseable {
         return underWay.stream().anyMatch(fetch -> fetch.part().partId().equals(part));
     }
 
+    /** A table that is closed and opened again queues its parts anew. Two fetches of one part would write the same temporary file. */
+    private synchronized boolean isRunByAnother(Fetch fetch) {
+        return underWay.stream()
+                .takeWhile(earlier -> !earlier.equals(fetch))
+                .anyMatch(earlier -> earlier.part().partId().equals(fetch.part().partId()));
+    }
+
     /** Waits for a fetch that is due; null when the queue is closed. */
     private @Nullable Fetch take(Lane lane) {
         while (!isClosed) {
@@ -353,6 +360,10 @@ final class FetchQueue implements AutoCloseable {
     private Optional<PartImports.Verified> fetch(Fetch fetch) {
         context.failpoints().reach(ReplicaFailpoints.BEFORE_FETCH);
         PartFact part = fetch.part();
+        if (isRunByAnother(fetch)) {
+            retryLater(fetch, "a fetch from before the table was detached or dropped has not ended");
+            return Optional.empty();
+        }
         if (context.store().isHeld(part.partId())) {
             retryLater(fetch, "the previous local copy still has readers");
             return Optional.empty();
