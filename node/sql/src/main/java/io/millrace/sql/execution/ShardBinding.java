@@ -13,9 +13,11 @@ import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.number.NumberType;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,10 +68,21 @@ final class ShardBinding implements FragmentReader.Binding {
                     && NodeValues.isCall(name.substring(ExchangeNode.ON_SHARD.length()));
             values.put(slot, analyzer.cast(isOwnValue
                     ? ownValue(name.substring(ExchangeNode.ON_SHARD.length()))
-                    : binder.bind(Expression.Identifier.of(name)), slot.type()));
+                    : column(binder, name, slot.type()), slot.type()));
         }
         Bound filter = scan.conditions().isEmpty() ? null : binder.calls().and(scan.conditions()).replace(values::get);
         return new ProjectNode(scope.from().build().apply(filter, scan.limit()), List.copyOf(values.values()),
                 scan.layout());
+    }
+
+    /**
+     * The initiator may have planned the query before a statement changed the column's type. A value that the former type cannot hold must
+     * then fail the query, where a plain cast would wrap it around.
+     */
+    private static Bound column(ExpressionBinder binder, String name, DataType wanted) {
+        Expression column = Expression.Identifier.of(name);
+        Bound own = binder.bind(column);
+        return TypeTraits.plain(own.type()).equals(TypeTraits.plain(wanted)) ? own
+                : binder.bind(Expression.FunctionCall.of("accurateCast", column, new Literal.StringLiteral(wanted.text())));
     }
 }

@@ -79,6 +79,19 @@ final class MissedDdlIT {
     }
 
     @Test
+    void aQueryWrapsNoValueOfATypeThatItDoesNotKnowYet() throws Exception {
+        try (TestNode other = start("other", "02")) {
+            other.run("CREATE TABLE t (k UInt8, n UInt32) ORDER BY k", "INSERT INTO t VALUES (1, 1)");
+            miss(other, "ALTER TABLE t MODIFY COLUMN n UInt64");
+            assertThat(late.ask("SELECT max(n) FROM cluster(default, default.t)")).isEqualTo("1");
+
+            other.run("INSERT INTO t VALUES (2, 5000000000)");
+
+            assertThat(late.ask("SELECT max(n) FROM cluster(default, default.t)")).startsWith("Code: 70.");
+        }
+    }
+
+    @Test
     void aDroppedTableTakesNoRows() throws Exception {
         try (TestNode other = start("other", "01")) {
             other.run("CREATE TABLE t (k UInt8) ORDER BY k");
