@@ -51,6 +51,11 @@ public final class RowFlow {
         return isSame;
     }
 
+    /** Whether the rows go through the same views into the same tables as in another flow, whatever the tables are called. */
+    public boolean hasSameEdgesAs(RowFlow other) {
+        return edgesOf(catalog, start).equals(edgesOf(other.catalog, other.start));
+    }
+
     private static Set<Edge> edgesOf(Catalog catalog, TableEntry start) {
         Set<Edge> edges = new HashSet<>();
         for (Deque<TableEntry> open = new ArrayDeque<>(List.of(start)); !open.isEmpty();) {

@@ -243,7 +243,7 @@ public final class InsertPlans {
     }
 
     private final class PlansOf implements TableWriter.Replanning {
-        private final TableEntry table;
+        private volatile TableEntry table;
         private final SettingValues viewSettings;
 
         PlansOf(TableEntry table, SettingValues viewSettings) {
@@ -272,17 +272,28 @@ public final class InsertPlans {
                 var _ = Retry.doubling(Duration.ofMillis(1), Duration.ofMillis(50))
                         .await(deadline, () -> tables.catalog().ddlIndex() >= loggedIndex, Allowance::checkCurrent);
                 InsertPlan next = newest();
-                // An INSERT follows its table through a RENAME only if it may have begun before that statement was acknowledged.
-                if (!next.flow().start().name().equals(before.start().name())
-                        && !shards.logged().wasAwaitedAfter(before.catalog())) {
-                    throw new UserException(ErrorCode.TABLE_IS_READ_ONLY, "The rows were not inserted, they may be sent"
-                            + " again: table " + before.start().name() + " was renamed while this node was cut off");
-                }
-                return next;
+                return next.flow().start().name().equals(before.start().name()) ? next : afterRename(before, next);
             } catch (RetriableException e) {
                 throw new UserException(ErrorCode.TABLE_IS_READ_ONLY,
                         "The rows were not inserted, they may be sent again: " + e.getMessage(), e);
             }
+        }
+
+        /**
+         * Views find their source by its name, so a renamed table may have lost or gained some. The INSERT follows its table only if that
+         * changes nothing, and if it began before the statement was acknowledged. Otherwise it goes to the table that has the name now.
+         */
+        private InsertPlan afterRename(RowFlow before, InsertPlan renamed) {
+            if (renamed.flow().hasSameEdgesAs(before) && shards.logged().wasAwaitedAfter(before.catalog())) {
+                return renamed;
+            }
+            table = renamed.flow()
+                    .catalog()
+                    .attached(before.start().name())
+                    .filter(heir -> heir.kind() == before.start().kind() && heir.columns().equals(before.start().columns()))
+                    .orElseThrow(() -> new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + before.start().name()
+                            + " was renamed during the INSERT. This block and the later ones were not inserted"));
+            return newest();
         }
 
         @Override

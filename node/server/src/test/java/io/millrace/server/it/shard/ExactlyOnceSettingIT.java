@@ -122,21 +122,44 @@ final class ExactlyOnceSettingIT {
     void anInsertAcrossARollbackWrapsNoNumber() throws Exception {
         writer.run("CREATE TABLE narrow (k UInt8, n UInt32) ORDER BY k", "INSERT INTO narrow VALUES (1, 1)",
                 "REBUILD TABLE narrow MODIFY COLUMN n UInt64");
-        String slow = "INSERT INTO narrow SELECT 2, if(number = 0, 2, 5000000000) FROM numbers(2)";
+
+        assertThat(insertAround("INSERT INTO narrow SELECT 2, if(number = 0, 2, 5000000000) FROM numbers(2)",
+                "REBUILD TABLE narrow ROLLBACK")).contains("Code: 117", "5000000000", "705032704");
+
+        assertThat(writer.ask(STRICT, "SELECT arraySort(groupArray(n)) FROM narrow")).isEqualTo("[1,2]");
+    }
+
+    @Test
+    void aRunningInsertLeavesNoViewOutWhenTablesChangeTheirNames() throws Exception {
+        writer.run("CREATE TABLE named (n UInt64) ORDER BY n", "CREATE TABLE spare AS named", "CREATE TABLE lone AS named",
+                "CREATE MATERIALIZED VIEW seen ORDER BY n AS SELECT n FROM named");
+        String rows = " SELECT number FROM numbers(2)";
+
+        assertThat(insertAround("INSERT INTO named" + rows, "EXCHANGE TABLES named AND spare")).isEmpty();
+        assertThat(writer.ask("SELECT count() FROM seen")).isEqualTo("2");
+
+        assertThat(insertAround("INSERT INTO lone" + rows, "RENAME TABLE lone TO alone")).isEmpty();
+        assertThat(writer.ask("SELECT count() FROM alone")).isEqualTo("2");
+
+        assertThat(insertAround("INSERT INTO named" + rows, "RENAME TABLE named TO unnamed")).contains("Code: 60", "renamed");
+        assertThat(writer.ask("SELECT (SELECT count() FROM unnamed) + (SELECT count() FROM spare) = count() FROM seen"))
+                .isEqualTo("1");
+    }
+
+    /** Runs a statement on the other node after the first row of an INSERT is committed, and returns the answer to the INSERT. */
+    private static String insertAround(String insert, String statement) throws Exception {
         pause("s1r1", CommitFailpoints.AFTER_MULTI);
         CompletableFuture<HttpResponse<String>> answer = writer.client()
                 .sendAsync(writer.request("max_block_size=1&min_insert_block_size_rows=1&max_threads=1")
-                        .POST(HttpRequest.BodyPublishers.ofString(slow))
+                        .POST(HttpRequest.BodyPublishers.ofString(insert))
                         .build(), HttpResponse.BodyHandlers.ofString());
         try {
             cluster.awaitPaused("s1r1", CommitFailpoints.AFTER_MULTI);
-            reader.run("REBUILD TABLE narrow ROLLBACK");
+            reader.run(statement);
         } finally {
             resume("s1r1", CommitFailpoints.AFTER_MULTI);
         }
-
-        assertThat(answer.get().body()).contains("Code: 117", "5000000000", "705032704");
-        assertThat(writer.ask(STRICT, "SELECT arraySort(groupArray(n)) FROM narrow")).isEqualTo("[1,2]");
+        return answer.get().body();
     }
 
     @Test
