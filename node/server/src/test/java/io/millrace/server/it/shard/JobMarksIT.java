@@ -67,7 +67,7 @@ final class JobMarksIT {
         OpenInsert insert = new OpenInsert("t");
         first.run("REBUILD TABLE t ROLLBACK");
 
-        assertThat(insert.endWith(1L << 40)).isEmpty();
+        assertThat(insert.endWith(1L << 40)).contains("Code: 117", "which would become 0");
 
         assertThat(head("01")).contains("incarnation").doesNotContain("cursors");
     }

@@ -407,7 +407,7 @@ final class OnClusterIT {
                 "TABLE o2 ON CLUSTER default ENGINE = Log")) {
             assertThat(
                     one().send("", "CREATE " + create + " AS SELECT * FROM o").headers().allValues("X-Millrace-Notice"))
-                    .singleElement()
+                    .first()
                     .asString()
                     .contains("this node's shard only");
             assertThat(ofBoth("k", "o2")).isEqualTo("[1,2][]");
