@@ -38,6 +38,7 @@ final class CodeRulesTest {
             entry("Examination.skipped", "a denial names its grant to a client only in its text"),
             // Release 0.4 stores or sends only a text.
             entry("TopicChange.of", "a ledger keeps a change of its topic as the reason of a gap"),
+            entry("Gap.isTruncation", "a ledger keeps a truncation of its topic as the reason of a gap"),
             entry("TableSeek.apply", "a ledger keeps the token of a seek in the reason of a gap"),
             entry("Refreshes.new", "the znode of a view keeps a cancellation as an error's text"),
             entry("Job.isRolledBack", "the znode of a job keeps a rollback as the text of its warning"),

@@ -36,12 +36,14 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 public final class LetterRows {
     /** The expressions that {@link #read} needs. */
     public static final String SELECTED = "toString(letter_id) AS id, view_path, raw_message, kafka_topic_name, kafka_partition, kafka_offset, kafka_key,"
-            + " kafka_timestamp_ms, kafka_header_names, kafka_header_values, toInt64(kafka_tombstone) AS tombstone";
+            + " kafka_timestamp_ms, kafka_header_names, kafka_header_values, toInt64(kafka_tombstone) AS tombstone,"
+            + " CAST(database AS String) AS of_database, CAST(table AS String) AS of_table, toInt64(event_time) AS second";
 
     private static final DataType TEXTS = new ArrayType(StringType.STRING);
 
     /** A row of the table. */
-    public record Letter(String id, List<String> viewPath, KeptMessage message) {}
+    public record Letter(String id, List<String> viewPath, KeptMessage message, Instant storedAt,
+            LetterOrigin origin) {}
 
     private final List<Rejection> letters;
     private final List<Field> fields = new ArrayList<>();
@@ -52,7 +54,8 @@ public final class LetterRows {
     }
 
     /** Depends on nothing but its arguments, and on whole seconds only, so that a lost part can be repaired. */
-    public static Block of(List<Rejection> letters, String database, String table, Instant now) {
+    public static Block of(List<Rejection> letters, String database, String table, Instant now,
+            Function<Rejection, LetterOrigin> origins) {
         LetterRows rows = new LetterRows(letters);
         rows.text("table_engine", _ -> "Kafka");
         Stream.of("event_date", "event_time", "event_time_microseconds")
@@ -71,14 +74,17 @@ public final class LetterRows {
                 .forEach(header -> to.append(Objects.requireNonNullElse(header.value(), new byte[0]))));
         rows.number("kafka_tombstone", message -> message.content().hasValue() ? 0 : 1);
         rows.array("view_path", (letter, to) -> letter.viewPath().forEach(to::append));
-        rows.text("letter_id", letter -> {
-            KeptMessage m = letter.message();
-            String name = List
-                    .of(database, table, now.getEpochSecond(), m.topic(), m.partition(), m.offset(), letter.viewPath())
-                    .toString();
-            return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
-        });
+        rows.text("letter_id", letter -> origins.apply(letter)
+                .addTo(plainId(database, table, now, letter.message(), letter.viewPath()))
+                .toString());
         return new Block(new Schema(rows.fields), rows.columns, letters.size());
+    }
+
+    private static UUID plainId(String database, String table, Instant storedAt, KeptMessage m, List<String> viewPath) {
+        String name = List
+                .of(database, table, storedAt.getEpochSecond(), m.topic(), m.partition(), m.offset(), viewPath)
+                .toString();
+        return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
     }
 
     private static List<Header> headers(Rejection letter) {
@@ -126,10 +132,14 @@ public final class LetterRows {
         Message content = KeptMessage.content(integer(row, "kafka_offset"), integer(row, "kafka_timestamp_ms"),
                 string(row, "kafka_key").copyBytesAt(0),
                 integer(row, "tombstone") != 0 ? null : string(row, "raw_message").copyBytesAt(0), headers);
-        return new Letter(string(row, "id").stringAt(0),
-                IntStream.range(0, path.rowCount()).mapToObj(path::stringAt).toList(),
-                new KeptMessage(string(row, "kafka_topic_name").stringAt(0), (int) integer(row, "kafka_partition"),
-                        content, 0));
+        String id = string(row, "id").stringAt(0);
+        List<String> viewPath = IntStream.range(0, path.rowCount()).mapToObj(path::stringAt).toList();
+        KeptMessage message = new KeptMessage(string(row, "kafka_topic_name").stringAt(0),
+                (int) integer(row, "kafka_partition"), content, 0);
+        Instant storedAt = Instant.ofEpochSecond(integer(row, "second"));
+        UUID plainId = plainId(string(row, "of_database").stringAt(0), string(row, "of_table").stringAt(0), storedAt,
+                message, viewPath);
+        return new Letter(id, viewPath, message, storedAt, LetterOrigin.in(UUID.fromString(id), plainId));
     }
 
     private static long integer(Block row, String name) {

@@ -290,9 +290,10 @@ public final class Consumption implements AutoCloseable {
     }
 
     /** SYSTEM REPLAY DEAD LETTERS. */
-    public LetterReplay.Report replayLetters(QualifiedName table, Allowance allowance) {
+    public LetterReplay.Report replayLetters(QualifiedName table, LetterReplay.Terms terms, Allowance allowance) {
         services.storage().awaitDefinitions();
         long replayed = 0;
+        long readAgain = 0;
         while (true) {
             if (catalog.require(table).kind() != TableKind.KAFKA
                     || !(planNamed(table).table() instanceof KafkaEngine kafka)) {
@@ -300,15 +301,16 @@ public final class Consumption implements AutoCloseable {
                         "Table " + table + " has no dead letters: it is not a Kafka table");
             }
             if (!DeadLetterTables.areIn(catalog)) {
-                return new LetterReplay.Report(0, 0, "");
+                return new LetterReplay.Report(0, 0, 0, "");
             }
             LetterReplay replay = new LetterReplay(kafka, this::planNamed, resolver, services, inserts.shards(),
                     newFields,
-                    lastVersionsOf(kafka), allowance);
+                    lastVersionsOf(kafka), terms, allowance);
             LetterReplay.Report report = replay.run();
             replayed += report.replayed();
+            readAgain += report.readAgain();
             if (!replay.hasAwaitedColumns()) {
-                return new LetterReplay.Report(replayed, report.remaining(), report.firstError());
+                return new LetterReplay.Report(replayed, readAgain, report.remaining(), report.firstError());
             }
         }
     }

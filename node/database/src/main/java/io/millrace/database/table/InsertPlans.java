@@ -9,6 +9,8 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.ledger.LedgerKey;
+import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Deadline;
@@ -40,6 +42,7 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -324,10 +327,12 @@ public final class InsertPlans {
         return (table, ranges, committedAt, taker) -> {
             boolean hasAllViews = services.storage().hasAllDefinitions().getAsBoolean();
             Catalog catalog = tables.catalog();
+            Map<String, Map<LedgerKey, LedgerState>> ledgers = new HashMap<>();
             return new ViewReplay(catalog, this::writable, tables, services.server(), services.storage().nodeName(),
                     table, shards.router(), services.storage().macros().shard(),
                     kafka -> deduplicatorOf(kafka, catalog), keys, OwnRows.committed(services.storage()),
-                    tables.copies().withoutReports())
+                    tables.copies().withoutReports(),
+                    group -> ledgers.computeIfAbsent(group, _ -> services.kafka().ledgers().readGroup(group, _ -> true)))
                     .run(ranges, committedAt, taker, hasAllViews);
         };
     }

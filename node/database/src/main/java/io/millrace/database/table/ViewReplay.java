@@ -7,6 +7,8 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.ledger.LedgerKey;
+import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.database.table.deduplication.Deduplicator;
 import io.millrace.database.table.deduplication.KeyReplay;
@@ -17,6 +19,7 @@ import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.engine.TableWrite;
 import io.millrace.database.table.insert.InsertCopies;
 import io.millrace.database.table.insert.InsertPlanner;
+import io.millrace.database.table.insert.LetterOrigins;
 import io.millrace.database.table.insert.OwnRows;
 import io.millrace.database.table.insert.ReplayPlan;
 import io.millrace.database.table.outbox.Outbox;
@@ -38,6 +41,7 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -54,7 +58,7 @@ import java.util.stream.Stream;
 record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, TableResolver resolver,
         ServerDefaults server, String nodeName, UUID target, ShardRouter router, String shard,
         Function<KafkaEngine, Optional<Deduplicator>> deduplicators, KeyReplay keys, OwnRows ownRows,
-        InsertCopies copies) {
+        InsertCopies copies, Function<String, Map<LedgerKey, LedgerState>> ledgersOfGroup) {
     private static final Duration BROKER_TIMEOUT = Duration.ofSeconds(10);
     /** The views ran shortly before the commit, by a clock that may differ a little from ZooKeeper's. */
     private static final List<Integer> SECONDS_FROM_COMMIT = IntStream.rangeClosed(-30, 3)
@@ -134,7 +138,7 @@ record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, Ta
             return false;
         }
         Optional<Deduplicator> deduplicator = deduplicators.apply(kafka);
-        Set<String> columns = new HashSet<>(plan(source, committedAt).requiredColumns());
+        Set<String> columns = new HashSet<>(plan(source, committedAt, committedAt).requiredColumns());
         deduplicator.ifPresent(each -> columns.addAll(each.requiredColumns()));
         RangeReader reader = new RangeReader(kafka.settings(), source.name().name(), kafka.access().columns(), columns,
                 server.formats(), BROKER_TIMEOUT);
@@ -155,7 +159,7 @@ record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, Ta
             Instant committedAt, Predicate<InsertRows> taker) {
         Optional<UserException> obstacle = Optional.empty();
         for (int seconds : SECONDS_FROM_COMMIT) {
-            ReplayPlan plan = plan(source, committedAt.plusSeconds(seconds));
+            ReplayPlan plan = plan(source, committedAt.plusSeconds(seconds), committedAt);
             // The block may date from when there was one shard. The rows of other shards never have the part's checksum.
             if (plan.offer(messages, trace, ranges, taker)
                     || plan.within(shard, router.forReplay(ShardRouter.seedOf(ranges)))
@@ -171,13 +175,15 @@ record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, Ta
         return false;
     }
 
-    ReplayPlan plan(TableEntry source, Instant now) {
+    ReplayPlan plan(TableEntry source, Instant now, Instant committedAt) {
+        String group = ((KafkaEngine) engines.apply(source)).settings().group();
         Supplier<QueryContext> contexts = () -> server.contexts().get().withNow(now);
         InsertPlanner planner = new InsertPlanner(catalog, engines, resolver, server.zone(), contexts,
                 server.definers()).withCopies(copies);
         Optional<TableEntry> letters = catalog.entry(DeadLetterTables.LETTERS)
                 .filter(table -> leadsToTarget(table, new HashSet<>(), new ArrayList<>()));
         return new ReplayPlan(planner.plan(source).withOwnRows(ownRows),
-                letters.map(each -> planner.plan(each).withOwnRows(ownRows)), target, contexts.get());
+                letters.map(each -> planner.plan(each).withOwnRows(ownRows)), target, contexts.get(),
+                ranges -> LetterOrigins.candidates(group, ledgersOfGroup.apply(group), ranges, committedAt));
     }
 }

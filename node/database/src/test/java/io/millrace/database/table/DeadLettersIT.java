@@ -13,11 +13,16 @@ import io.millrace.catalog.definition.Catalogs;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.Committer;
+import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ephemeral.Ephemerals;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.WriterFence;
+import io.millrace.coordination.ledger.Counters;
+import io.millrace.coordination.ledger.Gap;
+import io.millrace.coordination.ledger.LedgerKey;
+import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.member.Members;
@@ -29,6 +34,7 @@ import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.znode.Versioned;
 import io.millrace.database.table.deduplication.KeyReplay;
 import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.Macros;
@@ -216,9 +222,13 @@ final class DeadLettersIT {
                 trace.addUnparsed(partition, message, e);
             }
         }
+        String token = UUID.randomUUID().toString();
+        LedgerKey key = new LedgerKey("g", "events", 3);
+        Versioned<LedgerState> held = services.kafka().ledgers().takeOwnership(key, "n1/test", "id", 0);
         return new SourceBlock(rows.build(),
-                List.of(new SourceRange("id", "events", 3, nextOffset - messages.length, nextOffset)), List.of(),
-                UUID.randomUUID().toString(), "g", messages.length, trace, _ -> {}, List.of());
+                List.of(new SourceRange("id", "events", 3, nextOffset - messages.length, nextOffset)),
+                List.of(new LedgerAdvance(key, held, held.value().advanced(token, nextOffset, -1, Counters.ZERO))),
+                token, "g", messages.length, trace, _ -> {}, List.of());
     }
 
     private List<Rejection> commit(SourceBlock block) {
@@ -243,7 +253,8 @@ final class DeadLettersIT {
     }
 
     private LetterReplay.Report replay() {
-        return tables.consumption().replayLetters(queue().name(), Allowance.unlimited());
+        return tables.consumption().replayLetters(queue().name(), new LetterReplay.Terms(false, _ -> {}),
+                Allowance.unlimited());
     }
 
     @ParameterizedTest
@@ -320,7 +331,7 @@ final class DeadLettersIT {
         atStep.put("insert.1.after", () -> assertThat(replay().replayed()).isOne());
         assertThatThrownBy(this::replay).hasMessageContaining("another replay");
 
-        assertThat(replay()).isEqualTo(new LetterReplay.Report(0, 0, ""));
+        assertThat(replay()).isEqualTo(new LetterReplay.Report(0, 0, 0, ""));
         assertThat(all("id", "t") + all("id", "u") + all("id", "w")).isEqualTo("[1,2,3,4][1,2,3,4][4,21]");
         assertThat(all("about", "u WHERE id = 2")).isEqualTo("['keyv1970-01-01 00:00:01.234']");
     }
@@ -339,16 +350,18 @@ final class DeadLettersIT {
     @Test
     void aRepairGivesTheSameRowsAndLetters() {
         startChain();
+        moveLedger(NOW.minusSeconds(600));
         SourceBlock block = block(true, "0,1", "2,x", "broken", "3,3", "12,4");
         commit(block);
+        moveLedger(NOW.plusSeconds(1));
         for (String name : List.of("default.t", "default.u", "default.w", "default.copies",
                 "system.dead_letter_queue")) {
             TableEntry table = catalog.tables().filter(t -> t.name().toString().equals(name)).findFirst().orElseThrow();
             Block stored = select("SELECT * FROM " + name);
             ReplayPlan plan = new ViewReplay(catalog, this::engine, tables, services.server(), "n1", table.uuid(),
                     tables.inserts().shards().router(), "01", _ -> Optional.empty(), new KeyReplay(), OwnRows.NEW,
-                    InsertCopies.NONE)
-                    .plan(queue(), NOW);
+                    InsertCopies.NONE, group -> services.kafka().ledgers().readGroup(group, _ -> true))
+                    .plan(queue(), NOW, NOW);
             assertThat(plan.offer(block.block(), block.trace(), block.ranges(),
                     rows -> rowHashes(rows.block()).equals(rowHashes(stored)))).as(name).isTrue();
         }
@@ -374,7 +387,7 @@ final class DeadLettersIT {
                 .hasMessageContaining("INSERT ON default.t");
 
         tables.follow(catalog);
-        assertThat(replay()).isEqualTo(new LetterReplay.Report(1, 0, ""));
+        assertThat(replay()).isEqualTo(new LetterReplay.Report(1, 0, 0, ""));
         assertThat(all("id", "t")).isEqualTo("[0,1]");
     }
 
@@ -400,7 +413,7 @@ final class DeadLettersIT {
             assertThatThrownBy(() -> second.during(this::replay)).hasMessageContaining("DDL");
         }
         hasAllDefinitions = true;
-        assertThat(replay()).isEqualTo(new LetterReplay.Report(1, 0, ""));
+        assertThat(replay()).isEqualTo(new LetterReplay.Report(1, 0, 0, ""));
     }
 
     private static List<String> rowHashes(Block rows) {
@@ -444,5 +457,13 @@ final class DeadLettersIT {
                 "RENAME TABLE default.q TO system.q", "ALTER TABLE system.dead_letter_queue DROP COLUMN error")) {
             assertThatThrownBy(() -> apply(statement)).hasMessageContaining("are fixed");
         }
+    }
+
+    private void moveLedger(Instant at) {
+        Ledgers ledgers = services.kafka().ledgers();
+        LedgerKey key = new LedgerKey("g", "events", 3);
+        Versioned<LedgerState> held = ledgers.takeOwnership(key, "n1/test", "id", 0);
+        var _ = ledgers.replace(key, held.version(),
+                held.value().skippedTo(ledgers.newToken(), new Gap(0, 0, "SEEK", at.toEpochMilli())));
     }
 }

@@ -48,7 +48,7 @@ record DeadLetterCheck(JobServices services, QualifiedName view, TableEntry sour
      * as dead letters. The new view has got their rows from the job, so a replay would add them again.
      */
     void warnOfNewOnes(QueryContext context) {
-        String advice = "The new view has the rows of dead letters that the former one has made during the job. Delete these, or a replay adds them again.";
+        String advice = "The new view has the rows of dead letters that the former one has made during the job. A replay leaves these out; delete them.";
         try {
             if (exist()) {
                 context.notice(advice);

@@ -3,7 +3,6 @@ package io.millrace.pipelines.mirror;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
-import io.millrace.database.statement.define.ReuseNotices;
 import io.millrace.database.table.mirror.MirrorTables;
 import io.millrace.formats.debezium.ChangeColumns;
 import io.millrace.formats.debezium.DebeziumDecoder;
@@ -46,8 +45,6 @@ public record CreateMirroredDatabase(Mirrors mirrors) implements StatementTask<D
                 call.context().currentDatabase());
         statements.run("CREATE DATABASE " + database);
         try {
-            new ReuseNotices(node.tables(), node.services(), call.context()).warnOfLetters("database",
-                    "database = " + SqlText.string(create.name()), node.catalog().get());
             statements.run(listing);
             requireBrokers(node, QualifiedName.of(create.name(), MirrorTables.TOPICS));
             statements.run("CREATE VIEW " + database + "." + MirrorTables.STATUS

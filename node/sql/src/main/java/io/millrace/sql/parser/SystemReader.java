@@ -94,7 +94,9 @@ final class SystemReader {
             } else if (isModifier(upper, action, target)
                     || upper.equals("PERMANENTLY") && action == SystemAction.PAUSE && target != null
                             && modifiers.isEmpty()
-                    || upper.equals("FORCE") && action == SystemAction.DROP_REPLICA && modifiers.isEmpty()) {
+                    || upper.equals("FORCE") && modifiers.isEmpty()
+                            && (action == SystemAction.DROP_REPLICA
+                                    || (action == SystemAction.REPLAY_DEAD_LETTERS && target != null))) {
                 modifiers.add(upper);
                 next++;
             } else if (target != null && next + 1 < tokens.size() && skip(",")) {

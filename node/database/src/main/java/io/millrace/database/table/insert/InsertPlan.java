@@ -279,4 +279,13 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
     void pass(Block block, Consumer<Routed> out, List<ViewFailure> failures) {
         new ChainRun(ownRows, out, failures).pass(this, block);
     }
+
+    /** Returns the last view of the chain that these names list in order. The result is empty if the plan has no such chain. */
+    Optional<View> viewAt(List<String> path) {
+        return views.stream()
+                .filter(view -> !path.isEmpty() && view.name().equals(path.getFirst()))
+                .flatMap(view -> path.size() == 1 ? Stream.of(view)
+                        : view.target().viewAt(path.subList(1, path.size())).stream())
+                .findFirst();
+    }
 }

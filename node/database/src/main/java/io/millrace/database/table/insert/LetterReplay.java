@@ -10,6 +10,7 @@ import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
@@ -56,6 +57,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -68,7 +71,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A consumer owns a topic partition through a ledger, a znode whose version each of its commits checks. The replay takes over such a
  * ledger that belongs to no topic, so that no earlier replay can commit any more. It waits until this node has all parts of the system
- * tables of dead letters and of replayed letters, and selects the letters that are not listed as replayed. Each batch of letters is
+ * tables of dead letters and of replayed letters, and selects the letters that are not listed as replayed. {@link LetterJudge}
+ * tells which of them the views still lack. Each batch of letters is
  * committed like a consumer's block, and reaches the same failpoints: its rows, the ids of its letters and the ledger are one transaction.
  * A crash leaves only whole batches, so the statement can always be sent again.
  */
@@ -87,9 +91,18 @@ public final class LetterReplay {
     /**
      * The result of a replay of dead letters.
      *
-     * @param remaining how many letters still fail, and so stay dead letters
+     * @param readAgain how many letters were marked as replayed without rows, because their messages were read again since
+     * @param remaining how many letters still fail, or may have been read again, and so stay dead letters
      */
-    public record Report(long replayed, long remaining, String firstError) {}
+    public record Report(long replayed, long readAgain, long remaining, String firstError) {}
+
+    /**
+     * What the statement asks for.
+     *
+     * @param isForced whether to replay letters of which it is not known whether their messages were read again
+     * @param beforeRows gets the view path of some letters before their rows are committed, and throws to refuse them
+     */
+    public record Terms(boolean isForced, Consumer<List<String>> beforeRows) {}
 
     private final TableServices services;
     private final ShardWrites shards;
@@ -99,6 +112,7 @@ public final class LetterReplay {
     private final KafkaEngine kafka;
     private final QueryContext context;
     private final LedgerKey key;
+    private final Terms terms;
     private final NewFields newFields;
     private final Optional<LastVersions> lastVersions;
     /**
@@ -108,12 +122,15 @@ public final class LetterReplay {
     private List<UnknownField> awaited = List.of();
     private @Nullable Versioned<LedgerState> ledger;
     private long replayed;
+    private long readAgain;
+    private @Nullable Map<List<String>, Long> letterCounts;
     private long remaining;
     private String firstError = "";
 
     public LetterReplay(KafkaEngine kafka, Function<QualifiedName, InsertPlan> plans, TableResolver tables,
             TableServices services, ShardWrites shards, NewFields newFields, Optional<LastVersions> lastVersions,
-            Allowance allowance) {
+            Terms terms, Allowance allowance) {
+        this.terms = terms;
         this.lastVersions = lastVersions;
         this.newFields = newFields;
         this.shards = shards;
@@ -144,7 +161,7 @@ public final class LetterReplay {
             context.checkRunning();
             newFields.addColumns(kafka.entry(), kafka.settings().reading().newFields(), awaited, TIMEOUT);
         }
-        return new Report(replayed, remaining, firstError);
+        return new Report(replayed, readAgain, remaining, firstError);
     }
 
     /**
@@ -155,10 +172,13 @@ public final class LetterReplay {
         return !awaited.isEmpty();
     }
 
+    private String fromOwnLetters() {
+        return " FROM " + DeadLetterTables.LETTERS + " WHERE database = " + SqlText.string(kafka.entry().database())
+                + " AND table = " + SqlText.string(kafka.entry().name().name());
+    }
+
     private void readLetters() {
-        Query select = TextRows.parse("SELECT " + LetterRows.SELECTED + " FROM " + DeadLetterTables.LETTERS
-                + " WHERE database = " + SqlText.string(kafka.entry().database())
-                + " AND table = " + SqlText.string(kafka.entry().name().name())
+        Query select = TextRows.parse("SELECT " + LetterRows.SELECTED + fromOwnLetters()
                 + " AND letter_id NOT IN (SELECT letter_id FROM " + DeadLetterTables.REPLAYS + ")");
         List<Letter> batch = new ArrayList<>();
         long bytes = 0;
@@ -179,10 +199,55 @@ public final class LetterReplay {
     }
 
     private void replayBatch(List<Letter> batch) {
-        batch.stream()
+        if (batch.isEmpty() || !awaited.isEmpty()) {
+            return;
+        }
+        sift(batch).stream()
                 .sorted(Comparator.comparing(Letter::message, KeptMessage.ORDER))
                 .collect(Collectors.groupingBy(Letter::viewPath, LinkedHashMap::new, Collectors.toList()))
                 .forEach(this::replay);
+    }
+
+    /** Returns the letters that the views lack, and marks those as replayed whose messages were read again. */
+    private List<Letter> sift(List<Letter> batch) {
+        String group = kafka.settings().group();
+        Ledgers ledgers = services.kafka().ledgers();
+        Set<String> topics = batch.stream().map(letter -> letter.message().topic()).collect(Collectors.toSet());
+        ledgers.restores().finish();
+        LetterJudge judge = new LetterJudge(group,
+                services.storage().context().fence().readSettled(() -> ledgers.readGroup(group, topics::contains)),
+                this::letterCountOf);
+        List<Letter> owed = new ArrayList<>();
+        List<String> settled = new ArrayList<>();
+        for (Letter letter : batch) {
+            switch (judge.judge(letter,
+                    plan.viewAt(letter.viewPath()).filter(InsertPlan.View::isFilled).map(InsertPlan.View::id))) {
+                case LetterJudge.Owed _ -> owed.add(letter);
+                case LetterJudge.ReadAgain _ -> settled.add(letter.id());
+                case LetterJudge.Ahead _ -> remain(1, letter.message()
+                        + " is not replayed, because the table's position is before it and a consumer will read it");
+                case LetterJudge.Unknown _ when terms.isForced() -> owed.add(letter);
+                case LetterJudge.Unknown(String reason) -> remain(1, letter.message() + " may have been read again: "
+                        + reason + ". If the views have it, delete its letter from " + DeadLetterTables.LETTERS
+                        + ". Otherwise send SYSTEM REPLAY DEAD LETTERS " + SqlText.name(kafka.entry().name()) + " FORCE");
+            }
+        }
+        if (!settled.isEmpty()) {
+            commit(List.of(), settled, false);
+            readAgain += settled.size();
+        }
+        return owed;
+    }
+
+    private long letterCountOf(LedgerKey of) {
+        if (letterCounts == null) {
+            letterCounts = TextRows
+                    .of("SELECT kafka_topic_name, toString(kafka_partition), toString(uniqExact(kafka_offset, event_time))"
+                            + fromOwnLetters() + " GROUP BY kafka_topic_name, kafka_partition", context, tables)
+                    .stream()
+                    .collect(Collectors.toMap(row -> row.subList(0, 2), row -> Long.parseLong(row.get(2))));
+        }
+        return letterCounts.getOrDefault(List.of(of.topic(), Integer.toString(of.topicPartition())), 0L);
     }
 
     private void replay(List<String> viewPath, List<Letter> letters) {
@@ -232,9 +297,8 @@ public final class LetterReplay {
             List<InsertPlan.Routed> routed = new ArrayList<>(trial.rows());
             // The tables before the failed view got their rows when the original block was committed.
             routed.removeIf(each -> each.viewCount() < viewPath.size());
-            shards.route(plans.apply(DeadLetterTables.REPLAYS), ShardChoice.BY_KEY_OR_OWN)
-                    .insert(idRows(ids.values()), null, routed::add);
-            commit(routed, rules.optimize());
+            terms.beforeRows().accept(viewPath);
+            commit(routed, ids.values(), rules.optimize());
             replayed += ids.size();
             if (viewPath.isEmpty()) {
                 // Count unknown fields only for letters that had failed to parse. Those of other letters were counted with their original
@@ -286,10 +350,13 @@ public final class LetterReplay {
     }
 
     /**
-     * Writes the rows of a batch of dead letters as parts, and commits them. The commit checks the znode that this replay took over at its
+     * Writes the rows of a batch of dead letters as parts, and commits them with their ids. The commit checks the znode that this replay took over at its
      * start, so it fails if a newer replay has begun.
      */
-    private void commit(List<InsertPlan.Routed> routed, boolean optimize) {
+    private void commit(List<InsertPlan.Routed> rows, Collection<String> ids, boolean optimize) {
+        List<InsertPlan.Routed> routed = new ArrayList<>(rows);
+        shards.route(plans.apply(DeadLetterTables.REPLAYS), ShardChoice.BY_KEY_OR_OWN)
+                .insert(idRows(ids), null, routed::add);
         if (context.allowance().isTimeUp()) {
             // With timeout_overflow_mode = 'break', scans end early without an error, so the rows may be incomplete.
             throw new RetriableException("max_execution_time has passed");

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplayPlan {
     private final UUID target;
+    private final Function<List<SourceRange>, List<LetterOrigins>> origins;
     private final InsertPlan plan;
     private final InsertPlan whole;
     private final Optional<InsertPlan> letters;
@@ -47,8 +49,11 @@ public final class ReplayPlan {
      * Reduces the Kafka table's plan to the views that lead to the target.
      *
      * @param letters the plan of the table of dead letters, if that table is the target or leads to it
+     * @param origins gives the readings that the letters of a block with these ranges may have come from
      */
-    public ReplayPlan(InsertPlan whole, Optional<InsertPlan> letters, UUID target, QueryContext context) {
+    public ReplayPlan(InsertPlan whole, Optional<InsertPlan> letters, UUID target, QueryContext context,
+            Function<List<SourceRange>, List<LetterOrigins>> origins) {
+        this.origins = origins;
         this.target = target;
         this.plan = pruned(whole);
         this.letters = letters.map(this::pruned);
@@ -68,7 +73,7 @@ public final class ReplayPlan {
             return Optional.empty();
         }
         ReplayPlan split = new ReplayPlan(whole.splitBy(splitter), letters.map(each -> each.splitBy(splitter)), target,
-                context);
+                context, origins);
         split.isHere = route -> route.shardOr(shard).equals(shard);
         return Optional.of(split);
     }
@@ -109,7 +114,7 @@ public final class ReplayPlan {
             failure = e;
         }
         try {
-            return offer(isolated(messages, trace), ranges, taker);
+            return offerIsolated(messages, trace, ranges, taker);
         } catch (PoisonException e) {
             // So many messages fail that these views cannot have produced a committed block.
             return false;
@@ -125,10 +130,11 @@ public final class ReplayPlan {
     }
 
     /**
-     * Repeats the consumer's search for the messages that views fail on, and returns the rows of the others and the dead letters. The block
+     * Repeats the consumer's search for the messages that views fail on, and offers the rows of the others and the dead letters. The block
      * was committed, so a view that is now set to stop on errors must have let the consumer go on at that time.
      */
-    private List<InsertPlan.Routed> isolated(Block messages, BlockTrace trace) {
+    private boolean offerIsolated(Block messages, BlockTrace trace, List<SourceRange> ranges,
+            Predicate<InsertRows> taker) {
         ViewTrial.Rules now = ViewTrial.Rules.of(context);
         ViewTrial.Rules then = new ViewTrial.Rules(now.optimize(), now.policy().andThen(policy -> {
             hasStop |= policy == ErrorPolicy.STOP;
@@ -139,9 +145,15 @@ public final class ReplayPlan {
                 ? ViewTrial.isolate(whole, then, new PoisonSearch(messages, trace.messages(), () -> false),
                         UnaryOperator.identity(), routed)
                 : List.of();
-        letters.ifPresent(table -> ViewTrial.letters(whole, trace, rejections, context.now())
-                .ifPresent(rows -> table.insert(rows, null, routed::add)));
-        return routed;
+        for (LetterOrigins candidate : letters.isEmpty() ? List.of(LetterOrigins.NONE) : origins.apply(ranges)) {
+            List<InsertPlan.Routed> withLetters = new ArrayList<>(routed);
+            letters.ifPresent(table -> ViewTrial.letters(whole, trace, rejections, context.now(), () -> candidate)
+                    .ifPresent(rows -> table.insert(rows, null, withLetters::add)));
+            if (offer(withLetters, ranges, taker)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

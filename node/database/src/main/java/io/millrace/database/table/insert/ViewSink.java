@@ -2,6 +2,8 @@ package io.millrace.database.table.insert;
 
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.member.RecentLevel;
 import io.millrace.coordination.meter.Histogram;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.thread.ThreadPool;
@@ -54,6 +56,8 @@ public final class ViewSink implements BlockSink {
     private final Ticker ticker;
     private final Histogram views;
     private final ThreadPool pool;
+    /** Release 0.4 cannot repair a lost part of letters whose ids name their origin. */
+    private final RecentLevel level;
     /**
      * How long the consumer should at least fill a block, so that the target tables keep up. Like the pause between flushes in the next
      * field, it is what the targets asked for when the last block was prepared.
@@ -90,6 +94,7 @@ public final class ViewSink implements BlockSink {
         this.ticker = ticker;
         this.views = views;
         this.pool = pool;
+        this.level = new RecentLevel(new ClusterLevel(shards.storage().context().znodes()), ticker);
     }
 
     @Override
@@ -200,7 +205,8 @@ public final class ViewSink implements BlockSink {
             });
             views.record(ticker.nanoTime() - startNs);
         }
-        ViewTrial.letters(plan, source.trace(), rejections, now)
+        ViewTrial.letters(plan, source.trace(), rejections, now,
+                () -> level.isCurrent() ? LetterOrigins.of(source) : LetterOrigins.NONE)
                 .ifPresent(letters -> letterPlans.get().splitBy(splitter).insert(letters, null, routed::add));
         routed.addAll(sideRows);
         // The rows get no block hash for deduplication. The offsets are committed with the rows, so each range of them gets in only once,

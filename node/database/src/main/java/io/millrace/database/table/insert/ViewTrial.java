@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -137,13 +138,18 @@ final class ViewTrial implements PoisonSearch.Trial {
      * Returns the rows for the table of dead letters, from the messages that failed to parse or that a view rejected. Empty if none of them
      * is to become a dead letter.
      */
-    static Optional<Block> letters(InsertPlan plan, BlockTrace trace, List<Rejection> ofViews, Instant now) {
+    static Optional<Block> letters(InsertPlan plan, BlockTrace trace, List<Rejection> ofViews, Instant now,
+            Supplier<LetterOrigins> readings) {
         List<Rejection> letters = Stream.concat(trace.unparsed().stream(), ofViews.stream())
                 .filter(rejection -> rejection.policy() == ErrorPolicy.DEAD_LETTER_QUEUE)
                 .sorted(Comparator.comparing(Rejection::message, KeptMessage.ORDER))
                 .toList();
         TableEntry table = plan.table().entry();
-        return letters.isEmpty() ? Optional.empty()
-                : Optional.of(LetterRows.of(letters, table.database(), table.name().name(), now));
+        if (letters.isEmpty()) {
+            return Optional.empty();
+        }
+        LetterOrigins origins = readings.get();
+        return Optional.of(LetterRows.of(letters, table.database(), table.name().name(), now,
+                letter -> origins.originOf(letter, plan)));
     }
 }

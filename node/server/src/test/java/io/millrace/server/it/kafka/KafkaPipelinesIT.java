@@ -621,6 +621,93 @@ final class KafkaPipelinesIT {
         }
     }
 
+    /** Leaves the rows 1 and 3 in {@code t}, and a letter of the message between them. */
+    private void startWithOneLetter(String topic) throws Exception {
+        broker.createTopic(topic, 1);
+        run(queueOf(topic, "first"), "CREATE TABLE t (n UInt8) ORDER BY n", viewOf("toUInt8"));
+        send(topic, "\t1", "\ta", "\t3");
+        await("SELECT groupArray(n) FROM (SELECT n FROM t ORDER BY n)", "[1,3]");
+    }
+
+    private static String queueOf(String topic, String group) {
+        return "CREATE TABLE q (s String) ENGINE = Kafka(local, kafka_topic_list = '" + topic
+                + "', kafka_group_name = '" + group + "')";
+    }
+
+    private static String viewOf(String conversion) {
+        return "CREATE MATERIALIZED VIEW v TO t AS SELECT " + conversion
+                + "(s) AS n FROM q SETTINGS materialized_view_error_mode = 'dead_letter_queue'";
+    }
+
+    @ParameterizedTest
+    @CsvSource({"first,1", "second,0"})
+    void aLetterIsReplayedIntoANewPipelineOnlyIfThatHasNotReadItsMessage(String group, int replayed) throws Exception {
+        String topic = "anew." + group;
+        startWithOneLetter(topic);
+        run("DROP TABLE v", "DROP TABLE q", "TRUNCATE TABLE t", queueOf(topic, group), viewOf("toUInt8OrZero"));
+        send(topic, "\t4");
+        await("SELECT max(n) FROM t", "4");
+
+        assertThat(answer("SYSTEM REPLAY DEAD LETTERS q")).isEqualTo(replayed + "\t0");
+        assertThat(answer("SELECT count() FROM t WHERE n = 0")).isEqualTo("1");
+        await("SELECT dead_letters_waiting FROM system.kafka_pipelines WHERE database = currentDatabase()", "0");
+    }
+
+    @Test
+    void aMessageThatHasFailedTwiceIsReplayedOnce() throws Exception {
+        startWithOneLetter("failed.twice");
+        var _ = answer("SYSTEM SEEK q TO OFFSET 1");
+        await("SELECT count() FROM system.dead_letter_queue WHERE database = currentDatabase()", "2");
+        run("DROP TABLE v", viewOf("toUInt8OrZero"));
+
+        assertThat(answer("SYSTEM REPLAY DEAD LETTERS q")).isEqualTo("1\t0");
+        assertThat(answer("SELECT count() FROM t WHERE n = 0")).isEqualTo("1");
+    }
+
+    @Test
+    void aLetterThatMayHaveBeenReadAgainStaysUntilItIsForced() throws Exception {
+        startWithOneLetter("in.doubt");
+        run("DROP TABLE v", "DROP TABLE q", queueOf("in.doubt", "second"));
+        var _ = answer("SYSTEM SEEK q TO LATEST");
+        run(viewOf("toUInt8OrZero"));
+
+        assertThat(answer("SYSTEM REPLAY DEAD LETTERS q")).startsWith("0\t1").contains("offset: 1", ".q FORCE");
+        assertThat(answer("SYSTEM REPLAY DEAD LETTERS q FORCE")).isEqualTo("1\t0");
+        assertThat(answer("SELECT count() FROM t WHERE n = 0")).isEqualTo("1");
+    }
+
+    @Test
+    void aViewThatAJobHasFilledGetsNoLetterOfTheViewThatItHasReplaced() throws Exception {
+        broker.createTopic("replaced", 1);
+        String view = "CREATE OR REPLACE MATERIALIZED VIEW v ENGINE = MergeTree ORDER BY n ";
+        run(queueOf("replaced", "first"), view
+                + "AS SELECT toUInt8(s) AS n FROM q SETTINGS materialized_view_error_mode = 'dead_letter_queue'");
+        send("replaced", "\t1", "\t2", "\t3");
+        await("SELECT count() FROM v", "3");
+        run(view + "POPULATE AS SELECT toUInt8OrZero(s) AS n FROM q SETTINGS wait_for_job = 0, max_job_rows_per_second = 1");
+        send("replaced", "\ta");
+        await("SELECT count() FROM system.dead_letter_queue WHERE database = currentDatabase()", "1");
+        await("SELECT count() FROM v", "4");
+
+        assertThat(answer("SYSTEM REPLAY DEAD LETTERS q")).startsWith("0\t1").contains("POPULATE");
+        assertThat(answer("SELECT count() FROM v")).isEqualTo("4");
+    }
+
+    @Test
+    void strictRefusesAReplayThatPassesByTheDeduplication() throws Exception {
+        broker.createTopic("passed.by", 1);
+        run("CREATE TABLE q (id UInt8, n UInt8) ENGINE = Kafka(local, kafka_topic_list = 'passed.by')"
+                + " SETTINGS kafka_handle_error_mode = 'dead_letter_queue', kafka_deduplicate_by = 'id'",
+                "CREATE MATERIALIZED VIEW v ENGINE = MergeTree ORDER BY id AS SELECT id FROM q");
+        send("passed.by", "\t1,1", "\t2,2,2");
+        await("SELECT count() FROM system.dead_letter_queue WHERE database = currentDatabase()", "1");
+        run("ALTER TABLE q MODIFY SETTING input_format_csv_allow_variable_number_of_columns = 1");
+
+        assertThat(node.ask("exactly_once=strict&database=" + database, "SYSTEM REPLAY DEAD LETTERS q"))
+                .contains("Code: 344", "kafka_deduplicate_by");
+        assertThat(answer("SYSTEM REPLAY DEAD LETTERS q")).isEqualTo("1\t0");
+    }
+
     @Test
     void aDictionaryFollowsItsFileAndNoMessageIsBlamedForABrokenOne() throws Exception {
         Path file = Files.createDirectories(dir.resolve("data/user_files")).resolve("bands.csv");

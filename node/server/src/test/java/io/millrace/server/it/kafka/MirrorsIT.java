@@ -335,7 +335,7 @@ final class MirrorsIT {
     }
 
     @Test
-    void aDatabaseWarnsOfTheDeadLettersThatAnEarlierOneOfItsNameHasLeft(@TempDir Path own) throws Exception {
+    void aReplayLeavesOutTheDeadLettersOfAnEarlierDatabaseOfThatName(@TempDir Path own) throws Exception {
         broker.createTopic("left.t", 1);
         changes.send("left.t", 'c', 1, "'v':'a'");
         changes.send("left.t", 'u', 2, "'v':" + PLACEHOLDER);
@@ -345,12 +345,9 @@ final class MirrorsIT {
             alone.run(mirrorOf("again", "left.*"));
             alone.await("SELECT count() FROM system.dead_letter_queue", "1");
             alone.run("DROP DATABASE again", mirrorOf("again", "left.*"));
-            for (String kind : List.of("database", "table")) {
-                alone.await(
-                        "SELECT count() FROM system.query_log WHERE toString(notices) LIKE '%Dead letters of an earlier "
-                                + kind + "%'",
-                        "1");
-            }
+            alone.await("SELECT count() FROM system.dead_letter_queue", "2");
+            String queue = alone.ask("SELECT DISTINCT table FROM system.dead_letter_queue");
+            assertThat(alone.ask("SYSTEM REPLAY DEAD LETTERS again.`" + queue + "`")).startsWith("0\t1\t");
         }
     }
 
