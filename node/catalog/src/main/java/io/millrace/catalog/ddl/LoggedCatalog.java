@@ -13,6 +13,8 @@ import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.values.error.UserException;
 import java.util.List;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +70,22 @@ public final class LoggedCatalog {
         }
         last = end;
         return end;
+    }
+
+    /**
+     * Returns the catalog after each statement that the log has behind this one, in order. The statements are read as the stream is.
+     *
+     * @throws RetriableException the log cannot be read now
+     * @throws DdlTruncatedException the log no longer has them
+     */
+    public Stream<Catalog> successorsOf(Catalog first) {
+        End start = new End(first, log.unchanged(), first.ddlIndex());
+        return Stream
+                .iterate(log.read(first.ddlIndex(), BATCH), some -> !some.isEmpty(),
+                        some -> log.read(some.getLast().index(), BATCH))
+                .flatMap(List::stream)
+                .gather(Gatherers.scan(() -> start, LoggedCatalog::next))
+                .map(End::catalog);
     }
 
     private List<IndexedStatement> after(long index) {

@@ -64,6 +64,7 @@ record Cutover(JobServices services, DdlService ddl) {
         if (!RunningJob.isAtWorkIn(now.catalog(), job.id()) || !frozen.hasAll(services.logsOf(now.source()))) {
             return;
         }
+        services.requireNoShardAway(now.source(), List.of(), now.catalog());
         JobCursor.Report report = job.report(frozen);
         if (job.subject().work() instanceof Job.Rebuild(long keepSeconds)) {
             var _ = new TableSwap(services, ddl, job.id()).commit(now, frozen, report, Duration.ofSeconds(keepSeconds),

@@ -145,7 +145,9 @@ final class JobRunner implements Loop.Step {
             if (loop.holdsLease(
                     () -> leases.contend("job-" + id + "-" + placeOf(running), services.storage().nodeName()))) {
                 loop.pauseFor(Duration.ZERO);
-                decide(running).ifPresent(step -> carryOut(step, running, loop));
+                Optional<UserException> loss = mustGoOn ? swap.lossOfShard(running) : Optional.empty();
+                loss.ifPresentOrElse(e -> fail(loop, running, e),
+                        () -> decide(running).ifPresent(step -> carryOut(step, running, loop)));
                 failedTries = 0;
             } else {
                 swap.close();

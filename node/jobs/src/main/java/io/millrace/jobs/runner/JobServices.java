@@ -1,8 +1,10 @@
 package io.millrace.jobs.runner;
 
 import io.millrace.catalog.ddl.CurrentCatalog;
+import io.millrace.catalog.deadletter.DeadLetterTables;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.time.Deadline;
@@ -15,6 +17,7 @@ import io.millrace.database.statement.insert.BackgroundInsert;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.distributed.AwayShards;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.jobs.state.JobZnodes;
@@ -122,6 +125,21 @@ public record JobServices(LiveTables tables, CurrentCatalog catalog, QueryResour
     List<String> shardsFor(List<ZnodeOp> transaction) {
         transaction.addAll(storage().topologies().checkOfShards());
         return storage().topologies().fresh().names();
+    }
+
+    /**
+     * Refuses a job if a shard that has left the cluster may have rows that it reads or replaces. Before a cutover, call it after the logs
+     * that take part are chosen: a shard that leaves then has either taken part, or is found here.
+     *
+     * @throws UserException HAVE_DEPENDENT_OBJECTS (630) if there is such a shard
+     */
+    public void requireNoShardAway(TableEntry source, List<TableEntry> written, Catalog catalog) {
+        // A replay of that shard's dead letters would add messages again that a job has read from the topic.
+        Stream<TableEntry> letters = catalog.entry(DeadLetterTables.LETTERS)
+                .filter(_ -> source.kind() == TableKind.KAFKA)
+                .stream();
+        new AwayShards(storage(), catalog).requireNoRowsOf(
+                Stream.of(Stream.of(source), written.stream(), letters).flatMap(each -> each).distinct().toList());
     }
 
     public TableEngine engineOf(TableEntry table) {

@@ -21,12 +21,15 @@ import io.millrace.jobs.decision.JobStep;
 import io.millrace.jobs.decision.ReprocessDecision;
 import io.millrace.jobs.state.Job;
 import io.millrace.jobs.state.JobHeads;
+import io.millrace.jobs.state.JobTableNames;
 import io.millrace.jobs.state.JobZnodes;
 import io.millrace.jobs.state.PartitionOffer;
 import io.millrace.jobs.state.RunningJob;
 import io.millrace.storage.partition.PartitionOverwrite;
 import io.millrace.storage.partition.PartitionTable;
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,7 +38,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -164,10 +169,14 @@ final class PartitionSwap implements AutoCloseable {
             ops.add(offer.fence().check());
             offer.changes().forEach(change -> byLog.putIfAbsent(new TablePath(change.log()), change));
         });
-        if (!copied.stream()
-                .flatMap(target -> services.logsOf(running.table(target)).stream())
-                .filter(running.job().logs()::contains)
-                .allMatch(byLog::containsKey)) {
+        // The job's own list of logs counts, and not the topology: the new rows of a shard that has left may replace old rows of others.
+        JobHeads heads = services.znodes().heads(running.job());
+        Set<String> tables = copied.stream().map(target -> target.table().toString()).collect(Collectors.toSet());
+        if (!heads.hasCursorsIn(running.job().logs()) || heads.byLog()
+                .entrySet()
+                .stream()
+                .anyMatch(log -> tables.contains(log.getValue().value().incarnation())
+                        && !byLog.containsKey(log.getKey()))) {
             return false;
         }
         byLog.forEach((log, change) -> {
@@ -202,6 +211,34 @@ final class PartitionSwap implements AutoCloseable {
         Placement next = now.withEnforced(now.isEnforced() && !isDirect).withMoves(now.moves() + 1);
         return read.map(old -> Placements.write(table.uuid(), next, old.version()))
                 .orElseGet(() -> placements.create(table.uuid(), next));
+    }
+
+    /** Returns the error that ends a REPROCESS if one of its shards was given up before all table partitions were replaced. */
+    Optional<UserException> lossOfShard(RunningJob running) {
+        Job job = running.job();
+        List<Job.Target> rest = job.progress().sealed().orElseThrow().rest();
+        // A DROP deletes logs too, and cancels the job.
+        if (rest.isEmpty() || services.znodes().heads(job).hasCursorsIn(job.logs())
+                || !RunningJob.isAtWorkIn(services.catalog().require(), job.id())) {
+            return Optional.empty();
+        }
+        String tables = job.targets()
+                .stream()
+                .map(target -> JobTableNames.nameOf(running.table(target), running.catalog()) + ": "
+                        + outcomeOf(target, rest))
+                .collect(Collectors.joining(". "));
+        return Optional.of(new UserException(ErrorCode.ABORTED,
+                "A shard was given up while table partitions were being replaced. Those that were replaced lack the new rows"
+                        + " of that shard, and the others have their old rows. Send the statement again. " + tables));
+    }
+
+    private static String outcomeOf(Job.Target target, List<Job.Target> rest) {
+        SortedSet<String> kept = new TreeSet<>();
+        rest.stream().filter(each -> each.table().equals(target.table())).forEach(each -> kept.addAll(each.partitions()));
+        SortedSet<String> replaced = new TreeSet<>(target.partitions());
+        replaced.removeAll(kept);
+        return "replaced are " + (target.partitions().isEmpty() ? "all but " + kept
+                : replaced + ", and not " + kept);
     }
 
     /** Ends the REPROCESS as done and drops its hidden tables, in one transaction. */

@@ -171,6 +171,8 @@ record ReprocessSteps(JobServices services, LogSteps log, TopicBatches topics) {
         if (!job.progress().totals().keySet().containsAll(services.shardsFor(ops))) {
             return JobRunner.INTERVAL; // a shard was added that this node did not know of when it decided
         }
+        services.requireNoShardAway(running.source(), job.targets().stream().map(running::table).toList(),
+                running.catalog());
         new Comparison(services, running).judge();
         // If another node was quicker, a log is marked as being replaced already, and the job's version then fails this transaction.
         services.znodes()

@@ -8,6 +8,7 @@ import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeOp;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.UnaryOperator;
@@ -27,6 +28,12 @@ public record JobHeads(String job, SortedMap<TablePath, Versioned<LogHead>> byLo
     /** Returns the job's cursor, its reading progress, in each of these logs. A log without one is left out. */
     public Stream<JobCursor> cursors() {
         return marks().flatMap(marks -> marks.cursorOf(job).stream());
+    }
+
+    /** Whether each of these logs exists, and has the job's cursor. A new shard with the name of one that was given up has none. */
+    public boolean hasCursorsIn(Collection<TablePath> logs) {
+        return hasAll(logs) && logs.stream()
+                .allMatch(log -> Objects.requireNonNull(byLog.get(log)).value().jobs().cursorOf(job).isPresent());
     }
 
     public boolean hasAll(Collection<TablePath> logs) {

@@ -18,7 +18,7 @@ public enum JobPhase {
      * a rebuild goes on copying new rows.
      */
     COMPARING,
-    /** A REPROCESS is replacing table partitions. It can no longer fail, and no statement can cancel it. */
+    /** A REPROCESS is replacing table partitions. It fails only if a shard is given up, and no statement can cancel it. */
     REPLACING,
     /** A rebuild has replaced the old table by the new one. Inserts also feed the old table, so that the rebuild can be rolled back. */
     KEEPING_FORMER_TABLE,
@@ -34,7 +34,7 @@ public enum JobPhase {
             case READING -> EnumSet.of(HOLDING, COMPARING, DONE, FAILED, CANCELLED);
             case HOLDING -> EnumSet.of(READING, DONE, FAILED, CANCELLED);
             case COMPARING -> EnumSet.of(REPLACING, KEEPING_FORMER_TABLE, FAILED, CANCELLED);
-            case REPLACING -> EnumSet.of(DONE, CANCELLED); // a DROP or a RESTORE may take its tables away
+            case REPLACING -> EnumSet.of(DONE, FAILED, CANCELLED); // a DROP or a RESTORE may take its tables away
             case KEEPING_FORMER_TABLE -> EnumSet.of(ROLLED_BACK, DONE);
             case ROLLED_BACK -> EnumSet.of(DONE);
             case DONE, FAILED, CANCELLED -> EnumSet.noneOf(JobPhase.class);

@@ -66,6 +66,7 @@ public record JobStatements(JobServices services, LoggedDdl logged,
                         secondsToKeep(context), catalog)
                 : reprocessing(id, (JobStatement.Reprocess) statement, catalog, context);
         CatalogStep step = new ShadowStep.Add(proposal.shadows().orElseThrow()).apply(catalog);
+        services.requireNoShardAway(proposal.source(), proposal.written(), catalog);
         if (statement instanceof JobStatement.Rebuild) {
             new TableSwap(services, logged.ddl(), id).check(step.next());
             new DetachedPartsCheck(services).requireNone(proposal.source(), catalog);

@@ -151,6 +151,7 @@ public record PopulateByJob(JobServices services, LoggedDdl logged, Consumer<UUI
                 view -> named((DdlStatement.CreateMaterializedView) view, first, id, true),
                 new DdlGuard((_, step) -> {
                     requireSame(proposal, written, context);
+                    requireNoShardAway(proposal);
                     letters.requireNone();
                     checkTarget(id, old, proposal.written(), step.next(), settings);
                 },
@@ -178,6 +179,14 @@ public record PopulateByJob(JobServices services, LoggedDdl logged, Consumer<UUI
         if (!propose(view, context).map(JobProposal::subject).equals(Optional.of(proposal.subject()))) {
             throw new UserException(ErrorCode.ABORTED,
                     "The tables of the view have changed just now. Nothing was done; send the statement again");
+        }
+    }
+
+    private void requireNoShardAway(JobProposal proposal) {
+        try {
+            services.requireNoShardAway(proposal.source(), proposal.written(), catalog());
+        } catch (RetriableException e) {
+            throw JobServices.notRun(e);
         }
     }
 

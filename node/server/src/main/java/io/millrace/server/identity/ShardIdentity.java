@@ -1,6 +1,7 @@
 package io.millrace.server.identity;
 
 import io.millrace.api.configfile.ConfigException;
+import io.millrace.catalog.ddl.LoggedCatalog;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.ConflictException;
@@ -11,6 +12,7 @@ import io.millrace.coordination.shard.Placements;
 import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.shard.ShardNode;
 import io.millrace.coordination.shard.Topologies;
+import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.ConfirmedRead;
 import io.millrace.coordination.znode.Znodes;
@@ -67,6 +69,8 @@ public record ShardIdentity(Znodes znodes, WriterFence fence, ClusterMemory memo
         return () -> {
             if (isBack) {
                 remainsOf(shard).endEnforcement();
+                new MissedRebuilds(store).keepRows(onDisk, new LoggedCatalog(znodes, fence), new Tables(znodes),
+                        new ShardPaths(znodes, macros));
             }
             if (former.isPresent() || !hasRows) { // a guess would later lock out the right shard
                 memory.rememberShard(shard);

@@ -31,6 +31,7 @@ import io.millrace.database.table.outbox.Outbox;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.health.OpenPortWarning;
+import io.millrace.server.identity.MissedRebuilds;
 import io.millrace.sql.settings.CustomSettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
@@ -165,7 +166,8 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
                 .concat(adoptionWarnings.stream()
                         .map(text -> ShardWarning.of("After the recovery of ZooKeeper: {}", text)),
                         Stream.of(ofTopology(), tables.consumption().newFieldWarnings(),
-                                StarvedViews.warnings(catalog()))
+                                StarvedViews.warnings(catalog()),
+                                new MissedRebuilds(services.storage().context().store()).warnings(catalog()))
                                 .flatMap(List::stream))
                 .toList();
     }

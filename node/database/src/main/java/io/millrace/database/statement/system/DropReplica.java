@@ -73,6 +73,9 @@ public record DropReplica(Supplier<Catalog> catalog,
                 .toList();
         NodeRemoval removal = new NodeRemoval(znodes());
         if (nodes.isEmpty() && !(withNode && knownNodes().contains(replica))) {
+            if (departure.giveUpAwayShardsOf(replica)) {
+                return;
+            }
             throw unknown(replica, withNode);
         }
         if (nodes.isEmpty()) {

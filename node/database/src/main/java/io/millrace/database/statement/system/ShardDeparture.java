@@ -1,6 +1,7 @@
 package io.millrace.database.statement.system;
 
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.shard.Shard;
@@ -8,6 +9,7 @@ import io.millrace.coordination.shard.ShardState;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.distributed.AwayShards;
 import io.millrace.database.table.distributed.ShardRemains;
 import java.util.List;
 import java.util.Set;
@@ -38,10 +40,7 @@ record ShardDeparture(StorageServices storage, Catalog catalog, boolean isForced
             remains.removeReplicasOf(Set.of(node));
             return;
         }
-        List<Shard> heirs = topology.shards()
-                .stream()
-                .filter(heir -> heir.state() == ShardState.ACTIVE && !heir.name().equals(shard.name()))
-                .toList();
+        List<Shard> heirs = heirsOf(shard.name(), topology);
         if (!shard.isEmptied()) {
             if (heirs.isEmpty()) {
                 throw new ConflictException("its shard " + shard.name() + " is the last one that takes new rows");
@@ -50,9 +49,9 @@ record ShardDeparture(StorageServices storage, Catalog catalog, boolean isForced
                 leaveLogs(shard.name(), node, remains);
                 return;
             }
-            if (hasJobAtWork()) {
-                tell("A REPROCESS that is replacing table partitions now loses the new rows that it has put into shard "
-                        + shard.name() + ". Send it again when it has ended");
+            if (hasShadowsAtWork()) {
+                tell("A running REPROCESS fails, because its new rows in shard " + shard.name()
+                        + " are lost. See system.jobs, and send it again");
             }
             remains.loss().ifPresent(loss -> tell("Shard " + shard.name() + " is given up, although it " + loss));
             storage.topologies().remove(shard.name()); // first, so that no new placement names it
@@ -60,6 +59,31 @@ record ShardDeparture(StorageServices storage, Catalog catalog, boolean isForced
         remains.giveSlotsTo(heirs);
         remains.deleteLogs();
         LOG.info("Shard {} goes with its last node {}", shard.name(), node);
+    }
+
+    /**
+     * With FORCE, gives up the shards that an earlier statement has let leave with this node. Returns whether there were any.
+     *
+     * @throws ConflictException nothing was changed, because a node of such a shard is running
+     */
+    boolean giveUpAwayShardsOf(String node) {
+        List<ShardRemains> away = isForced ? new AwayShards(storage, catalog).leftWith(node) : List.of();
+        for (ShardRemains remains : away) {
+            if (Members.live(storage.context().znodes()).stream().anyMatch(live -> live.shard().equals(remains.shard()))) {
+                throw new ConflictException("a node of its shard " + remains.shard() + " is starting");
+            }
+            remains.loss().ifPresent(loss -> tell("Shard " + remains.shard() + " is given up, although it " + loss));
+            remains.giveSlotsTo(heirsOf(remains.shard(), storage.topologies().fresh()));
+            remains.deleteLogs();
+        }
+        return !away.isEmpty();
+    }
+
+    private static List<Shard> heirsOf(String shard, Topology topology) {
+        return topology.shards()
+                .stream()
+                .filter(heir -> heir.state() == ShardState.ACTIVE && !heir.name().equals(shard))
+                .toList();
     }
 
     /** The shard is removed with the node's fence. Nothing of its tables is deleted, so the node can come back with its rows. */
@@ -71,17 +95,17 @@ record ShardDeparture(StorageServices storage, Catalog catalog, boolean isForced
                     + shard
                     + "`. If the node is lost, give up the shard's rows with SYSTEM DROP REPLICA '" + node + "' FORCE");
         });
-        if (hasJobAtWork()) {
+        if (hasShadowsAtWork() || catalog.tables().anyMatch(TableEntry::isFilling)) {
             throw new ConflictException("it is the last node of shard " + shard
                     + ", and a job may need its rows; see system.jobs. Start the node, cancel the job, or add FORCE");
         }
         remains.tablesWithRows()
                 .ifPresent(tables -> tell("Shard " + shard + " leaves the cluster with its last node " + node
                         + ", and so do its rows of " + tables + ". They are still in that node's data directory."
-                        + " Jobs do not see them: if it returns after a REBUILD, it deletes its rows of that table."));
+                        + " Jobs on these tables are refused until it returns, or you repeat this statement with FORCE."));
     }
 
-    private boolean hasJobAtWork() {
+    private boolean hasShadowsAtWork() {
         return catalog.jobs().stream().anyMatch(job -> !job.isSwapped());
     }
 

@@ -64,6 +64,15 @@ public final class ShardRemains {
         return table.kind().has(TableKind.Feature.OUTBOX) ? Outbox.idOf(table.uuid()) : table.uuid();
     }
 
+    public String shard() {
+        return shard;
+    }
+
+    /** The nodes that have a replica in one of its logs, by name. */
+    public List<String> nodes() {
+        return logs.stream().flatMap(this::replicas).map(each -> each.state().node()).distinct().sorted().toList();
+    }
+
     public boolean hasLogs() {
         return !logs.isEmpty();
     }

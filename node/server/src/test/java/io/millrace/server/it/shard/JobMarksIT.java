@@ -3,6 +3,10 @@ package io.millrace.server.it.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.millrace.coordination.table.LogHead;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.coordination.znode.Znodes;
+import io.millrace.jobs.runner.JobFailpoints;
 import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
 import java.io.IOException;
@@ -11,8 +15,10 @@ import java.io.PipedOutputStream;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,6 +119,72 @@ final class JobMarksIT {
         assertThat(first.ask("SELECT count() FROM copy")).isEqualTo("1000");
         assertThat(first.ask("SELECT status FROM system.jobs")).isEqualTo("failed");
         first.await("SELECT count() FROM system.query_log WHERE toString(notices) LIKE '%REPROCESS%'", "1");
+    }
+
+    @Test
+    void jobsAreRefusedUntilAShardThatHasLeftWithRowsIsGivenUp() throws Exception {
+        first.run("CREATE MATERIALIZED VIEW v ENGINE = MergeTree ORDER BY n AS SELECT n FROM t");
+        leaveWithRows();
+
+        List<String> jobs = List.of("REPROCESS VIEW v PARTITION ALL",
+                "CREATE MATERIALIZED VIEW w ENGINE = MergeTree ORDER BY n POPULATE AS SELECT n FROM t",
+                "REBUILD TABLE t ORDER BY n");
+        for (String job : jobs) {
+            assertThat(first.ask(job)).contains("Code: 630", "Shard 02", "default.t", "'s2r1' FORCE");
+        }
+        first.run("SYSTEM DROP REPLICA 's2r1' FORCE");
+        first.run(jobs.toArray(String[]::new));
+    }
+
+    private void leaveWithRows() throws Exception {
+        cluster.add("s2r1", "02").run("INSERT INTO t SELECT 100 - number FROM numbers(100)");
+        cluster.stop("s2r1");
+        first.run("SYSTEM DROP REPLICA 's2r1'");
+    }
+
+    @Test
+    void aShardThatReturnsAfterARebuildWithoutItDetachesItsRows() throws Exception {
+        leaveWithRows();
+        // Release 0.4 does not look at the shard's log. This release does not while the log counts as dropped.
+        String log = "/t/02/t/log";
+        String head = cluster.znodes().read(log).orElseThrow().text();
+        LogHead hidden = new LogHead(LogHead.CODEC.parse(head, log).incarnation(), 0, true);
+        cluster.znodes().multi(List.of(new ZnodeOp.SetData(log, hidden.encode(), Znodes.ANY_VERSION)));
+        first.run("REBUILD TABLE t ORDER BY n", "REBUILD TABLE t COMMIT",
+                "REBUILD TABLE t MODIFY COLUMN n UInt64", "REBUILD TABLE t COMMIT");
+        cluster.znodes().multi(List.of(new ZnodeOp.SetData(log, head, Znodes.ANY_VERSION)));
+
+        TestNode back = cluster.start("s2r1");
+        String warnings = "SELECT count() FROM system.warnings WHERE message LIKE '%default.t was rebuilt while%'";
+        back.await(warnings, "1");
+        back.run("CREATE TABLE former (n UInt32) ORDER BY tuple()");
+        Path detached = Path.of(back.ask("SELECT path FROM system.detached_parts")).getParent();
+        Files.move(detached, detached.resolveSibling(back.ask("SELECT uuid FROM system.tables WHERE name = 'former'")));
+        back.run("ALTER TABLE former ATTACH PARTITION ALL", "INSERT INTO t SELECT * FROM former");
+        assertThat(back.ask("SELECT count(), sum(n) FROM t")).isEqualTo("100\t5050");
+        assertThat(back.ask(warnings)).isEqualTo("0");
+    }
+
+    @Test
+    void reprocessReplacesNoFurtherPartitionAfterAShardIsGivenUp() throws Exception {
+        TestNode second = cluster.add("s2r1", "02");
+        first.run("CREATE TABLE copy (n UInt32) ORDER BY n",
+                "CREATE TABLE spread AS copy ENGINE = Distributed(default, default, copy, 0 * rand() + 1)",
+                "INSERT INTO t SELECT * FROM numbers(1000)", "INSERT INTO copy SELECT * FROM t",
+                "CREATE MATERIALIZED VIEW v TO spread AS SELECT n FROM t");
+        for (String node : List.of("s1r1", "s2r1")) {
+            cluster.admin(node, "failpoint", "arm", JobFailpoints.BEFORE_CUTOVER + "=pause:120000").expect(0);
+        }
+        first.run("REPROCESS VIEW v PARTITION ID 'all' SETTINGS wait_for_job = 0");
+        second.await("SELECT stage FROM system.jobs", "replacing");
+        cluster.stop("s2r1");
+        first.run("SYSTEM DROP REPLICA 's2r1' FORCE");
+        cluster.admin("s1r1", "failpoint", "disarm", JobFailpoints.BEFORE_CUTOVER).expect(0);
+
+        first.await("SELECT status != 'running' FROM system.jobs", "1");
+        assertThat(first.ask("SELECT count() FROM copy")).isEqualTo("1000");
+        assertThat(first.ask("SELECT status, exception FROM system.jobs")).startsWith("failed")
+                .contains("default.copy: replaced are [], and not [all]");
     }
 
     private String head(String shard) throws Exception {
