@@ -206,7 +206,7 @@ public final class DdlLog {
     }
 
     /** Every statement below this index has been, or is being, deleted. */
-    long firstKeptIndex() {
+    public long firstKeptIndex() {
         return SnapshotMark.read(znodes).map(mark -> mark.value().firstKeptIndex()).orElse(0L);
     }
 

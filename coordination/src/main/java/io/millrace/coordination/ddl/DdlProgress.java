@@ -15,6 +15,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * How far each node has applied the log. An entry belongs to a data directory, not to a node name: an emptied directory counts as having
@@ -68,6 +71,16 @@ public final class DdlProgress {
 
     /** Of all nodes that the cluster knows, stopped ones included. A node without an entry counts as having applied nothing. */
     Slowest slowest() {
+        return ofAllNodes().min(Comparator.comparingLong(Slowest::index))
+                .orElseThrow(() -> new RetriableException("this node's own fence is not seen yet"));
+    }
+
+    /** Returns the names of the nodes, stopped ones included, that have not reported this statement as applied. */
+    public Set<String> nodesBefore(long index) {
+        return ofAllNodes().filter(node -> node.index() < index).map(Slowest::node).collect(Collectors.toSet());
+    }
+
+    private Stream<Slowest> ofAllNodes() {
         // The nodes first: an entry that is read for one of them is no older than the node's last start.
         List<KnownWriter> nodes = KnownWriter.list(znodes);
         Map<String, Long> applied = new HashMap<>();
@@ -76,9 +89,7 @@ public final class DdlProgress {
             applied.merge(entry.installationId(), entry.index(), Math::max);
         });
         return nodes.stream()
-                .map(node -> new Slowest(node.node(), applied.getOrDefault(node.installationId(), DdlLog.START)))
-                .min(Comparator.comparingLong(Slowest::index))
-                .orElseThrow(() -> new RetriableException("this node's own fence is not seen yet"));
+                .map(node -> new Slowest(node.node(), applied.getOrDefault(node.installationId(), DdlLog.START)));
     }
 
     static String path(String node) {

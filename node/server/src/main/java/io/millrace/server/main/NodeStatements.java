@@ -25,6 +25,7 @@ import io.millrace.database.statement.define.CloneTable;
 import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.database.statement.define.TemporaryTableDdl;
 import io.millrace.database.statement.define.UnstoredColumns;
+import io.millrace.database.statement.define.UnusedUuids;
 import io.millrace.database.statement.define.ViewComments;
 import io.millrace.database.statement.insert.ExactPopulation;
 import io.millrace.database.statement.insert.Population;
@@ -96,6 +97,8 @@ final class NodeStatements {
     /** Before all others, which act on this node or its shard. */
     void addOnCluster(ShardChanges changes) {
         tasks.add(AccessStatement.class, new ChangeAccess(changes.logged()));
+        tasks.add(DdlStatement.CreateTableOrView.class,
+                new UnusedUuids(tasks, catalog::catalog, storage.context().znodes(), storage.context().fence()));
         tasks.add(Statement.class, new AllNodes(changes.logged(), tasks));
         tasks.add(Statement.class, new AllShards(changes));
     }

@@ -43,6 +43,18 @@ public sealed interface DdlStatement extends Statement
         @Nullable
         String comment();
 
+        default CreateTableOrView withoutUuid() {
+            return switch (this) {
+                case CreateTable s -> new CreateTable(s.mode, s.temporary, s.ifNotExists, s.name, null, s.cluster,
+                        s.definition, s.storage, s.as, s.comment);
+                case CreateView s -> new CreateView(s.orReplace, s.ifNotExists, s.name, null, s.cluster, s.definition,
+                        s.query, s.comment, s.security);
+                case CreateMaterializedView s -> new CreateMaterializedView(s.orReplace, s.ifNotExists, s.name, null,
+                        s.cluster, s.target, s.definition, s.storage, s.populate, s.refresh, s.query, s.comment,
+                        s.security);
+            };
+        }
+
         /** @param storage a plain view has none, and ignores it */
         default CreateTableOrView with(
                 QualifiedName name, TableElements definition, Storage storage, @Nullable String comment) {

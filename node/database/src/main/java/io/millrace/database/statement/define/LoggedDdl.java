@@ -211,9 +211,6 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         DdlStatement logged = run.apply(
                 statement instanceof DdlStatement.Drop drop && (isSync || isDiskFull()) ? drop.withSync()
                         : toLog.apply(statement));
-        if (!isThere && statement instanceof DdlStatement.CreateTable create) {
-            new ReuseNotices(tables, services, context).warnOf(create, catalog.catalog());
-        }
         if (!isThere && statement instanceof DdlStatement.CreateTable create && fill.isPresent()
                 && !wasOvertaken(logged)) {
             QualifiedName name = create.name().inDatabase(database);

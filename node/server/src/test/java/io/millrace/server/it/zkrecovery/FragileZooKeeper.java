@@ -1,6 +1,12 @@
 package io.millrace.server.it.zkrecovery;
 
+import io.millrace.coordination.ddl.DdlLog;
+import io.millrace.coordination.ddl.IndexedStatement;
+import io.millrace.coordination.ddl.LoggedStatement;
+import io.millrace.coordination.ddl.NodeRemoval;
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
+import io.millrace.coordination.fence.WriterFence;
+import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeOp;
@@ -10,6 +16,7 @@ import io.millrace.coordination.zookeeper.ZooKeeperConfig;
 import io.millrace.server.main.SavedDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -56,6 +63,24 @@ public final class FragileZooKeeper implements AutoCloseable {
     }
 
     /** As {@code deleteall} does, in one transaction: no client loses its connection. */
+    /** Appends a copy of the first DDL statement that creates this table, without the checks of a node. */
+    void logAgain(String root, String table) {
+        Duration timeout = Duration.ofSeconds(30);
+        try (Znodes znodes = CuratorZnodes.connect(ZooKeeperConfig.of(server.connectString()).withBasePath(root),
+                Ticker.SYSTEM)) {
+            DdlLog log = new DdlLog(znodes, WriterFence.open(znodes, Ticker.SYSTEM, "old", "disk", "run", timeout));
+            LoggedStatement first = log.read(DdlLog.START, 100)
+                    .stream()
+                    .map(IndexedStatement::statement)
+                    .filter(each -> each.statement().startsWith("CREATE") && each.statement().contains(table + " UUID"))
+                    .findFirst()
+                    .orElseThrow();
+            var _ = log.append(LoggedStatement.of("again", "old", first.statement(), first.attributes()),
+                    Deadline.after(Ticker.SYSTEM, timeout));
+            new NodeRemoval(znodes).remove("old");
+        }
+    }
+
     void deleteAll(String root, String path) {
         try (Znodes znodes = CuratorZnodes.connect(ZooKeeperConfig.of(server.connectString()).withBasePath(root),
                 Ticker.SYSTEM)) {

@@ -287,7 +287,9 @@ final class LostZooKeeperIT {
         String create = CREATE.replace("TABLE t", "TABLE t UUID '00000000-0000-4000-8000-000000000001'");
         run("a", create, insert(1), insert(2));
         try (TestNode b = start("b")) {
-            b.run("DROP TABLE t SYNC", create, insert(3));
+            b.run("DROP TABLE t SYNC");
+            zooKeeper.logAgain(ROOT, "default.t");
+            b.run("CREATE DATABASE later", insert(3));
             try (TestNode a = start("a")) {
                 awaitReadiness(a, "Ok.");
                 assertThat(a.ask("SELECT count() FROM system.warnings")).isEqualTo("0");
