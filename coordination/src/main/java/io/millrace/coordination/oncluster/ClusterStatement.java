@@ -31,4 +31,9 @@ public record ClusterStatement(String token, String initiator, String statement,
     public String toString() {
         return "Order[token=" + token + ", initiator=" + initiator + "]";
     }
+
+    /** Returns the statement's SQL from the text of its znode. */
+    public static String sqlIn(String text, String where) {
+        return CODEC.parse(text, where).statement();
+    }
 }

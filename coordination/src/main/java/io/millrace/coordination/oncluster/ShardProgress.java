@@ -40,4 +40,9 @@ public record ShardProgress(int nextChange, @Stored(last = true) OptionalLong lo
     ShardProgress ended(DdlResult how) {
         return new ShardProgress(nextChange, logIndex, doneBy, Optional.of(how));
     }
+
+    /** Returns the znode's text for a shard that has not begun. */
+    public static String textAtStart() {
+        return CODEC.text(NONE);
+    }
 }

@@ -97,6 +97,12 @@ public final class AdminOptions {
     private List<String> leftOutNodes = new ArrayList<>();
     @Option(names = "--from", paramLabel = "OLD", hidden = true)
     private String formerZooKeeper = "";
+    @Option(names = "--run", paramLabel = "NUMBER@SHARD", hidden = true)
+    private List<String> statementsToRun = new ArrayList<>();
+    @Option(names = "--skip", paramLabel = "NUMBER@SHARD", hidden = true)
+    private List<String> statementsToSkip = new ArrayList<>();
+    @Option(names = "--allow-duplicates", hidden = true)
+    private boolean allowsDuplicates;
     @Option(names = "--wait", paramLabel = "SECONDS", hidden = true)
     @Within(least = 1, most = 86_400)
     Duration recoveryWait = Duration.ofMinutes(5);
@@ -301,6 +307,9 @@ public final class AdminOptions {
                 .addAllAddresses(nodeAddresses)
                 .addAllLeftOut(leftOutNodes)
                 .setFrom(formerZooKeeper)
+                .addAllRun(statementsToRun)
+                .addAllSkip(statementsToSkip)
+                .setAllowDuplicates(allowsDuplicates)
                 .build();
     }
 
@@ -308,6 +317,10 @@ public final class AdminOptions {
         if (command() != Command.RECOVER
                 && Stream.of("--apply", "--node", "--without", "--from", "--wait").anyMatch(given::hasMatchedOption)) {
             throw new UsageException("--apply, --node, --without, --from and --wait are for recover only");
+        }
+        if (command() != Command.RECOVER
+                && Stream.of("--run", "--skip", "--allow-duplicates").anyMatch(given::hasMatchedOption)) {
+            throw new UsageException("--run, --skip and --allow-duplicates are for recover only");
         }
         if (command() == Command.RECOVER && (isAll || !database.isEmpty())) {
             throw new UsageException("recover is for the whole cluster, and takes neither --all nor --database");

@@ -36,6 +36,9 @@ final class RecoverCommand {
                                  when it returns. Each shard needs one node. May be repeated
               --node HOST:PORT   the interserver port of a node whose address has changed. May be repeated
               --from OLD         HOST:PORT[,HOST:PORT...][/ROOT], /ROOT in the same ZooKeeper, or embedded
+              --run N@SHARD      let the shard run ON CLUSTER statement N, if the plan does not know whether it has. May be repeated
+              --skip N@SHARD     let the shard leave that statement out. May be repeated
+              --allow-duplicates go on although the plan warns that rows may be there twice
               --wait SECONDS     how long to wait for the nodes to be ready (300)
 
             Further exit statuses: 3 ZooKeeper is rebuilt, but a node is not ready yet; 4 ZooKeeper is sound, nothing to do.

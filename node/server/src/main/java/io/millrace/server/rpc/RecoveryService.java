@@ -9,6 +9,7 @@ import io.millrace.api.rpc.proto.RecoverRequest;
 import io.millrace.api.rpc.proto.RecovererGrpc;
 import io.millrace.api.rpc.proto.RecoveryStatus;
 import io.millrace.server.zkrecovery.ZkRecovery;
+import io.millrace.server.zkrecovery.ZkRecoveryChoices;
 import io.millrace.server.zkrecovery.ZkRecoveryListener;
 import io.millrace.server.zkrecovery.ZkRecoveryRequest;
 import java.util.List;
@@ -30,7 +31,9 @@ final class RecoveryService extends RecovererGrpc.RecovererImplBase {
         AdminService.answer("Recover", observer, () -> RecoverEvent.newBuilder()
                 .setOutcome(switch (recovery.run(new ZkRecoveryRequest(request.getApply(), request.getAddressesList(),
                         Set.copyOf(request.getLeftOutList()),
-                        Optional.of(request.getFrom()).filter(from -> !from.isEmpty())), new Events(observer))) {
+                        Optional.of(request.getFrom()).filter(from -> !from.isEmpty()),
+                        new ZkRecoveryChoices(Set.copyOf(request.getRunList()), Set.copyOf(request.getSkipList()),
+                                request.getAllowDuplicates())), new Events(observer))) {
                     case PLANNED -> RecoverOutcome.RECOVER_OUTCOME_PLANNED;
                     case RECOVERED -> RecoverOutcome.RECOVER_OUTCOME_REBUILT;
                     case RECOVERED_BEFORE -> RecoverOutcome.RECOVER_OUTCOME_REBUILT_BEFORE;

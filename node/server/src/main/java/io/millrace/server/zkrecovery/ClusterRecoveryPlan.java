@@ -2,6 +2,7 @@ package io.millrace.server.zkrecovery;
 
 import io.millrace.coordination.shard.TopologyNode;
 import io.millrace.storage.zkrecovery.NewTree;
+import io.millrace.storage.zkrecovery.ZkRecoveryPlan;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -14,5 +15,5 @@ import java.util.function.Function;
  * @param tree     for the cluster's next id
  */
 record ClusterRecoveryPlan(List<TopologyNode> seats, Optional<String> topology, List<String> lines,
-        List<String> warnings,
+        List<String> warnings, ZkRecoveryPlan.Doubts doubts,
         Function<String, NewTree> tree) {}

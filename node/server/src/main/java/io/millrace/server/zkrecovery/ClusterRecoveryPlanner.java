@@ -60,7 +60,7 @@ record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
         return new ClusterRecoveryPlan(seats, topology,
                 List.of("All " + old.znodes().size() + " znodes are copied from " + from
                         + ", which is closed to the nodes."),
-                List.of(), nextId -> {
+                List.of(), ZkRecoveryPlan.Doubts.NONE, nextId -> {
                     NewTree tree = NewTree.copyOf(old, nextId);
                     tree.put(ClusterSuccessor.path(clusterId),
                             new ClusterSuccessor(clusterId, nextId, ClusterSuccessor.Kind.MOVED, -1, names(), List.of())
@@ -72,8 +72,9 @@ record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
     /**
      * @param witness   what ZooKeeper has of this cluster
      * @param isOutdated whether nodes may have gone on with an older copy of ZooKeeper
+     * @param rerun      see {@link ZkRecoveryChoices#run}
      */
-    ClusterRecoveryPlan fromDisks(SavedTree witness, boolean isOutdated) {
+    ClusterRecoveryPlan fromDisks(SavedTree witness, boolean isOutdated, Set<String> rerun) {
         Member furthest = memberCalls.members()
                 .stream()
                 .max(Comparator.comparingLong(member -> member.report().ddlIndex()))
@@ -95,7 +96,7 @@ record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
             }
         });
         ZkRecoveryPlan plan = ZkRecoveryPlanner.plan(memberCalls.members().stream().map(Member::disk).toList(),
-                witness.znodes(), tables);
+                witness.znodes(), tables, rerun);
 
         Optional<String> topology = Optional.ofNullable(plan.znodes().get(TopologyNode.TOPOLOGY));
         List<TopologyNode> seats = seats(topology);
@@ -135,12 +136,11 @@ record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
             warnings.add("A REVOKE or DROP USER that only " + absent
                     + " had applied is undone. Repeat the latest changes of users and rights.");
         }
-        if (!absent.isEmpty() || !plan.forkedNodes().isEmpty()) {
-            ShardRemains.named(catalog.tables().filter(table -> table.kind() == TableKind.ICEBERG))
-                    .ifPresent(names -> warnings.add("No rows are taken out of the Iceberg tables of " + names
-                            + ". They get rows twice if a node that is left out, or whose history does not go on, has"
-                            + " sent them, and their messages are read again."));
-        }
+        List<String> ofOutputs = absent.isEmpty() && plan.forkedNodes().isEmpty() ? List.of()
+                : doublesInOutputs(catalog, used);
+        warnings.addAll(ofOutputs);
+        ZkRecoveryPlan.Doubts doubts = new ZkRecoveryPlan.Doubts(plan.doubts().statements(),
+                plan.doubts().mayDoubleRows() || !ofOutputs.isEmpty());
         long lastIndex = Math.max(Math.max(0, catalog.ddlIndex()),
                 Optional.ofNullable(witness.znodes().get(DdlSeed.LOG))
                         .map(log -> log.children().createdEver() - 1L)
@@ -150,7 +150,7 @@ record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
                 .flatMap(view -> Stream.concat(view.target().stream(), view.innerTable().stream()))
                 .collect(Collectors.toSet());
         Map<UUID, Map<String, Map<String, String>>> replicas = new HashMap<>();
-        return new ClusterRecoveryPlan(seats, topology, lines, warnings, nextId -> new RecoveredTree(
+        return new ClusterRecoveryPlan(seats, topology, lines, warnings, doubts, nextId -> new RecoveredTree(
                 new ClusterSuccessor(clusterId, nextId,
                         isOutdated ? ClusterSuccessor.Kind.OUTDATED : ClusterSuccessor.Kind.EMPTIED,
                         catalog.ddlIndex(), names(), List.copyOf(plan.forkedNodes())),
@@ -163,6 +163,20 @@ record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
                                     .getOrDefault(log.path().path(), Map.of()),
                             swapped.contains(table.name()));
                 }));
+    }
+
+    private static List<String> doublesInOutputs(Catalog catalog, Set<UUID> usedLogs) {
+        Optional<String> lakes = ShardRemains.named(catalog.tables().filter(table -> table.kind() == TableKind.ICEBERG))
+                .map(names -> "the Iceberg tables of " + names);
+        Optional<String> topics = ShardRemains
+                .named(catalog.tables()
+                        .filter(table -> table.kind() == TableKind.KAFKA && usedLogs.contains(ShardRemains.logId(table))))
+                .map(names -> "the topics of " + names);
+        return Stream.concat(lakes.stream(), topics.stream())
+                .map(outputs -> "No rows are taken out of " + outputs
+                        + ". They get rows twice if a node that is left out, or whose history does not go on, has"
+                        + " sent them, and their messages are read again.")
+                .toList();
     }
 
     /** The logs of which some disk has a trace. */

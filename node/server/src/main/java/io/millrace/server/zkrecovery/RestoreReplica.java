@@ -29,7 +29,7 @@ public final class RestoreReplica implements StatementTask<Statement.SystemComma
     public static final Set<SystemAction> ACTIONS = Set.of(SystemAction.RESTORE_REPLICA,
             SystemAction.RESTORE_DATABASE_REPLICA);
     private static final ZkRecoveryRequest ALL_NODES = new ZkRecoveryRequest(true, List.of(), Set.of(),
-            Optional.empty());
+            Optional.empty(), ZkRecoveryChoices.NONE);
     /** How long to wait for a recovery that another statement has begun. */
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 

@@ -13,7 +13,8 @@ import java.util.Set;
  * @param leftOut   names of nodes
  * @param from      the ZooKeeper to move from, as it was written
  */
-public record ZkRecoveryRequest(boolean isApplied, List<String> addresses, Set<String> leftOut, Optional<String> from) {
+public record ZkRecoveryRequest(boolean isApplied, List<String> addresses, Set<String> leftOut, Optional<String> from,
+        ZkRecoveryChoices choices) {
     public ZkRecoveryRequest {
         addresses = List.copyOf(addresses);
         leftOut = Set.copyOf(leftOut);

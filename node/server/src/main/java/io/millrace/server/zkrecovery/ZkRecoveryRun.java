@@ -125,7 +125,7 @@ final class ZkRecoveryRun {
         SavedTree found = SavedTree.read(znodes);
         refusals.requireNoOtherClusterIn(found);
         refusals.requireSameMacros(isOwn ? found : earlier);
-        ClusterRecoveryPlan plan = planner.fromDisks(isOwn ? found : earlier, isOutdated);
+        ClusterRecoveryPlan plan = planner.fromDisks(isOwn ? found : earlier, isOutdated, request.choices().run());
         refusals.requireAllNodes(plan.seats(), plan.topology(), List.of());
         List<String> warnings = new ArrayList<>(plan.warnings());
         if (!isOutdated && node.config().zooKeeper() != null
@@ -135,15 +135,18 @@ final class ZkRecoveryRun {
         }
         tell(plan.seats(), Stream.concat(Stream.of(finding), plan.lines().stream()).toList(), warnings);
         if (!request.isApplied()) {
+            tell(List.of(), List.of(), request.choices().missingFor(plan.doubts()));
             return Outcome.PLANNED;
         }
+        request.choices().requireFor(plan.doubts());
         stopNodes(znodes);
         do {
             found = SavedTree.read(znodes);
         } while (haveDisksChanged());
-        plan = planner.fromDisks(isOwn ? found : earlier, isOutdated);
+        plan = planner.fromDisks(isOwn ? found : earlier, isOutdated, request.choices().run());
         refusals.requireAllNodes(plan.seats(), plan.topology(), List.of());
         tell(List.of(), List.of(), plan.warnings());
+        request.choices().requireFor(plan.doubts());
 
         Optional<UUID> saved = save(found, root);
         ClusterRoot.Recovering mark = isOwn

@@ -56,7 +56,8 @@ final class ZkRecoveryMessagesTest {
     @ValueSource(strings = {"zk", "zk:", "zk:1,", "zk:1/", "/", "zk:1//x", "zk :1", "zk:99999"})
     void wrongAddressesAreNamed(String given) {
         assertThatThrownBy(() -> FormerZooKeeper.parse(given, NEXT)).hasMessageContaining("--from is '" + given);
-        assertThatThrownBy(() -> new ZkRecoveryRequest(true, List.of(given), Set.of(), Optional.empty()))
+        assertThatThrownBy(() -> new ZkRecoveryRequest(true, List.of(given), Set.of(), Optional.empty(),
+                ZkRecoveryChoices.NONE))
                 .hasMessageContaining("--node is '" + given);
     }
 }

@@ -225,7 +225,7 @@ final class CommitSelection {
                 takenBack.add(commit);
             } else {
                 givenUp.add(commit);
-                lines.warn(lines.block(commit) + " will be twice in " + lines.tables(commit.applied())
+                lines.warnOfDoubles(lines.block(commit) + " will be twice in " + lines.tables(commit.applied())
                         + ". They were read after ZooKeeper was rolled back, and their parts are merged with others");
             }
         }
@@ -244,11 +244,14 @@ final class CommitSelection {
         boolean isBlock = commit.sourceRanges().findAny().isPresent();
         if (commit.isMove() && commit.intents().isEmpty()
                 && commit.missing().stream().allMatch(KnownCommit.Entry::isOnDisks)) {
-            lines.warn("The node that moved rows of " + lines.tables(commit.entries().toList())
-                    + " between shards has not reported. "
-                    + (commit.lacksLogs()
-                            ? "The move may have reached only one of its two shards, so these rows may be missing, or be there twice"
-                            : "The move is completed, but rows with the same key may have changed their order"));
+            String unreported = "The node that moved rows of " + lines.tables(commit.entries().toList())
+                    + " between shards has not reported. ";
+            if (commit.lacksLogs()) {
+                lines.warnOfDoubles(unreported
+                        + "The move may have reached only one of its two shards, so these rows may be missing, or be there twice");
+            } else {
+                lines.warn(unreported + "The move is completed, but rows with the same key may have changed their order");
+            }
         } else if (commit.isOnlyPrepared()) {
             lines.warn(lines.block(commit) + " were committed, but only prepared parts tell of it. They are in "
                     + lines.tables(commit.missing())

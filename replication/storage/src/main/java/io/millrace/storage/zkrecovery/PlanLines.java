@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,6 +19,8 @@ final class PlanLines {
     private final Map<UUID, ZkRecoveryPlanner.Table> tables;
     private final List<ZkRecoveryPlan.Line> notes = new ArrayList<>();
     private final Set<ZkRecoveryPlan.Line> warnings = new LinkedHashSet<>();
+    private final SortedMap<String, String> statementsInDoubt = new TreeMap<>();
+    private boolean mayDoubleRows;
 
     PlanLines(Map<UUID, ZkRecoveryPlanner.Table> tables) {
         this.tables = tables;
@@ -28,6 +32,21 @@ final class PlanLines {
 
     void warn(String sentence) {
         warnings.add(new ZkRecoveryPlan.Line(true, sentence + "."));
+    }
+
+    void warnOfDoubles(String sentence) {
+        mayDoubleRows = true;
+        warn(sentence);
+    }
+
+    /** @param name {@code number@shard} */
+    void warnOfStatement(String name, String sql, String sentence) {
+        statementsInDoubt.put(name, sql);
+        warn(sentence);
+    }
+
+    ZkRecoveryPlan.Doubts doubts() {
+        return new ZkRecoveryPlan.Doubts(statementsInDoubt, mayDoubleRows);
     }
 
     /** The warnings come last. */

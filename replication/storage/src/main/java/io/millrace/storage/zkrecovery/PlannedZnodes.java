@@ -1,7 +1,9 @@
 package io.millrace.storage.zkrecovery;
 
 import io.millrace.coordination.log.LogEntry;
+import io.millrace.coordination.oncluster.ClusterStatement;
 import io.millrace.coordination.oncluster.QueueNumbers;
+import io.millrace.coordination.oncluster.ShardProgress;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Placements;
 import io.millrace.coordination.table.TablePath;
@@ -145,8 +147,11 @@ final class PlannedZnodes {
         }
     }
 
-    /** Abandons the ON CLUSTER statements whose progress may not fit the logs, since rerunning them could change rows twice. */
-    void settleOrders(Collection<KnownCommit> kept, Predicate<String> isShardInDoubt) {
+    /**
+     * Finds the ON CLUSTER statements whose progress may not fit the logs. Running one again could change rows twice, so it is given up
+     * unless the operator has listed it in {@code rerun}.
+     */
+    void settleOrders(Collection<KnownCommit> kept, Set<String> rerun, Predicate<String> isShardInDoubt) {
         ZnodeCopy source = sources.get(JournalPaths.ORDERS);
         Map<String, ZnodeCopy.Value> copied = source == null ? Map.of() : source.znodes();
         removeLostOrders(QueueNumbers.versionFor(copied.keySet()));
@@ -164,13 +169,28 @@ final class PlannedZnodes {
                 // Without its intent, a change may be in no log, or the replay may have set the progress back before it.
                 if (isShardInDoubt.test(shard) || (progress != null && progress.version() > 0
                         && !written.contains(Map.entry(progressPath, progress.text())))) {
-                    znodes.remove(path);
-                    lines.warn("It is not known whether shard " + shard + " has run ON CLUSTER statement "
-                            + Long.parseLong(names[1])
-                            + " of system.distributed_ddl_queue. Look, and run it there if it has not");
+                    settleOrder(path, names[1], shard, rerun);
                 }
             }
         }
+    }
+
+    private void settleOrder(String entryPath, String digits, String shard, Set<String> rerun) {
+        long number = Long.parseLong(digits);
+        String name = number + "@" + shard;
+        String orderPath = STATEMENTS + digits;
+        Optional<String> sql = Optional.ofNullable(znodes.get(orderPath))
+                .map(order -> ClusterStatement.sqlIn(order.text(), orderPath));
+        if (sql.isPresent() && rerun.contains(name)) {
+            znodes.put(entryPath, new ZnodeCopy.Value("", 0, 0));
+            znodes.put(orderPath + "/" + ZnodeName.escape(shard), new ZnodeCopy.Value(ShardProgress.textAtStart(), 0, 0));
+        } else {
+            znodes.remove(entryPath);
+        }
+        String doubt = "It is not known whether shard " + shard + " has run ON CLUSTER statement " + number
+                + " of system.distributed_ddl_queue";
+        sql.ifPresentOrElse(text -> lines.warnOfStatement(name, text, doubt),
+                () -> lines.warn(doubt + ", whose text is on no disk"));
     }
 
     /** Removes the progress and the claims of statements that were swept, or whose initiator's intent is lost. */

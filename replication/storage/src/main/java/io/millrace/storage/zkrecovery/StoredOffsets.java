@@ -75,7 +75,7 @@ final class StoredOffsets {
                     unaccounted.add(path);
                 }
             } else if (!log.isAccountedFor()) {
-                lines.warn("Table " + lines.table(log) + " has the messages of " + range.topic() + "-"
+                lines.warnOfDoubles("Table " + lines.table(log) + " has the messages of " + range.topic() + "-"
                         + range.topicPartition() + " up to offset "
                         + (range.endOffsetExclusive() - 1) + ", but it is not known for which of the groups "
                         + new TreeSet<>(groups)

@@ -21,9 +21,10 @@ import java.util.UUID;
  * @param forkedNodes their history is not the one that is continued. They must {@linkplain io.millrace.storage.journal.Journal#forget
  *                    forget} their journal
  * @param lines       for people
+ * @param doubts      what the operator must decide before the plan is carried out
  */
 public record ZkRecoveryPlan(List<Log> logs, SortedMap<String, String> znodes, SortedSet<String> forkedNodes,
-        List<Line> lines) {
+        List<Line> lines, Doubts doubts) {
 
     /**
      * How one log continues: from the state of its base, in a new generation.
@@ -45,6 +46,20 @@ public record ZkRecoveryPlan(List<Log> logs, SortedMap<String, String> znodes, S
             blockHashes = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(blockHashes));
             forks = Collections.unmodifiableSortedMap(new TreeMap<>(forks));
             detached = Collections.unmodifiableSortedMap(new TreeMap<>(detached));
+        }
+    }
+
+    /**
+     * What the disks cannot tell.
+     *
+     * @param statements    by {@code number@shard}: the text of each ON CLUSTER statement that the shard may have run or not
+     * @param mayDoubleRows whether a warning says that rows may be there twice
+     */
+    public record Doubts(SortedMap<String, String> statements, boolean mayDoubleRows) {
+        public static final Doubts NONE = new Doubts(new TreeMap<>(), false);
+
+        public Doubts {
+            statements = Collections.unmodifiableSortedMap(new TreeMap<>(statements));
         }
     }
 

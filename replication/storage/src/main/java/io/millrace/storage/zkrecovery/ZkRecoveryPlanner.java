@@ -58,16 +58,17 @@ public final class ZkRecoveryPlanner {
      * @param reports  at most one of each node
      * @param outdated by path: what a ZooKeeper of this cluster still has. Empty if it was emptied
      * @param tables   by the uuid that the stores have them under
+     * @param rerun    the ON CLUSTER statements in doubt that their shard runs from the start, as {@code number@shard}. The others are given up
      */
     public static ZkRecoveryPlan plan(List<DiskReport> reports, SortedMap<String, Znode> outdated,
-            Map<UUID, Table> tables) {
+            Map<UUID, Table> tables, Set<String> rerun) {
         try {
-            return new ZkRecoveryPlanner(reports, outdated, tables).plan();
+            return new ZkRecoveryPlanner(reports, outdated, tables).plan(rerun);
         } catch (CorruptionException e) {
             // The reports were checked when they were read. If the damage is in them all the same, this throws again.
             ZkRecoveryPlanner planner = new ZkRecoveryPlanner(reports, new TreeMap<>(), tables);
             planner.lines.warn("What ZooKeeper still has is not used, because it is damaged: " + e.getMessage());
-            return planner.plan();
+            return planner.plan(rerun);
         }
     }
 
@@ -109,7 +110,7 @@ public final class ZkRecoveryPlanner {
                 .flatMap(znodeCopy -> znodeCopy.nodes().stream());
     }
 
-    private ZkRecoveryPlan plan() {
+    private ZkRecoveryPlan plan(Set<String> rerun) {
         SortedSet<String> forked = sides.forked()
                 .stream()
                 .filter(each -> !each.isTree())
@@ -149,11 +150,11 @@ public final class ZkRecoveryPlanner {
         Set<String> lostIntents = commits.stream()
                 .flatMap(KnownCommit::writersWithoutIntent)
                 .collect(Collectors.toSet());
-        znodes.settleOrders(fates.kept(), shard -> !forked.isEmpty() || rememberedNodes()
+        znodes.settleOrders(fates.kept(), rerun, shard -> !forked.isEmpty() || rememberedNodes()
                 .filter(node -> missingNodes.contains(node) || lostIntents.contains(node.name()))
                 .anyMatch(node -> node.lastSeen().map(info -> info.shard().equals(shard)).orElse(true)));
         texts.putAll(znodes.texts(logs));
-        return new ZkRecoveryPlan(plans, texts, forked, lines.all());
+        return new ZkRecoveryPlan(plans, texts, forked, lines.all(), lines.doubts());
     }
 
     private List<ZkRecoveryPlan.Log> planLogs(List<LogBase> logs, List<KnownCommit> commits, CommitSelection fates) {
@@ -189,7 +190,7 @@ public final class ZkRecoveryPlanner {
 
     private void warnIfPlanIsLost(LogBase log) {
         if (log.hasLostItsPlan() && log.partSet().values().stream().anyMatch(part -> !part.sourceRanges().isEmpty())) {
-            lines.warn("Table " + lines.table(log)
+            lines.warnOfDoubles("Table " + lines.table(log)
                     + " may have messages twice. The last recovery ended the history of node "
                     + log.node() + ", and ZooKeeper was lost again before that node had dropped the blocks that both"
                     + " histories had read. Look for doubled rows among those since the rollback");
@@ -247,7 +248,7 @@ public final class ZkRecoveryPlanner {
                 .distinct()
                 .forEach(this::warnIfBehind);
         if (!forked.isEmpty()) {
-            lines.warn(
+            lines.warnOfDoubles(
                     "After ZooKeeper was rolled back, the cluster has had two histories. That of these nodes does not go on: "
                             + String.join(", ", forked)
                             + ". Their drops and mutations since then are undone, except in shards that have no other node."

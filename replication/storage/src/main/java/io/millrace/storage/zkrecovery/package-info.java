@@ -18,8 +18,8 @@
  * the last of its ledgers.
  * <li>Append the missing entries in their old order, and write the block hashes of rows that are still there.
  * <li>Put each ledger after its last kept commit, or at a later state that has stored no further rows. Raise its epoch.
- * <li>Take the other znodes from the newest znode copy, and replay the kept transactions on them. Abandon, with a warning, each pending
- * ON CLUSTER statement whose progress may not fit the logs.
+ * <li>Take the other znodes from the newest znode copy, and replay the kept transactions on them. List each pending ON CLUSTER
+ * statement whose progress may not fit the logs. The operator chooses whether its shard runs it from the start, or leaves it out.
  * </ol>
  *
  * <h2>Guarantees</h2>

@@ -65,6 +65,8 @@ import java.util.UUID;
  * first letter of its name is its shard. The test steps all threads.
  */
 final class DiskCluster extends MemoryCluster<DiskCluster.Node> {
+    /** The ON CLUSTER statements in doubt that the operator lets run. */
+    final Set<String> rerun = new HashSet<>();
 
     static final List<UUID> TABLES = List.of(new UUID(1, 1), new UUID(2, 2));
     static final String GROUP = "g";
@@ -258,8 +260,8 @@ final class DiskCluster extends MemoryCluster<DiskCluster.Node> {
         Map<UUID, ZkRecoveryPlanner.Table> tables = new HashMap<>();
         TABLES.forEach(table -> tables.put(table,
                 new ZkRecoveryPlanner.Table("t" + table.getLeastSignificantBits(), Set.of(GROUP))));
-        ZkRecoveryPlan plan = ZkRecoveryPlanner.plan(reports, tree, tables);
-        assertThat(ZkRecoveryPlanner.plan(reports.reversed(), tree, tables)).isEqualTo(plan);
+        ZkRecoveryPlan plan = ZkRecoveryPlanner.plan(reports, tree, tables, rerun);
+        assertThat(ZkRecoveryPlanner.plan(reports.reversed(), tree, tables, rerun)).isEqualTo(plan);
         return plan;
     }
 

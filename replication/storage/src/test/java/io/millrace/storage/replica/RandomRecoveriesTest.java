@@ -68,7 +68,7 @@ final class RandomRecoveriesTest {
                 .stream()
                 .map(log -> new ZkRecoveryPlan.Log(log.tableId(), log.path(), log.baseNode(), log.baseIndex(),
                         log.stateHash(), List.of(), log.blockHashes(), log.forks(), log.detached()))
-                .toList(), plan.znodes(), plan.forkedNodes(), plan.lines());
+                .toList(), plan.znodes(), plan.forkedNodes(), plan.lines(), plan.doubts());
 
         assertThat(LongStream.range(0, 20)
                 .anyMatch(seed -> !new World(seed, Trouble.NONE, withoutEntries).run().isEmpty())).isTrue();

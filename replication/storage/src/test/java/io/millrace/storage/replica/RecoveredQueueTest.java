@@ -170,6 +170,17 @@ final class RecoveredQueueTest {
     }
 
     @Test
+    void aStatementInDoubtRunsFromItsStartIfTheOperatorSaysSo() {
+        change();
+        cluster.live.get("a1").keeper.doWork();
+        cluster.rerun.add("1@b");
+        ZkRecoveryPlan plan = planAfterLoss("b2");
+        assertThat(plan.doubts().statements()).containsExactly(Map.entry("1@b", "ALTER"));
+        assertThat(plan.znodes()).containsEntry(PENDING_IN_B, "")
+                .containsEntry(STATEMENT + "/b", plan.znodes().get(STATEMENT + "/a"));
+    }
+
+    @Test
     void aChangeThatOnlyAMirrorHasIsNotTakenAsMade() {
         change();
         cluster.live.get("a1").keeper.doWork();

@@ -81,7 +81,8 @@ final class TreeWriterTest {
         ZkRecoveryPlan.Log log = new ZkRecoveryPlan.Log(TABLE, PATH, "a", 41, "hash", List.of(entry()),
                 new LinkedHashMap<>(),
                 new TreeMap<>(), new TreeMap<>());
-        ZkRecoveryPlan plan = new ZkRecoveryPlan(List.of(log), new TreeMap<>(), new TreeSet<>(), List.of());
+        ZkRecoveryPlan plan = new ZkRecoveryPlan(List.of(log), new TreeMap<>(), new TreeSet<>(), List.of(),
+                ZkRecoveryPlan.Doubts.NONE);
         return new RecoveredTree(STEP, List.of("older"), plan, new DdlSnapshot(ddlIndex, "x".repeat(250_000)),
                 List.of(new TopologyNode("a", "01", "disk-a"), new TopologyNode("b", "01", "disk-b")),
                 SavedTree.read(znodes))

@@ -254,8 +254,9 @@ final class ZkRecoveryIT {
         zooKeeper.restore(older);
         start("a");
 
-        failAt(ZkRecoveryFailpoints.AFTER_CLEAR, "--apply", "--without", "b");
-        recover("--apply", "--without", "b").expect(0, "left out", "All 2 nodes are ready",
+        recover("--apply", "--without", "b").expect(1, "Iceberg tables of default.lake", "add --allow-duplicates");
+        failAt(ZkRecoveryFailpoints.AFTER_CLEAR, "--apply", "--without", "b", "--allow-duplicates");
+        recover("--apply", "--without", "b", "--allow-duplicates").expect(0, "left out", "All 2 nodes are ready",
                 "A REVOKE or DROP USER that only b had applied", "Iceberg tables of default.lake");
         assertThat(node("a").ask("SELECT v FROM map")).as("from the tree that the first attempt has saved")
                 .isEqualTo("2");
