@@ -71,6 +71,11 @@ final class TopicBatches implements AutoCloseable {
     private HistoryReader reader(RunningJob running) {
         KafkaAccess access = access(running);
         if (reader == null || !access.equals(opened)) {
+            // The statement has checked the letters against the catalog before the one that has the job.
+            if (running.catalog().ddlIndex() > running.job().terms().ddlIndex() + 1) {
+                new DeadLetterCheck(services, running.job().fullName(), running.source(), _ -> true)
+                        .requireNoneParsable();
+            }
             close();
             reader = access.newHistoryReader();
             opened = access;

@@ -15,6 +15,7 @@ import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.database.statement.need.RequestScope;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.jobs.runner.DetachedPartsCheck;
+import io.millrace.jobs.runner.DeadLetterCheck;
 import io.millrace.jobs.runner.JobEnding;
 import io.millrace.jobs.runner.JobFailpoints;
 import io.millrace.jobs.runner.JobServices;

@@ -21,6 +21,7 @@ import io.millrace.database.statement.StatementTask;
 import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.database.statement.define.TableReplacement;
 import io.millrace.database.table.engine.OutboxEngine;
+import io.millrace.jobs.runner.DeadLetterCheck;
 import io.millrace.jobs.runner.JobFailpoints;
 import io.millrace.jobs.runner.JobServices;
 import io.millrace.jobs.state.Job;

@@ -694,6 +694,23 @@ final class KafkaPipelinesIT {
     }
 
     @Test
+    void aJobFailsIfItsTableComesToParseAWaitingLetter() throws Exception {
+        broker.createTopic("parsed.late", 1);
+        run("CREATE TABLE q (n UInt8) ENGINE = Kafka(local, kafka_topic_list = 'parsed.late')"
+                + " SETTINGS kafka_handle_error_mode = 'dead_letter_queue'",
+                "CREATE MATERIALIZED VIEW live ENGINE = MergeTree ORDER BY n AS SELECT n FROM q");
+        send("parsed.late", "\t1", "\t2", "\t3", "\t4", "\t5,5");
+        await("SELECT count() FROM system.dead_letter_queue WHERE database = currentDatabase()", "1");
+        run("CREATE MATERIALIZED VIEW v ENGINE = MergeTree ORDER BY n POPULATE AS SELECT n FROM q"
+                + " SETTINGS wait_for_job = 0, max_job_rows_per_second = 1",
+                "ALTER TABLE q MODIFY SETTING input_format_csv_allow_variable_number_of_columns = 1");
+
+        String ofJob = " FROM system.jobs WHERE database = currentDatabase()";
+        await("SELECT status != 'running'" + ofJob, "1");
+        assertThat(answer("SELECT status, exception" + ofJob)).startsWith("failed").contains("REPLAY DEAD LETTERS");
+    }
+
+    @Test
     void strictRefusesAReplayThatPassesByTheDeduplication() throws Exception {
         broker.createTopic("passed.by", 1);
         run("CREATE TABLE q (id UInt8, n UInt8) ENGINE = Kafka(local, kafka_topic_list = 'passed.by')"

@@ -1,4 +1,4 @@
-package io.millrace.jobs.statement;
+package io.millrace.jobs.runner;
 
 import io.millrace.catalog.deadletter.DeadLetterTables;
 import io.millrace.catalog.definition.Catalog;
@@ -11,7 +11,6 @@ import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.ingest.block.LetterRows;
 import io.millrace.ingest.block.MessageRows;
 import io.millrace.ingest.consume.RangeReader;
-import io.millrace.jobs.runner.JobServices;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
@@ -27,14 +26,14 @@ import java.util.stream.Stream;
  *
  * @param isRun tells by the full name of a view whether the job runs it, as its own view or as one further down the chain
  */
-record DeadLetterCheck(JobServices services, QualifiedName view, TableEntry source, Predicate<String> isRun) {
+public record DeadLetterCheck(JobServices services, QualifiedName view, TableEntry source, Predicate<String> isRun) {
     /**
      * Keeps a job from starting while there are dead letters (stored Kafka messages that have failed) whose rows it would store, because
      * their replay would store those rows again.
      *
      * @throws UserException HAVE_DEPENDENT_OBJECTS (630) if there are any
      */
-    void requireNone() {
+    public void requireNone() {
         if (exist()) {
             throw new UserException(ErrorCode.HAVE_DEPENDENT_OBJECTS,
                     "Dead letters wait whose rows this job would give to " + view
@@ -47,7 +46,7 @@ record DeadLetterCheck(JobServices services, QualifiedName view, TableEntry sour
      * Warns the user after a job has replaced a view. The old view ran until the job ended, and may have stored messages that it failed on
      * as dead letters. The new view has got their rows from the job, so a replay would add them again.
      */
-    void warnOfNewOnes(QueryContext context) {
+    public void warnOfNewOnes(QueryContext context) {
         String advice = "The new view has the rows of dead letters that the former one has made during the job. A replay leaves these out; delete them.";
         try {
             if (exist()) {
@@ -63,20 +62,38 @@ record DeadLetterCheck(JobServices services, QualifiedName view, TableEntry sour
      * parsed does not count, because the job leaves it out too.
      */
     private boolean exist() {
+        try {
+            return catchUpWithLetters() && (anyWaits("has(view_path, " + SqlText.string(view.toString()) + ")",
+                    letter -> isRun.test(letter.viewPath().getLast()))
+                    || (source.kind() == TableKind.KAFKA && anyCanBeParsedNow()));
+        } catch (RetriableException e) {
+            throw JobServices.notRun(e);
+        }
+    }
+
+    /**
+     * Fails a running job whose Kafka table was altered so that it parses the message of a waiting letter.
+     *
+     * @throws UserException HAVE_DEPENDENT_OBJECTS (630) if there is such a letter
+     */
+    void requireNoneParsable() {
+        if (catchUpWithLetters() && anyCanBeParsedNow()) {
+            throw new UserException(ErrorCode.HAVE_DEPENDENT_OBJECTS, "Table " + source.name()
+                    + " was changed during the job, and now parses messages of dead letters. Both the job and a replay would give them to "
+                    + view + ". Run SYSTEM REPLAY DEAD LETTERS in all shards, and send the statement again");
+        }
+    }
+
+    /** Returns false if the cluster has no table of dead letters. */
+    private boolean catchUpWithLetters() {
         Catalog catalog = services.catalog().applied().get();
         if (!DeadLetterTables.areIn(catalog)) {
             return false;
         }
-        try {
-            Stream.of(DeadLetterTables.LETTERS, DeadLetterTables.REPLAYS)
-                    .map(catalog::require)
-                    .forEach(services.tables()::catchUp);
-            return anyWaits("has(view_path, " + SqlText.string(view.toString()) + ")",
-                    letter -> isRun.test(letter.viewPath().getLast()))
-                    || (source.kind() == TableKind.KAFKA && anyCanBeParsedNow());
-        } catch (RetriableException e) {
-            throw JobServices.notRun(e);
-        }
+        Stream.of(DeadLetterTables.LETTERS, DeadLetterTables.REPLAYS)
+                .map(catalog::require)
+                .forEach(services.tables()::catchUp);
+        return true;
     }
 
     private boolean anyCanBeParsedNow() {
