@@ -19,8 +19,8 @@ import java.util.Optional;
  * @param token identifies the commit that inserted the block
  * @param partitions the table partitions that the block went into; empty if not known
  * @param dropped the table partitions from which the block's rows have been dropped since
- * @param firstTxn the ZooKeeper transaction that inserted the block. It is stored only together with {@code dropped}, because recording a
- *     drop rewrites the znode and so changes the znode's own transaction id
+ * @param firstTxn the ZooKeeper transaction that inserted the block. It is stored only when the znode is rewritten or copied, because
+ *     that changes the znode's own transaction id
  * @param viewPath the chain of materialized views that brought the rows to this table. It is set only for {@link GatheredHashes}, whose log
  *     entries carry no hash: the token and this chain identify the entry that has the block's rows
  */
@@ -28,6 +28,9 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
 
     /** A placeholder in {@code dropped} for table partitions that were dropped under a partition key that the table no longer has. */
     public static final String OF_FORMER_KEY = "(former key)";
+
+    /** Begins an element of {@code dropped} which says that a lost part of a table partition may have had rows of the block. */
+    private static final String LOST = "(lost) ";
 
     private static final ValueFormat FORMAT = new ValueFormat("block", 1);
 
@@ -64,7 +67,24 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
      * repeat stores the rows of dropped partitions again, except for partitions of a former partition key.
      */
     public static boolean isWholeRepeat(List<String> dropped) {
-        return dropped.stream().allMatch(OF_FORMER_KEY::equals);
+        return dropped.stream().allMatch(each -> each.equals(OF_FORMER_KEY) || isLossMark(each));
+    }
+
+    static String lossMark(String partition) {
+        return LOST + partition;
+    }
+
+    static boolean isLossMark(String dropped) {
+        return dropped.startsWith(LOST);
+    }
+
+    /** Returns the table partitions in which a lost part may have had rows of the block, and which a repeat does not fill again. */
+    public static List<String> partitionsInDoubt(List<String> dropped) {
+        return dropped.stream()
+                .filter(BlockRecord::isLossMark)
+                .map(mark -> mark.substring(LOST.length()))
+                .filter(partition -> !dropped.contains(partition))
+                .toList();
     }
 
     BlockRecord underAnotherKey() {
@@ -86,7 +106,10 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
             fields.withStrings("partitions", partitions);
         }
         if (!dropped.isEmpty()) {
-            fields.withStrings("dropped", dropped).with("firstTxn", firstTxn);
+            fields.withStrings("dropped", dropped);
+        }
+        if (!dropped.isEmpty() || firstTxn != 0) {
+            fields.with("firstTxn", firstTxn);
         }
         if (!viewPath.isEmpty()) {
             fields.with("view", viewPath);

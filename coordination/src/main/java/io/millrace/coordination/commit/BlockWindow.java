@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Gatherers;
 
 /**
@@ -143,6 +144,32 @@ public final class BlockWindow {
      * @throws RetriableException if some or all hashes were not copied
      */
     public void copyFrom(TablePath other, boolean hasSamePartitions) {
+        copyFrom(other, (path, znode) -> {
+            BlockRecord block = BlockRecord.decode(znode.text(), path);
+            return List.of(new ZnodeOp.Create(path, (hasSamePartitions ? block : block.underAnotherKey()).encode(),
+                    ZnodeOp.CreateMode.PERSISTENT));
+        });
+    }
+
+    /**
+     * Copies the block hashes that this table lacks from its log in a shard that is being removed. The copies keep their ages, so that they
+     * do not push newer hashes out of the window. It is safe to repeat the call.
+     *
+     * @throws RetriableException if some or all hashes were not copied
+     */
+    public void inheritFrom(TablePath other) {
+        copyFrom(other, (path, znode) -> {
+            BlockRecord block = BlockRecord.decode(znode.text(), path);
+            String text = new BlockRecord(block.token(), block.partitions(), block.dropped(),
+                    BlockRecord.insertedTxn(znode, path), block.viewPath()).encode();
+            // The stored age counts only in a znode that was rewritten.
+            return List.of(new ZnodeOp.Create(path, text, ZnodeOp.CreateMode.PERSISTENT),
+                    new ZnodeOp.SetData(path, text, 0));
+        });
+    }
+
+    /** @param copier gets the path of a copy and the original, and returns the operations that write the copy */
+    private void copyFrom(TablePath other, BiFunction<String, Znode, List<ZnodeOp>> copier) {
         Set<String> missing = new HashSet<>(znodes.children(other.blocks()));
         znodes.children(table.blocks()).forEach(missing::remove);
         List<Map.Entry<String, Znode>> found = missing.stream()
@@ -152,13 +179,7 @@ public final class BlockWindow {
                 .toList();
         for (List<Map.Entry<String, Znode>> some : found.stream().gather(Gatherers.windowFixed(COPY_BATCH)).toList()) {
             List<ZnodeOp> ops = new ArrayList<>();
-            for (Map.Entry<String, Znode> each : some) {
-                BlockRecord block = BlockRecord.decode(each.getValue().text(), each.getKey());
-                ops.add(new ZnodeOp.Create(path(each.getKey()),
-                        (hasSamePartitions ? block : block.underAnotherKey())
-                                .encode(),
-                        ZnodeOp.CreateMode.PERSISTENT));
-            }
+            some.forEach(each -> ops.addAll(copier.apply(path(each.getKey()), each.getValue())));
             znodes.multiOrRetryLater(ops, "the block hashes of " + other + " are not all copied");
         }
     }

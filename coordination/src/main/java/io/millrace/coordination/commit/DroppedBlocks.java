@@ -110,6 +110,37 @@ public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, S
         write(ops);
     }
 
+    /**
+     * Works like {@link #forgetPart(PartFact, List)} for a part that is declared lost. It also marks each hash whose block may have had rows
+     * in the part and would still count as a duplicate, so that a repeat of it fails instead of being dropped. Needs format level 9.
+     *
+     * @param hasOtherShards whether another shard may have the hash too, which then keeps a repeat out of all shards
+     */
+    public void forgetLostPart(PartFact part, List<PartFact> origins, boolean hasOtherShards) {
+        List<Hash> hashes = window();
+        long firstLogged = Math.max(part.minBlock(), new TableLog(znodes, table).firstKeptIndex());
+        Map<EntryName, List<String>> logged;
+        try {
+            logged = droppedOfLogged(firstLogged - 1, origins);
+        } catch (LogTruncatedException e) {
+            throw new RetriableException("the log of " + table + " was truncated just now", e);
+        }
+        String partition = part.tablePartition();
+        List<ZnodeOp> ops = new ArrayList<>();
+        for (Hash hash : hashes) {
+            Optional<List<String>> gone = hash.droppedIn(logged);
+            List<String> all = hash.block().partitions();
+            if (gone.isPresent() && (gone.get().isEmpty() || !hasOtherShards)) {
+                forget(hash, gone.get(), ops);
+            } else if (gone.isPresent()) {
+                mark(hash, List.of(partition, BlockRecord.lossMark(partition)), ops);
+            } else if (firstLogged > part.minBlock() && (all.isEmpty() || all.contains(partition))) {
+                mark(hash, List.of(BlockRecord.lossMark(partition)), ops);
+            }
+        }
+        write(ops);
+    }
+
     private static void forget(Hash hash, List<String> gone, List<ZnodeOp> ops) {
         BlockRecord block = hash.block();
         if (block.dropped().containsAll(gone)) {
@@ -119,12 +150,16 @@ public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, S
         if (block.dropped().isEmpty() && !block.partitions().isEmpty() && gone.containsAll(block.partitions())) {
             ops.add(new ZnodeOp.Delete(hash.path(), hash.version()));
         } else {
-            List<String> dropped = Stream.concat(block.dropped().stream(), gone.stream()).distinct().toList();
-            ops.add(new ZnodeOp.SetData(hash.path(),
-                    new BlockRecord(block.token(), block.partitions(), dropped, hash.insertedTxn(), block.viewPath())
-                            .encode(),
-                    hash.version()));
+            mark(hash, gone, ops);
         }
+    }
+
+    private static void mark(Hash hash, List<String> marks, List<ZnodeOp> ops) {
+        BlockRecord block = hash.block();
+        List<String> dropped = Stream.concat(block.dropped().stream(), marks.stream()).distinct().toList();
+        ops.add(new ZnodeOp.SetData(hash.path(),
+                new BlockRecord(block.token(), block.partitions(), dropped, hash.insertedTxn(), block.viewPath()).encode(),
+                hash.version()));
     }
 
     private List<Hash> window() {

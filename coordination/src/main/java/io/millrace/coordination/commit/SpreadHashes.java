@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The result of looking up, in all shards, the hashes of a block whose rows are spread over shards. A repeated insert may be routed
@@ -40,11 +41,15 @@ record SpreadHashes(Map<BlockHash, Witness> found, List<ZnodeOp> ops) {
     record Witness(String path, TargetResult.AlreadyThere result) {
         /**
          * Combines the evidence of two shards. A table partition counts as dropped, and takes the rows again, only if both shards dropped
-         * it.
+         * it. A loss in either shard counts.
          */
         Witness and(Witness other) {
+            Stream<String> inBoth = result.droppedPartitions().stream().filter(other.result.droppedPartitions()::contains);
+            Stream<String> losses = Stream
+                    .concat(result.droppedPartitions().stream(), other.result.droppedPartitions().stream())
+                    .filter(BlockRecord::isLossMark);
             return new Witness(path, new TargetResult.AlreadyThere(result.existingToken(),
-                    result.droppedPartitions().stream().filter(other.result.droppedPartitions()::contains).toList()));
+                    Stream.concat(inBoth, losses).distinct().toList()));
         }
     }
 

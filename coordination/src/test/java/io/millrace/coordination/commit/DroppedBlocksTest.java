@@ -19,7 +19,9 @@ import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.TableSchema;
 import io.millrace.coordination.table.Tables;
+import io.millrace.coordination.table.TruncationMark;
 import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.coordination.znode.Znodes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -166,6 +168,48 @@ class DroppedBlocksTest {
         blocks.forgetPart(first);
         assertThat(window()).containsExactly(1L, 2L);
         blocks.forgetPartition(Optional.of("a"), TableLog.START, List.of(first, last));
+        assertThat(window()).containsExactly(2L);
+    }
+
+    @Test
+    void aLostPartWhoseEntryIsTruncatedLeavesTheOlderBlocksOfItsPartitionInDoubt() {
+        PartFact lost = part("a").at(insert(1, "a"));
+        insert(2, "b");
+        long kept = insert(3, "a");
+        znodes.multi(List.of(new ZnodeOp.SetData(TABLE.truncated(),
+                new TruncationMark(kept).encode(), Znodes.ANY_VERSION)));
+
+        blocks.forgetLostPart(lost, List.of(), false);
+        assertThat(BlockRecord.partitionsInDoubt(droppedOf(1))).containsExactly("a");
+        assertThat(BlockRecord.isWholeRepeat(droppedOf(1))).isTrue();
+        assertThat(droppedOf(2)).isEmpty();
+        assertThat(droppedOf(3)).isEmpty();
+    }
+
+    @Test
+    void aLostPartOfASpreadBlockIsInDoubtIfAnotherShardHasTheBlock() {
+        PartFact lost = part("a").at(insert(1, "a"));
+        blocks.forgetLostPart(lost, List.of(lost), true);
+
+        SpreadHashes.Witness own = new SpreadHashes.Witness("own", (TargetResult.AlreadyThere) commit(1, "a"));
+        assertThat(own.result().droppedPartitions()).containsExactly("a", "(lost) a");
+        assertThat(BlockRecord.partitionsInDoubt(own.result().droppedPartitions())).isEmpty();
+        SpreadHashes.Witness other = new SpreadHashes.Witness("other", new TargetResult.AlreadyThere("t"));
+        assertThat(BlockRecord.partitionsInDoubt(other.and(own).result().droppedPartitions())).containsExactly("a");
+    }
+
+    @Test
+    void inheritedHashesPushNoNewerOneOutOfTheWindow() {
+        TablePath leaving = new TablePath("/tables/t/02");
+        new Tables(znodes).create(leaving, "i", new TableSchema(0, ""));
+        znodes.multi(List.of(new ZnodeOp.Create(BlockRecord.path(leaving, new BlockHash(0, 1)),
+                new BlockRecord("t", List.of("a"), List.of(), 0, "").encode(), ZnodeOp.CreateMode.PERSISTENT)));
+        insert(2, "a");
+
+        BlockWindow own = new BlockWindow(znodes, TABLE, "i", 1);
+        own.inheritFrom(leaving);
+        assertThat(window()).containsExactly(1L, 2L);
+        assertThat(own.prune()).isOne();
         assertThat(window()).containsExactly(2L);
     }
 

@@ -16,6 +16,7 @@ import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.distributed.ShardRemains;
 import io.millrace.database.table.distributed.TablePlacements;
 import io.millrace.rebalance.move.MoveRequest;
 import io.millrace.rebalance.move.MoveWatch;
@@ -230,6 +231,15 @@ final class ClusterSite implements RebalanceSite {
     @Override
     public RemovedShard remove(String name, ZnodeOp... conditions) {
         Shard shard = shard(name);
+        ShardRemains remains = new ShardRemains(storage.context().znodes(), storage.placements(), storage.macros(),
+                catalog.get(), name);
+        storage.topologies()
+                .current()
+                .shards()
+                .stream()
+                .filter(heir -> heir.state() == ShardState.ACTIVE && !heir.name().equals(name))
+                .findFirst()
+                .ifPresent(remains::giveBlockHashesTo);
         storage.topologies().remove(name, conditions);
         return new RemovedShard(name, shard.nodes().stream().map(ShardNode::name).toList());
     }

@@ -5,7 +5,10 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.Mutation;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.znode.Znodes;
 import io.millrace.storage.mergescheduler.RepairCommits;
 import io.millrace.storage.mergescheduler.SourcesGoneException;
 import io.millrace.storage.replica.Fetch;
@@ -209,7 +212,13 @@ final class PartRepair {
             // Before the entry: after a crash nobody would do it, and a repeated INSERT would be dropped as a duplicate.
             DroppedBlocks blocks = new DroppedBlocks(context.replicas().znodes(), context.replicas().fence(),
                     replica.path(), replica.tableId().toString());
-            fact.ifPresent(lost -> blocks.forgetPart(lost, history.originsOf(part)));
+            Znodes znodes = context.replicas().znodes();
+            if (new ClusterLevel(znodes).behind().isEmpty()) {
+                blocks.forgetLostPart(fact.orElse(missing), history.originsOf(part),
+                        Topologies.entered(znodes).size() > 1);
+            } else {
+                fact.ifPresent(lost -> blocks.forgetPart(lost, history.originsOf(part)));
+            }
         });
         context.reach(RepairFailpoints.AFTER_LOSS);
     }

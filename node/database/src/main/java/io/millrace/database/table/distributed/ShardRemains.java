@@ -3,6 +3,7 @@ package io.millrace.database.table.distributed;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
+import io.millrace.coordination.commit.BlockWindow;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.replica.ReplicaRegistry;
@@ -34,6 +35,7 @@ public final class ShardRemains {
 
     private final Znodes znodes;
     private final Placements placements;
+    private final ShardPaths paths;
     private final Catalog catalog;
     private final String shard;
     private final List<Log> logs;
@@ -47,7 +49,7 @@ public final class ShardRemains {
         this.placements = placements;
         this.catalog = catalog;
         this.shard = shard;
-        ShardPaths paths = new ShardPaths(znodes, macros);
+        this.paths = new ShardPaths(znodes, macros);
         this.logs = catalog.storedTables()
                 .flatMap(table -> table.kind().has(TableKind.Feature.OUTBOX)
                         ? Stream.of(new Log(table, logId(table), TablePath.of(logId(table), shard)))
@@ -115,6 +117,16 @@ public final class ShardRemains {
     /** Then a new shard of this name begins with empty tables, and does not wait for parts that nobody has. */
     public void deleteLogs() {
         logs.forEach(log -> new Tables(znodes).drop(log.path(), log.id().toString()));
+    }
+
+    /** For a shard whose rows have moved away. A repeat of one of its INSERTs is recognized as long as any shard has the block's hash. */
+    public void giveBlockHashesTo(Shard heir) {
+        for (Log log : logs) {
+            if (log.table().kind() == TableKind.MERGE_TREE) {
+                new BlockWindow(znodes, paths.pathIn(log.table(), heir), log.id().toString(),
+                        BlockWindow.DEFAULT_MAX_HASHES).inheritFrom(log.path());
+            }
+        }
     }
 
     /** No other shard has rows of these slots, so a placement that was enforced stays so. */

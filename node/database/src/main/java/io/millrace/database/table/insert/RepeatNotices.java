@@ -63,6 +63,20 @@ final class RepeatNotices {
                         + " If they are still missing, insert them without the others.");
     }
 
+    /** Fails the INSERT of a repeated block whose rows may have been in a part that was declared lost. */
+    static void requireNoneLost(CommitOutcome outcome, String table) {
+        List<String> partitions = repeatsOf(outcome)
+                .flatMap(there -> BlockRecord.partitionsInDoubt(there.droppedPartitions()).stream())
+                .distinct()
+                .toList();
+        if (!partitions.isEmpty()) {
+            throw new UserException(ErrorCode.INCORRECT_DATA, "A block was inserted into " + table
+                    + " before, so it is not inserted again. But a part that was lost since may have had rows of it, in the"
+                    + " table partitions " + partitions + ". Look which rows are missing, and insert only those, with"
+                    + " insert_deduplicate = 0");
+        }
+    }
+
     /** Returns the error for a repeated block of which a populated view may have any share. */
     static UserException unknownToView(String table, String view) {
         return new UserException(ErrorCode.INCORRECT_DATA, wasDropped(table) + "POPULATE has filled the view " + view

@@ -377,6 +377,7 @@ public final class TableWriter implements InsertWriter {
         if (hasOtherRows) {
             allowWeaker(RepeatNotices.otherRows(definition.fullName()));
         }
+        RepeatNotices.requireNoneLost(outcome, definition.fullName());
         RepeatNotices.ofFormerKey(outcome, definition.fullName()).ifPresent(this::allowWeaker);
     }
 

@@ -54,6 +54,22 @@ final class RebalanceIT {
         }
     }
 
+    @Test
+    void anInsertIsStillARepeatAfterItsShardWasRemoved() throws Exception {
+        try (ShardedCluster started = ShardedCluster.of(directory, "", 1, 1)) {
+            TestNode staying = started.node("s1r1");
+            String insert = "INSERT INTO t_all SETTINGS insert_deduplication_token = 'once' VALUES (1)";
+            staying.run("CREATE TABLE t (n UInt64) ENGINE = ReplicatedMergeTree ORDER BY n",
+                    "CREATE TABLE t_all AS t ENGINE = Distributed(default, default, t, n)", insert);
+            assertThat(staying.ask("SELECT count() FROM t")).isEqualTo("0");
+            staying.run("SYSTEM START SHARD REBALANCE REMOVE SHARD '02'");
+            staying.await("SELECT state, length(removed_shards) FROM system.rebalance", "DONE\t1");
+
+            staying.run(insert);
+            assertThat(staying.ask("SELECT count() FROM t_all")).isEqualTo("1");
+        }
+    }
+
     /** The roll-up comes first in the plan, and gets rows until the slots of its source have moved. */
     @Test
     void aShardIsRemovedWhileAViewFillsATableThere() throws Exception {

@@ -3,10 +3,14 @@ package io.millrace.server.it.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.coordination.commit.DroppedBlocks;
 import io.millrace.coordination.shard.Placements;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.store.PartRecord;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -259,5 +263,25 @@ final class ShardWritesIT {
 
         assertThat(rows("by_key")).isEqualTo("2 4/1");
         assertThat(rows("anywhere")).isEqualTo("1 2/");
+    }
+
+    @Test
+    void aRepeatOfALostPartIsStoredAgainOrFailsIfAnotherShardHasTheBlock() throws Exception {
+        create("lost", REPLICATED, "n");
+        String spread = "INSERT INTO lost_all SETTINGS async_insert = 0 VALUES (1, 'a'), (2, 'a')";
+        String direct = "INSERT INTO lost SETTINGS async_insert = 0 VALUES (3, 'a')";
+        b().run("SYSTEM STOP MERGES lost", spread, direct);
+        StorageServices storage = b().inside().storage();
+        UUID id = UUID.fromString(b().ask("SELECT uuid FROM system.tables WHERE name = 'lost'"));
+        TableReplica replica = storage.replicas().find(id).orElseThrow();
+        // This is what a repair does before it declares a part lost. The rows stay here, so a second copy shows that they were taken.
+        for (PartRecord part : replica.storage().partSet()) {
+            new DroppedBlocks(storage.context().znodes(), storage.context().fence(), replica.path(), id.toString())
+                    .forgetLostPart(part.fact(), List.of(part.fact()), true);
+        }
+
+        assertThat(a().ask(spread)).contains("Code: 117", "was lost since");
+        b().run(direct, direct);
+        assertThat(rows("lost")).isEqualTo("2/1 3 3");
     }
 }
