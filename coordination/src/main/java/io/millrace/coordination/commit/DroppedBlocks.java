@@ -111,8 +111,8 @@ public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, S
     }
 
     /**
-     * Works like {@link #forgetPart(PartFact, List)} for a part that is declared lost. It also marks each hash whose block may have had rows
-     * in the part and would still count as a duplicate, so that a repeat of it fails instead of being dropped. Needs format level 9.
+     * Works like {@link #forgetPart(PartFact, List)} for a part that is declared lost. It also marks each hash whose block may have had
+     * rows in the part and would still count as a duplicate, so that a repeat of it fails instead of being dropped. Needs format level 9.
      *
      * @param hasOtherShards whether another shard may have the hash too, which then keeps a repeat out of all shards
      */

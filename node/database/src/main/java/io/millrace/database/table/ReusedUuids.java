@@ -18,8 +18,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Looks ahead in the DDL log for a CREATE that names the UUID of a dropped table, as releases up to 0.4 have logged it. Both tables have the same znodes, so a node that applies
- * the DROP late, as each new node does, must keep those that were written after that CREATE. Any thread.
+ * Looks ahead in the DDL log for a CREATE that names the UUID of a dropped table, as releases up to 0.4 have logged it. Both tables have
+ * the same znodes, so a node that applies the DROP late, as each new node does, must keep those that were written after that CREATE. Any
+ * thread.
  */
 public final class ReusedUuids {
     private static final int BATCH = 256;

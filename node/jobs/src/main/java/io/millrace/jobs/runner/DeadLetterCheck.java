@@ -47,7 +47,8 @@ public record DeadLetterCheck(JobServices services, QualifiedName view, TableEnt
      * as dead letters. The new view has got their rows from the job, so a replay would add them again.
      */
     public void warnOfNewOnes(QueryContext context) {
-        String advice = "The new view has the rows of dead letters that the former one has made during the job. A replay leaves these out; delete them.";
+        String advice = "The new view has the rows of dead letters that the former one has made during the job."
+                + " A replay leaves these out; delete them.";
         try {
             if (exist()) {
                 context.notice(advice);

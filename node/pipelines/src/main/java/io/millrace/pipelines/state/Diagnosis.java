@@ -285,7 +285,8 @@ final class Diagnosis {
                                 ? "1 message has failed, and waits as a dead letter."
                                 : String.format(Locale.ROOT, "%,d messages have failed, and wait as dead letters.",
                                         count),
-                        "See the errors in system.dead_letter_queue, mend their cause, and replay. A replay leaves out messages that were read again.")
+                        "See the errors in system.dead_letter_queue, mend their cause, and replay."
+                                + " A replay leaves out messages that were read again.")
                         .offering(Action.REPLAY, onAllNodes("SYSTEM REPLAY DEAD LETTERS", facts)));
     }
 

@@ -58,7 +58,8 @@ public final class ZkRecoveryPlanner {
      * @param reports  at most one of each node
      * @param outdated by path: what a ZooKeeper of this cluster still has. Empty if it was emptied
      * @param tables   by the uuid that the stores have them under
-     * @param rerun    the ON CLUSTER statements in doubt that their shard runs from the start, as {@code number@shard}. The others are given up
+     * @param rerun    the ON CLUSTER statements in doubt that their shard runs from the start, as {@code number@shard}. The others are
+     *     given up
      */
     public static ZkRecoveryPlan plan(List<DiskReport> reports, SortedMap<String, Znode> outdated,
             Map<UUID, Table> tables, Set<String> rerun) {

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the shards that have left the cluster with their last node, and may return with it. Nothing records them: such a shard is not in the
- * topology, and still has its logs in ZooKeeper. Every method asks ZooKeeper, and may throw {@link RetriableException}. For any thread.
+ * Finds the shards that have left the cluster with their last node, and may return with it. Nothing records them: such a shard is not in
+ * the topology, and still has its logs in ZooKeeper. Every method asks ZooKeeper, and may throw {@link RetriableException}. For any thread.
  */
 public record AwayShards(StorageServices storage, Catalog catalog) {
     /**

@@ -21,9 +21,10 @@ import java.util.stream.Stream;
  * least up to the start of the second. A letter's {@link LetterOrigin} names the last gap before it, so the gaps that follow tell which
  * offsets were read since.
  *
- * @param ledgers those of the table's present consumer group. A ledger in the path of its Kafka cluster follows the one that it has replaced
- * @param letterCounts tells how many readings of a topic partition's messages have a letter of this table. Only asked for letters without an
- *     origin
+ * @param ledgers those of the table's present consumer group. A ledger in the path of its Kafka cluster follows the one that it has
+ *     replaced
+ * @param letterCounts tells how many readings of a topic partition's messages have a letter of this table. Only asked for letters without
+ *     an origin
  */
 record LetterJudge(String group, Map<LedgerKey, LedgerState> ledgers, ToLongFunction<LedgerKey> letterCounts) {
     /** A letter without an origin is ordered among the gaps by the clocks of two nodes. */

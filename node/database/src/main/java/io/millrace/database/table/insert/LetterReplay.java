@@ -350,8 +350,8 @@ public final class LetterReplay {
     }
 
     /**
-     * Writes the rows of a batch of dead letters as parts, and commits them with their ids. The commit checks the znode that this replay took over at its
-     * start, so it fails if a newer replay has begun.
+     * Writes the rows of a batch of dead letters as parts, and commits them with their ids. The commit checks the znode that this replay
+     * took over at its start, so it fails if a newer replay has begun.
      */
     private void commit(List<InsertPlan.Routed> rows, Collection<String> ids, boolean optimize) {
         List<InsertPlan.Routed> routed = new ArrayList<>(rows);
