@@ -21,6 +21,7 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.zkrecovery.RescueModeException;
 import io.millrace.storage.journal.TailPiece;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.store.PartState;
 import io.millrace.storage.store.StoreBatch;
 import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.table.TableStorage;
@@ -371,6 +372,8 @@ public final class TableReplica {
         standing.setAwaitsPeer(appliedIndex != TableLog.START && log.firstKeptIndex() > appliedIndex + 1);
         noteOlderDisk(published.get().appliedIndex());
         firstFill.join(this::settledEnd);
+        // The store may still show the bytes of a part that arrived while the table was being closed. They are about to be deleted.
+        state.partSet().stream().filter(part -> part.state() == PartState.KNOWN).forEach(part -> fetches.add(this, part.fact(), part.origin(), -1));
         requeueKnown();
         become(ReplicaPhase.FOLLOWING, "registered as " + spec.replica());
         return 1;
