@@ -19,6 +19,7 @@ import java.util.UUID;
  * job      its id
  * step     add/1, swap/1 or drop/1
  * shadows  add: the job, as in a stored catalog
+ * view     add, optional: the view that counts as filled from now on. Level 8 ignores it
  * </pre>
  */
 final class ShadowEntries {
@@ -26,8 +27,12 @@ final class ShadowEntries {
 
     static LoggedStatement encode(ShadowStep step, String token, String node) {
         Map<String, String> attributes = switch (step) {
-            case ShadowStep.Add(ShadowJob job) ->
-                Map.of("job", job.id().toString(), "step", "add/1", "shadows", CatalogCodec.encodeJob(job).toJson());
+            case ShadowStep.Add(ShadowJob job, Optional<UUID> view) -> {
+                Map<String, String> all = new TreeMap<>(Map.of("job", job.id().toString(), "step", "add/1", "shadows",
+                        CatalogCodec.encodeJob(job).toJson()));
+                view.ifPresent(id -> all.put("view", id.toString()));
+                yield all;
+            }
             case ShadowStep.Swap(UUID job) -> Map.of("job", job.toString(), "step", "swap/1");
             case ShadowStep.Drop(UUID job) -> Map.of("job", job.toString(), "step", "drop/1");
         };
@@ -43,7 +48,8 @@ final class ShadowEntries {
                 .map(UUID::fromString)
                 .map(job -> switch (attributes.getOrDefault("step", "")) {
                     case "add/1" -> new ShadowStep.Add(
-                            CatalogCodec.decodeJob(Fields.ofJson(attributes.getOrDefault("shadows", ""))));
+                            CatalogCodec.decodeJob(Fields.ofJson(attributes.getOrDefault("shadows", ""))),
+                            Optional.ofNullable(attributes.get("view")).map(UUID::fromString));
                     case "swap/1" -> new ShadowStep.Swap(job);
                     case "drop/1" -> new ShadowStep.Drop(job);
                     default ->

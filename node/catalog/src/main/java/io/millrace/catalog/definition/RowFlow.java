@@ -21,7 +21,7 @@ public final class RowFlow {
     private volatile long sameIndex;
 
     /** One step of the rows, from a table into a view, or from a view, Buffer or Distributed table into its target. */
-    private record Edge(UUID from, UUID to, Optional<Query> query) {}
+    private record Edge(UUID from, UUID to, Optional<Query> query, TableEntry.History history) {}
 
     public RowFlow(Catalog catalog, TableEntry start) {
         this.catalog = catalog;
@@ -65,7 +65,7 @@ public final class RowFlow {
             Stream<TableEntry> views = runsViews ? catalog.viewsOf(from.name()).filter(view -> !view.isFilling())
                     : Stream.empty();
             Stream.concat(from.passesTo().flatMap(catalog::attached).stream(), views)
-                    .filter(to -> edges.add(new Edge(from.uuid(), to.uuid(), to.query())))
+                    .filter(to -> edges.add(new Edge(from.uuid(), to.uuid(), to.query(), to.history())))
                     .forEach(open::add);
         }
         return edges;

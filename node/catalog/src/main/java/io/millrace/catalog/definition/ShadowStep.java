@@ -4,7 +4,9 @@ import io.millrace.catalog.definition.CatalogStep.Effect;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * A change of the catalog that a rebuild or a REPROCESS writes to the DDL log. Applying it is a pure function, so all nodes get the same
@@ -18,13 +20,20 @@ public sealed interface ShadowStep {
      */
     CatalogStep apply(Catalog catalog);
 
-    /** Adds a REBUILD or REPROCESS to the catalog, and creates the hidden tables that this job will fill. */
-    record Add(ShadowJob job) implements ShadowStep {
+    /**
+     * Adds a REBUILD or REPROCESS to the catalog, and creates the hidden tables that this job will fill.
+     *
+     * @param view the view that a REPROCESS gives the stored rows of a table. It then counts as filled, as after a POPULATE: its target may
+     *     get blocks that are older than the view, and could not recognize their repeats by itself
+     */
+    record Add(ShadowJob job, Optional<UUID> view) implements ShadowStep {
         @Override
         public CatalogStep apply(Catalog catalog) {
             ShadowRules.requireAlone(job, catalog);
-            return new CatalogStep(catalog.withJob(job.id(), job),
-                    job.tables().<Effect> map(Effect.Appeared::new).toList());
+            Optional<Effect.Altered> filled = view.flatMap(catalog::byUuid)
+                    .map(before -> new Effect.Altered(before, before.with(TableEntry.History.FILLED)));
+            return new CatalogStep(filled.map(change -> catalog.with(change.after())).orElse(catalog).withJob(job.id(), job),
+                    Stream.<Effect> concat(job.tables().map(Effect.Appeared::new), filled.stream()).toList());
         }
     }
 

@@ -5,6 +5,7 @@ import io.millrace.catalog.definition.FillingViews;
 import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.catalog.definition.ShadowDefinitions;
 import io.millrace.catalog.definition.ShadowJob;
+import io.millrace.catalog.definition.ShadowStep;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
@@ -192,5 +193,13 @@ record JobProposal(Job.Subject subject, TableEntry source, List<TableEntry> writ
                             && reached.stream().noneMatch(each -> each.uuid().equals(work.view()));
                 })
                 .findFirst() : Optional.empty();
+    }
+
+    /** Returns the change of the catalog that begins a REBUILD or a REPROCESS. Only the rows of a MergeTree source have block hashes. */
+    ShadowStep.Add additionTo(Catalog catalog) {
+        return new ShadowStep.Add(shadows.orElseThrow(),
+                catalog.attached(QualifiedName.of(subject.database(), subject.name()))
+                        .filter(view -> view.kind() == TableKind.MATERIALIZED_VIEW && source.kind() != TableKind.KAFKA)
+                        .map(TableEntry::uuid));
     }
 }

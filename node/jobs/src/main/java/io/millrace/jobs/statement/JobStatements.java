@@ -2,7 +2,6 @@ package io.millrace.jobs.statement;
 
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.CatalogStep;
-import io.millrace.catalog.definition.ShadowStep;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
@@ -14,8 +13,8 @@ import io.millrace.database.statement.StatementTask;
 import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.database.statement.need.RequestScope;
 import io.millrace.database.table.mergetree.MergeTreeSource;
-import io.millrace.jobs.runner.DetachedPartsCheck;
 import io.millrace.jobs.runner.DeadLetterCheck;
+import io.millrace.jobs.runner.DetachedPartsCheck;
 import io.millrace.jobs.runner.JobEnding;
 import io.millrace.jobs.runner.JobFailpoints;
 import io.millrace.jobs.runner.JobServices;
@@ -66,7 +65,7 @@ public record JobStatements(JobServices services, LoggedDdl logged,
                 ? JobProposal.ofRebuild(id, rebuild.table().inDatabase(context.currentDatabase()), rebuild,
                         secondsToKeep(context), catalog)
                 : reprocessing(id, (JobStatement.Reprocess) statement, catalog, context);
-        CatalogStep step = new ShadowStep.Add(proposal.shadows().orElseThrow()).apply(catalog);
+        CatalogStep step = proposal.additionTo(catalog).apply(catalog);
         services.requireNoShardAway(proposal.source(), proposal.written(), catalog);
         if (statement instanceof JobStatement.Rebuild) {
             new TableSwap(services, logged.ddl(), id).check(step.next());
@@ -139,7 +138,7 @@ public record JobStatements(JobServices services, LoggedDdl logged,
             Job next = Job.started(id, proposal.subject(),
                     Job.Terms.of(context.principal(), context.settings(), services.nowMs(), catalog));
             if (!logged.ddl()
-                    .log(catalog, new ShadowStep.Add(proposal.shadows().orElseThrow()),
+                    .log(catalog, proposal.additionTo(catalog),
                             List.of(services.znodes().creation(next)), services.ddlDeadline())) {
                 return Optional.empty();
             }

@@ -66,6 +66,16 @@ final class ReprocessIT {
         broker.close();
     }
 
+    @Test
+    void aRepeatOfABlockFromBeforeTheViewDoesNotReachItAfterReprocess() throws Exception {
+        String insert = "INSERT INTO early SETTINGS insert_deduplication_token = 't' VALUES (1)";
+        one().run("CREATE TABLE early (n UInt8) ORDER BY n", insert,
+                "CREATE MATERIALIZED VIEW later ORDER BY n AS SELECT n FROM early",
+                "REPROCESS VIEW later PARTITION ALL SETTINGS compare_before_swap = 0", insert);
+
+        assertThat(one().ask(all("count()", "later"))).isEqualTo("1");
+    }
+
     private static void createQueue(String name, String settings) throws Exception {
         broker.createTopic(name, 4);
         one().run(
