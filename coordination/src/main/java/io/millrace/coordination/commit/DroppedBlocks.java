@@ -158,7 +158,8 @@ public record DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table, S
         BlockRecord block = hash.block();
         List<String> dropped = Stream.concat(block.dropped().stream(), marks.stream()).distinct().toList();
         ops.add(new ZnodeOp.SetData(hash.path(),
-                new BlockRecord(block.token(), block.partitions(), dropped, hash.insertedTxn(), block.viewPath()).encode(),
+                new BlockRecord(block.token(), block.partitions(), dropped, hash.insertedTxn(), block.viewPath())
+                        .encode(),
                 hash.version()));
     }
 

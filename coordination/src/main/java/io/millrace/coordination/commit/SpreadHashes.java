@@ -44,7 +44,9 @@ record SpreadHashes(Map<BlockHash, Witness> found, List<ZnodeOp> ops) {
          * it. A loss in either shard counts.
          */
         Witness and(Witness other) {
-            Stream<String> inBoth = result.droppedPartitions().stream().filter(other.result.droppedPartitions()::contains);
+            Stream<String> inBoth = result.droppedPartitions()
+                    .stream()
+                    .filter(other.result.droppedPartitions()::contains);
             Stream<String> losses = Stream
                     .concat(result.droppedPartitions().stream(), other.result.droppedPartitions().stream())
                     .filter(BlockRecord::isLossMark);

@@ -32,7 +32,8 @@ public sealed interface ShadowStep {
             ShadowRules.requireAlone(job, catalog);
             Optional<Effect.Altered> filled = view.flatMap(catalog::byUuid)
                     .map(before -> new Effect.Altered(before, before.with(TableEntry.History.FILLED)));
-            return new CatalogStep(filled.map(change -> catalog.with(change.after())).orElse(catalog).withJob(job.id(), job),
+            return new CatalogStep(
+                    filled.map(change -> catalog.with(change.after())).orElse(catalog).withJob(job.id(), job),
                     Stream.<Effect> concat(job.tables().map(Effect.Appeared::new), filled.stream()).toList());
         }
     }

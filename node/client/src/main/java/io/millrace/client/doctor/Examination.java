@@ -169,7 +169,8 @@ final class Examination {
 
     private List<Finding> guarantees() throws ClientFailure, InterruptedException {
         return GuaranteeChecks.of(ask(GuaranteeChecks.SETTINGS_QUERY),
-                !isInRescueMode && has("SELECT ON system.kafka_ledger") ? ask(GuaranteeChecks.TOPICS_QUERY) : List.of());
+                !isInRescueMode && has("SELECT ON system.kafka_ledger") ? ask(GuaranteeChecks.TOPICS_QUERY)
+                        : List.of());
     }
 
     private void pipelines() throws InterruptedException {

@@ -299,7 +299,9 @@ final class RefreshTask implements Loop.Step {
         RefreshState next = view.schedule().succeeded(claim.value(), shared.nowMs());
         return view.znode()
                 .replace(claim, next, !hasRunQuery ? ops
-                        : () -> Stream.concat(sharedSlots(view).record(next.slots().doneUpToMs()).stream(), ops.get().stream())
+                        : () -> Stream
+                                .concat(sharedSlots(view).record(next.slots().doneUpToMs()).stream(),
+                                        ops.get().stream())
                                 .toList());
     }
 

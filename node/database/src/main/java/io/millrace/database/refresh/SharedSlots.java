@@ -71,7 +71,8 @@ record SharedSlots(RefreshServices shared, TableEntry view, Catalog catalog) {
 
     private ZnodeOp write(Optional<Versioned<Done>> before, long doneUpToMs) {
         return ZnodeOp.put(RefreshZnode.sharedPathOf(view),
-                Done.CODEC.text(new Done(shared.storage().macros().shard(), doneUpToMs)), before.map(Versioned::version));
+                Done.CODEC.text(new Done(shared.storage().macros().shard(), doneUpToMs)),
+                before.map(Versioned::version));
     }
 
     private StoredValue<Done> stored() {

@@ -144,7 +144,8 @@ public final class StatementRunner implements QueryService {
         RescueRule.check(statement, rescue, context);
         showAnsweredInserts(statement, context);
         context.usage().waitForKafkaWith(tables.kafkaWaits().of(context)::await);
-        context.usage().checkReplicasWith(new CurrentReplicas(tables.services().storage(), context.principal())::require);
+        context.usage()
+                .checkReplicasWith(new CurrentReplicas(tables.services().storage(), context.principal())::require);
         return Invoker.during(context.principal(), () -> tasks.run(statement, call));
     }
 

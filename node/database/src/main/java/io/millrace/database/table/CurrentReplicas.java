@@ -57,16 +57,19 @@ public final class CurrentReplicas {
         if (replica == null || (earlier != null && (earlier || !catchesUp))) {
             return;
         }
-        Optional<String> lack = isCutOff() ? Optional.of("has no connection to ZooKeeper, so it may lack the latest rows of")
+        Optional<String> lack = isCutOff()
+                ? Optional.of("has no connection to ZooKeeper, so it may lack the latest rows of")
                 : catchesUp ? catchUp(replica, context) : lagOf(replica, context);
         if (lack.isPresent()) {
             String text = "node " + storage.nodeName() + " " + lack.get() + " "
-                    + (reader.maySee(table.database(), table.name()) ? table.fullName() : "a table that the query reads");
+                    + (reader.maySee(table.database(), table.name()) ? table.fullName()
+                            : "a table that the query reads");
             Optional<String> refusal = isStrict ? Optional.of(ExactlyOnce.STRICT_TEXT + " refuses such an answer")
                     : isOfCluster ? whyNotStale(context) : Optional.empty();
             if (refusal.isPresent()) {
-                throw new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE, "The answer could be incomplete: " + text + ". "
-                        + refusal.get() + ". Send the query to another node, or try again later");
+                throw new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE,
+                        "The answer could be incomplete: " + text + ". "
+                                + refusal.get() + ". Send the query to another node, or try again later");
             }
             context.notice("The answer may be incomplete: " + text);
         }
@@ -91,7 +94,8 @@ public final class CurrentReplicas {
         if (!lag.knowsLog()) {
             var _ = await(LOOK_TIMEOUT, lag::hasKeptUp, context);
         }
-        return lag.hasKeptUp() ? Optional.empty() : Optional.of("is more than " + lag.limit().toSeconds() + " s behind in");
+        return lag.hasKeptUp() ? Optional.empty()
+                : Optional.of("is more than " + lag.limit().toSeconds() + " s behind in");
     }
 
     private Optional<String> catchUp(TableReplica replica, QueryContext context) {

@@ -293,7 +293,8 @@ public final class InsertPlans {
             table = renamed.flow()
                     .catalog()
                     .attached(before.start().name())
-                    .filter(heir -> heir.kind() == before.start().kind() && heir.columns().equals(before.start().columns()))
+                    .filter(heir -> heir.kind() == before.start().kind()
+                            && heir.columns().equals(before.start().columns()))
                     .orElseThrow(() -> new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + before.start().name()
                             + " was renamed during the INSERT. This block and the later ones were not inserted"));
             return newest();
@@ -332,7 +333,8 @@ public final class InsertPlans {
                     table, shards.router(), services.storage().macros().shard(),
                     kafka -> deduplicatorOf(kafka, catalog), keys, OwnRows.committed(services.storage()),
                     tables.copies().withoutReports(),
-                    group -> ledgers.computeIfAbsent(group, _ -> services.kafka().ledgers().readGroup(group, _ -> true)))
+                    group -> ledgers.computeIfAbsent(group,
+                            _ -> services.kafka().ledgers().readGroup(group, _ -> true)))
                     .run(ranges, committedAt, taker, hasAllViews);
         };
     }

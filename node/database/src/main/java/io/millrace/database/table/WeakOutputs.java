@@ -48,7 +48,8 @@ public final class WeakOutputs {
                 // Each node refreshes a Memory table from the same rows, and again after a restart.
                 .filter(target -> view.refresh().isEmpty() || target.kind() != TableKind.MEMORY)
                 .flatMap(target -> riskOf(target)
-                        .map(risk -> new Risk(view.name(), target.name(), "View " + view.name() + " writes to " + risk)));
+                        .map(risk -> new Risk(view.name(), target.name(),
+                                "View " + view.name() + " writes to " + risk)));
     }
 
     /** Returns the same as rows of {@code system.warnings}. */
@@ -58,7 +59,8 @@ public final class WeakOutputs {
 
     /** @throws UserException SUPPORT_IS_DISABLED (344) if the settings are strict, and a view of the plan has such a target */
     public static void requireNone(InsertPlan plan, SettingValues settings) {
-        if (ExactlyOnce.isStrict(settings) && plan.tables().skip(1).anyMatch(table -> riskOf(table.entry()).isPresent())) {
+        if (ExactlyOnce.isStrict(settings)
+                && plan.tables().skip(1).anyMatch(table -> riskOf(table.entry()).isPresent())) {
             throw ExactlyOnce.refusal(UNNAMED);
         }
     }
@@ -81,15 +83,18 @@ public final class WeakOutputs {
 
     private static Optional<String> riskOf(TableEntry target) {
         if (target.kind() == TableKind.MEMORY) {
-            return Optional.of("the Memory table " + target.name() + ". Each node has only the rows that it has inserted,"
-                    + " and a restart loses them. A MergeTree table keeps each row once.");
+            return Optional
+                    .of("the Memory table " + target.name() + ". Each node has only the rows that it has inserted,"
+                            + " and a restart loses them. A MergeTree table keeps each row once.");
         }
         if (target.kind() == TableKind.FILE || target.kind() == TableKind.REDIS) {
             return Optional.of("the " + target.engineName() + " table " + target.name()
                     + ", which has no transactions. After a failure it can get rows twice.");
         }
         boolean isAtLeastOnce = target.kind() == TableKind.KAFKA
-                && target.storage().settings().contains(new Setting(DELIVERY, new Literal.StringLiteral("at_least_once")));
+                && target.storage()
+                        .settings()
+                        .contains(new Setting(DELIVERY, new Literal.StringLiteral("at_least_once")));
         return isAtLeastOnce ? Optional.of("the Kafka table " + target.name() + ", whose " + DELIVERY
                 + " is 'at_least_once'. After a failure its topic can get messages twice.") : Optional.empty();
     }

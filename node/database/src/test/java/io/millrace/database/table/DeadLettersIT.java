@@ -253,8 +253,9 @@ final class DeadLettersIT {
     }
 
     private LetterReplay.Report replay() {
-        return tables.consumption().replayLetters(queue().name(), new LetterReplay.Terms(false, _ -> {}),
-                Allowance.unlimited());
+        return tables.consumption()
+                .replayLetters(queue().name(), new LetterReplay.Terms(false, _ -> {}),
+                        Allowance.unlimited());
     }
 
     @ParameterizedTest

@@ -1,6 +1,5 @@
 package io.millrace.jobs.runner;
 
-import io.millrace.database.table.insert.RetypedColumns;
 import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.failure.RequestTooLargeException;
 import io.millrace.coordination.failure.RetriableException;
@@ -12,6 +11,7 @@ import io.millrace.database.table.InsertPlans;
 import io.millrace.database.table.insert.HistoryWriter;
 import io.millrace.database.table.insert.InsertPlan;
 import io.millrace.database.table.insert.InsertPlanner;
+import io.millrace.database.table.insert.RetypedColumns;
 import io.millrace.jobs.state.Job;
 import io.millrace.jobs.state.RunningJob;
 import io.millrace.sql.settings.QuerySettings;

@@ -1,6 +1,5 @@
 package io.millrace.jobs.runner;
 
-import io.millrace.database.table.insert.RetypedColumns;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.ShadowJob;
 import io.millrace.catalog.definition.TableEntry;
@@ -16,6 +15,7 @@ import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.insert.InsertCopies;
+import io.millrace.database.table.insert.RetypedColumns;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;

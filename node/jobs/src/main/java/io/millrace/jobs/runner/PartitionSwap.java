@@ -234,7 +234,9 @@ final class PartitionSwap implements AutoCloseable {
 
     private static String outcomeOf(Job.Target target, List<Job.Target> rest) {
         SortedSet<String> kept = new TreeSet<>();
-        rest.stream().filter(each -> each.table().equals(target.table())).forEach(each -> kept.addAll(each.partitions()));
+        rest.stream()
+                .filter(each -> each.table().equals(target.table()))
+                .forEach(each -> kept.addAll(each.partitions()));
         SortedSet<String> replaced = new TreeSet<>(target.partitions());
         replaced.removeAll(kept);
         return "replaced are " + (target.partitions().isEmpty() ? "all but " + kept

@@ -87,10 +87,12 @@ public record MissedRebuilds(PartStore store) {
                 .stream()
                 .filter(CatalogColumn::isStored)
                 .collect(Collectors.toMap(CatalogColumn::name, CatalogColumn::id));
-        LOG.warn("Table {} was rebuilt while this shard was away, so its parts are detached. Its former definition is: {}",
+        LOG.warn(
+                "Table {} was rebuilt while this shard was away, so its parts are detached. Its former definition is: {}",
                 former.name(), SqlText.format(former.create()));
         for (PartRecord part : store.records(former.uuid())) {
-            PartLabel label = new PartLabel(former.uuid() + "/away", part.partId(), part.fact().fileChecksum(), columns);
+            PartLabel label = new PartLabel(former.uuid() + "/away", part.partId(), part.fact().fileChecksum(),
+                    columns);
             if (part.state().hasBytes()) {
                 store.space(SPACE).put(present.toString(), new byte[0]);
                 keep(part, label, detached);

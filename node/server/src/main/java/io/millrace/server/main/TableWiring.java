@@ -222,7 +222,7 @@ final class TableWiring {
                 new StorageFacts(start.store(), storage.merges().history(), sweeps, cluster.inspector,
                         services.contexts()),
                 Ticker.SYSTEM, live::collections, activity, history,
-() -> Stream.concat(registry.warnings().stream(), WeakOutputs.warningsIn(catalog.catalog())).toList(),
+                () -> Stream.concat(registry.warnings().stream(), WeakOutputs.warningsIn(catalog.catalog())).toList(),
                 new RevealingViews(owners, principals)::warnings));
         systemTables.add(AuditTables.of(config.nodeName(), start.audit()));
         systemTables.add(AccessTables.of(listing));

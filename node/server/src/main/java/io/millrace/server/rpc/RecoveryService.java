@@ -33,7 +33,8 @@ final class RecoveryService extends RecovererGrpc.RecovererImplBase {
                         Set.copyOf(request.getLeftOutList()),
                         Optional.of(request.getFrom()).filter(from -> !from.isEmpty()),
                         new ZkRecoveryChoices(Set.copyOf(request.getRunList()), Set.copyOf(request.getSkipList()),
-                                request.getAllowDuplicates())), new Events(observer))) {
+                                request.getAllowDuplicates())),
+                        new Events(observer))) {
                     case PLANNED -> RecoverOutcome.RECOVER_OUTCOME_PLANNED;
                     case RECOVERED -> RecoverOutcome.RECOVER_OUTCOME_REBUILT;
                     case RECOVERED_BEFORE -> RecoverOutcome.RECOVER_OUTCOME_REBUILT_BEFORE;

@@ -170,7 +170,8 @@ record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
                 .map(names -> "the Iceberg tables of " + names);
         Optional<String> topics = ShardRemains
                 .named(catalog.tables()
-                        .filter(table -> table.kind() == TableKind.KAFKA && usedLogs.contains(ShardRemains.logId(table))))
+                        .filter(table -> table.kind() == TableKind.KAFKA
+                                && usedLogs.contains(ShardRemains.logId(table))))
                 .map(names -> "the topics of " + names);
         return Stream.concat(lakes.stream(), topics.stream())
                 .map(outputs -> "No rows are taken out of " + outputs

@@ -36,7 +36,8 @@ public record ZkRecoveryChoices(Set<String> run, Set<String> skipped, boolean al
             }
         });
         if (doubts.mayDoubleRows() && !allowsDuplicates) {
-            missing.add("Rows may be there twice afterwards, as the warnings say. To accept that, add --allow-duplicates.");
+            missing.add(
+                    "Rows may be there twice afterwards, as the warnings say. To accept that, add --allow-duplicates.");
         }
         return missing;
     }

@@ -83,6 +83,7 @@ final class ShardBinding implements FragmentReader.Binding {
         Expression column = Expression.Identifier.of(name);
         Bound own = binder.bind(column);
         return TypeTraits.plain(own.type()).equals(TypeTraits.plain(wanted)) ? own
-                : binder.bind(Expression.FunctionCall.of("accurateCast", column, new Literal.StringLiteral(wanted.text())));
+                : binder.bind(
+                        Expression.FunctionCall.of("accurateCast", column, new Literal.StringLiteral(wanted.text())));
     }
 }

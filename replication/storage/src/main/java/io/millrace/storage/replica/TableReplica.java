@@ -373,7 +373,10 @@ public final class TableReplica {
         noteOlderDisk(published.get().appliedIndex());
         firstFill.join(this::settledEnd);
         // The store may still show the bytes of a part that arrived while the table was being closed. They are about to be deleted.
-        state.partSet().stream().filter(part -> part.state() == PartState.KNOWN).forEach(part -> fetches.add(this, part.fact(), part.origin(), -1));
+        state.partSet()
+                .stream()
+                .filter(part -> part.state() == PartState.KNOWN)
+                .forEach(part -> fetches.add(this, part.fact(), part.origin(), -1));
         requeueKnown();
         become(ReplicaPhase.FOLLOWING, "registered as " + spec.replica());
         return 1;

@@ -250,7 +250,8 @@ final class CommitSelection {
                 lines.warnOfDoubles(unreported
                         + "The move may have reached only one of its two shards, so these rows may be missing, or be there twice");
             } else {
-                lines.warn(unreported + "The move is completed, but rows with the same key may have changed their order");
+                lines.warn(
+                        unreported + "The move is completed, but rows with the same key may have changed their order");
             }
         } else if (commit.isOnlyPrepared()) {
             lines.warn(lines.block(commit) + " were committed, but only prepared parts tell of it. They are in "

@@ -183,7 +183,8 @@ final class PlannedZnodes {
                 .map(order -> ClusterStatement.sqlIn(order.text(), orderPath));
         if (sql.isPresent() && rerun.contains(name)) {
             znodes.put(entryPath, new ZnodeCopy.Value("", 0, 0));
-            znodes.put(orderPath + "/" + ZnodeName.escape(shard), new ZnodeCopy.Value(ShardProgress.textAtStart(), 0, 0));
+            znodes.put(orderPath + "/" + ZnodeName.escape(shard),
+                    new ZnodeCopy.Value(ShardProgress.textAtStart(), 0, 0));
         } else {
             znodes.remove(entryPath);
         }

@@ -82,8 +82,9 @@ public final class UnusedUuids implements StatementTask<DdlStatement.CreateTable
         }
         DdlGuard stillUnused = new DdlGuard((before, step) -> requireUnused(named, before, step),
                 DdlStatement.CreateTableOrView.class::isInstance);
-        return tasks.runAfter(this, create, new StatementCall(call.context(), call.session(), call.client(), call.text(),
-                call.guard().and(stillUnused)));
+        return tasks.runAfter(this, create,
+                new StatementCall(call.context(), call.session(), call.client(), call.text(),
+                        call.guard().and(stillUnused)));
     }
 
     private static boolean isReplacement(DdlStatement.CreateTableOrView create) {
@@ -146,9 +147,10 @@ public final class UnusedUuids implements StatementTask<DdlStatement.CreateTable
             behind.removeAll(log.results(index, behind).keySet());
         }
         if (!behind.isEmpty()) {
-            throw new UserException(ErrorCode.TOO_FEW_LIVE_REPLICAS, "These nodes are so far behind that they may still have"
-                    + " a dropped table with the UUID " + named + ": " + String.join(", ", behind)
-                    + ". Leave out the UUID clause, start them, or remove them with SYSTEM DROP REPLICA");
+            throw new UserException(ErrorCode.TOO_FEW_LIVE_REPLICAS,
+                    "These nodes are so far behind that they may still have"
+                            + " a dropped table with the UUID " + named + ": " + String.join(", ", behind)
+                            + ". Leave out the UUID clause, start them, or remove them with SYSTEM DROP REPLICA");
         }
     }
 }

@@ -37,8 +37,10 @@ public final class WeakOutputHook implements DdlHook {
                     risks.stream()
                             .filter(risk -> !known.contains(risk))
                             .map(risk -> Stream.of(risk.view(), risk.target())
-                                    .allMatch(name -> context.principal().maySee(Objects.requireNonNull(name.database()), name.name()))
-                                            ? risk.text() : WeakOutputs.UNNAMED)
+                                    .allMatch(name -> context.principal()
+                                            .maySee(Objects.requireNonNull(name.database()), name.name()))
+                                                    ? risk.text()
+                                                    : WeakOutputs.UNNAMED)
                             .forEach(risk -> ExactlyOnce.allowWeaker(context.settings(), notices::add, risk));
                 }
             }

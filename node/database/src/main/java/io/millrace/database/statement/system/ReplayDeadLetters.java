@@ -34,8 +34,9 @@ public record ReplayDeadLetters(LiveTables tables) implements StatementTask<Stat
                 .forEach(risk -> ExactlyOnce.allowWeaker(context.settings(), context::notice, risk)));
         LetterReplay.Report report = tables.consumption().replayLetters(table, terms, context.allowance());
         if (report.readAgain() > 0) {
-            context.notice("Letters whose messages were read again since, and which are marked as replayed without rows: "
-                    + report.readAgain());
+            context.notice(
+                    "Letters whose messages were read again since, and which are marked as replayed without rows: "
+                            + report.readAgain());
         }
         return call.texts(List.of("replayed", "remaining", "first_error"), List
                 .of(List.of(Long.toString(report.replayed()), Long.toString(report.remaining()), report.firstError())));
@@ -49,8 +50,9 @@ public record ReplayDeadLetters(LiveTables tables) implements StatementTask<Stat
                     + ". If a message that could not be parsed was sent twice, the views get it twice");
         }
         if (tables.consumption().isMirror(table)) {
-            risks.add("A replayed change does not reach later changes of its row that have left a value out, and after a change"
-                    + " of the key it can bring a deleted row back. A new snapshot is exact");
+            risks.add(
+                    "A replayed change does not reach later changes of its row that have left a value out, and after a change"
+                            + " of the key it can bring a deleted row back. A new snapshot is exact");
         }
         return risks;
     }

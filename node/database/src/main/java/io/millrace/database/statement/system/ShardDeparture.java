@@ -69,7 +69,9 @@ record ShardDeparture(StorageServices storage, Catalog catalog, boolean isForced
     boolean giveUpAwayShardsOf(String node) {
         List<ShardRemains> away = isForced ? new AwayShards(storage, catalog).leftWith(node) : List.of();
         for (ShardRemains remains : away) {
-            if (Members.live(storage.context().znodes()).stream().anyMatch(live -> live.shard().equals(remains.shard()))) {
+            if (Members.live(storage.context().znodes())
+                    .stream()
+                    .anyMatch(live -> live.shard().equals(remains.shard()))) {
                 throw new ConflictException("a node of its shard " + remains.shard() + " is starting");
             }
             remains.loss().ifPresent(loss -> tell("Shard " + remains.shard() + " is given up, although it " + loss));

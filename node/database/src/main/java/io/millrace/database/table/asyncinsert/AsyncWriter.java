@@ -112,7 +112,8 @@ public final class AsyncWriter implements InsertWriter {
             client.releaseSlot();
             await(queued.get());
         } else {
-            context.notice("The rows are not stored yet, because wait_for_async_insert is 0. A crash or an error loses them.");
+            context.notice(
+                    "The rows are not stored yet, because wait_for_async_insert is 0. A crash or an error loses them.");
         }
     }
 

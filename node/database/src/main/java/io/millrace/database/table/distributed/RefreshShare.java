@@ -53,7 +53,10 @@ public enum RefreshShare {
     /** Whether the view appends rows that are the same for all shards, so that only one shard may refresh each slot. */
     public static boolean appendsForAllShards(TableEntry view, Catalog catalog) {
         return view.refresh().orElseThrow().isAppend()
-                && view.target().flatMap(catalog::attached).filter(target -> target.kind() != TableKind.MEMORY).isPresent()
+                && view.target()
+                        .flatMap(catalog::attached)
+                        .filter(target -> target.kind() != TableKind.MEMORY)
+                        .isPresent()
                 && !differsByShard(view, catalog);
     }
 

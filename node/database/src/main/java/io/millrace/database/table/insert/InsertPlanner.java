@@ -215,7 +215,7 @@ public final class InsertPlanner {
     public InsertPlan planHistory(TableEntry view) {
         TableEngine source = live.apply(catalog.require(ViewSources.of(view).orElseThrow()));
         return new InsertPlan(source, null, null, List.of(view(view, source.describe(), 0)),
- new RowFlow(catalog, source.entry()));
+                new RowFlow(catalog, source.entry()));
     }
 
     /**
@@ -226,7 +226,7 @@ public final class InsertPlanner {
     public InsertPlan planCopy(TableEntry table, TableEntry target, String name) {
         TableEngine source = live.apply(table);
         return new InsertPlan(source, null, null, List.of(copy(source, target, name, Optional.empty())),
- new RowFlow(catalog, table));
+                new RowFlow(catalog, table));
     }
 
     /** Returns the plan for the result of a refreshable view. As in ClickHouse, the views of its target see the rows only with APPEND. */
@@ -271,7 +271,7 @@ public final class InsertPlanner {
                 .map(copy -> copy(engine, copy.target(), copy.name(), Optional.of(copy)));
         return new InsertPlan(engine, columns, new Constraints(table, contexts),
                 Stream.of(onward.stream(), views.stream(), copied).flatMap(each -> each).toList(),
- new RowFlow(catalog, table));
+                new RowFlow(catalog, table));
     }
 
     /**
@@ -284,7 +284,7 @@ public final class InsertPlanner {
         return new InsertPlan.View(name, table.uuid().toString(), table.schemaVersion(),
                 passing(source, target.describe()),
                 new InsertPlan(target, new TargetColumns(target.describe(), zone, contexts, true), null, List.of(),
- new RowFlow(catalog, hidden)),
+                        new RowFlow(catalog, hidden)),
                 Optional.empty(), Optional.empty(), Splitter.NONE, true, copy);
     }
 

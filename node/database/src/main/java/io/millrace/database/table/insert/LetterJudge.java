@@ -1,10 +1,10 @@
 package io.millrace.database.table.insert;
 
-import io.millrace.ingest.block.LetterRows.Letter;
 import io.millrace.coordination.ledger.Gap;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.ingest.block.LetterOrigin;
+import io.millrace.ingest.block.LetterRows.Letter;
 import io.millrace.ingest.source.TopicIds;
 import java.time.Duration;
 import java.util.List;

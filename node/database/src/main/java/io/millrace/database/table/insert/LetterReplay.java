@@ -229,7 +229,8 @@ public final class LetterReplay {
                 case LetterJudge.Unknown _ when terms.isForced() -> owed.add(letter);
                 case LetterJudge.Unknown(String reason) -> remain(1, letter.message() + " may have been read again: "
                         + reason + ". If the views have it, delete its letter from " + DeadLetterTables.LETTERS
-                        + ". Otherwise send SYSTEM REPLAY DEAD LETTERS " + SqlText.name(kafka.entry().name()) + " FORCE");
+                        + ". Otherwise send SYSTEM REPLAY DEAD LETTERS " + SqlText.name(kafka.entry().name())
+                        + " FORCE");
             }
         }
         if (!settled.isEmpty()) {

@@ -59,7 +59,8 @@ final class RepeatNotices {
     static Optional<String> ofFormerKey(CommitOutcome outcome, String table) {
         return repeatsOf(outcome).filter(there -> there.droppedPartitions().contains(BlockRecord.OF_FORMER_KEY))
                 .findFirst()
-                .map(_ -> wasDropped(table) + "They are not inserted again, because REBUILD has changed the partition key."
+                .map(_ -> wasDropped(table)
+                        + "They are not inserted again, because REBUILD has changed the partition key."
                         + " If they are still missing, insert them without the others.");
     }
 
@@ -91,7 +92,8 @@ final class RepeatNotices {
     private static Stream<TargetResult.AlreadyThere> repeatsOf(CommitOutcome outcome) {
         return outcome.targets()
                 .stream()
-                .flatMap(result -> result instanceof TargetResult.AlreadyThere there ? Stream.of(there) : Stream.empty());
+                .flatMap(result -> result instanceof TargetResult.AlreadyThere there ? Stream.of(there)
+                        : Stream.empty());
     }
 
     /**

@@ -54,7 +54,8 @@ record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<B
             plan.views()
                     .stream()
                     .filter(view -> view.isFilled() && view.copy().isEmpty())
-                    .filter(view -> areAllNew(routed.stream().filter(rows -> isBelow(rows, below(path, view.id()))).toList()))
+                    .filter(view -> areAllNew(
+                            routed.stream().filter(rows -> isBelow(rows, below(path, view.id()))).toList()))
                     .findFirst()
                     .ifPresent(view -> {
                         throw RepeatNotices.unknownToView(source.name().toString(), view.name());

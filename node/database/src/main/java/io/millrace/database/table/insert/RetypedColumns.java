@@ -49,14 +49,18 @@ public final class RetypedColumns {
      */
     public RetypedColumns(TableEntry table, Schema stored, TableEntry shadow, Supplier<QueryContext> contexts) {
         this.contexts = contexts;
-        this.columns = shadow.retypedSince(table).stream().filter(column -> stored.indexOf(column.name()) >= 0).map(column -> {
-            DataType old = table.column(column.name()).orElseThrow().type();
-            Expression value = Expression.Identifier.of(column.name());
-            Expression next = SmallRows.cast(value, column.type());
-            return new Retyped(column.name(), column.type(), next,
-                    CompiledExpressions.compile(List.of(differs(value, old, next, column.type())),
-                            List.of(NumberType.UINT64), stored, contexts));
-        }).toList();
+        this.columns = shadow.retypedSince(table)
+                .stream()
+                .filter(column -> stored.indexOf(column.name()) >= 0)
+                .map(column -> {
+                    DataType old = table.column(column.name()).orElseThrow().type();
+                    Expression value = Expression.Identifier.of(column.name());
+                    Expression next = SmallRows.cast(value, column.type());
+                    return new Retyped(column.name(), column.type(), next,
+                            CompiledExpressions.compile(List.of(differs(value, old, next, column.type())),
+                                    List.of(NumberType.UINT64), stored, contexts));
+                })
+                .toList();
     }
 
     /** Returns an expression that is true if converting {@code value} into {@code next} has changed it. The expression is never NULL. */

@@ -245,7 +245,8 @@ public final class TableWriter implements InsertWriter {
         try {
             new RetypedColumns(first, block.schema(), now, shards.contexts()).check(block);
         } catch (UserException e) {
-            throw e.withDetail(": the type has changed during the INSERT. This block and the later ones were not inserted");
+            throw e.withDetail(
+                    ": the type has changed during the INSERT. This block and the later ones were not inserted");
         }
     }
 
@@ -456,7 +457,7 @@ public final class TableWriter implements InsertWriter {
             BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
         return new PreparedWrites(token, routed, List.of(), hashes,
                 new PreparedWrites.Rules(options.maxPartitions(), optimize, options::limits, Stream::empty), shards)
-.plannedAs(plan, isQueued, this::unconfirmed);
+                .plannedAs(plan, isQueued, this::unconfirmed);
     }
 
     public Options options() {

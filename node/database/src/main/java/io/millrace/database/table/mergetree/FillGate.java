@@ -74,7 +74,8 @@ final class FillGate {
     }
 
     private static boolean skipsParts(QueryContext context) {
-        return context.settings().get(QuerySettings.SKIP_UNAVAILABLE_PARTS) && !ExactlyOnce.isStrict(context.settings());
+        return context.settings().get(QuerySettings.SKIP_UNAVAILABLE_PARTS)
+                && !ExactlyOnce.isStrict(context.settings());
     }
 
     /** With FINAL, a row of a part that is not wanted may replace a row of one that is. */

@@ -102,7 +102,9 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
                     "To read " + table.fullName() + ", the query would be passed on from node to node more than "
                             + maxDepth + " times (see " + QuerySettings.MAX_DISTRIBUTED_DEPTH + ")");
         }
-        Work work = new Work(fragment, reach == Reach.ALL_NODES && !settings.get(QuerySettings.WAIT_FOR_KAFKA) && !ExactlyOnce.isStrict(settings),
+        Work work = new Work(fragment,
+                reach == Reach.ALL_NODES && !settings.get(QuerySettings.WAIT_FOR_KAFKA)
+                        && !ExactlyOnce.isStrict(settings),
                 reads.initialOf(context), QueryOwner.of(context),
                 context.currentUser(), context.principal(), settings,
                 context.parameters(), context.currentDatabase(), context.now(), context.serverZone(),

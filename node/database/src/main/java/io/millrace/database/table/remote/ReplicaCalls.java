@@ -189,10 +189,11 @@ final class ReplicaCalls implements Runnable {
         if (!missingRows.isEmpty()) {
             throw new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE, "No replica of " + shard.title()
                     + " is sure to have all rows: " + why + ". "
-                    + (ExactlyOnce.isStrict(work.settings()) ? ExactlyOnce.STRICT_TEXT + " refuses such an answer. Try again later"
-                    : work.mayBePartial() ? "Try again later, or set "
-                            + QuerySettings.FALLBACK_TO_STALE_REPLICAS_FOR_DISTRIBUTED_QUERIES + " = 1"
-                            : "The result would be stored, so it must be whole. Try again later"));
+                    + (ExactlyOnce.isStrict(work.settings())
+                            ? ExactlyOnce.STRICT_TEXT + " refuses such an answer. Try again later"
+                            : work.mayBePartial() ? "Try again later, or set "
+                                    + QuerySettings.FALLBACK_TO_STALE_REPLICAS_FOR_DISTRIBUTED_QUERIES + " = 1"
+                                    : "The result would be stored, so it must be whole. Try again later"));
         }
         stream.endAbsent(why);
     }

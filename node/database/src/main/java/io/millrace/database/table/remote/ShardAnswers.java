@@ -259,9 +259,11 @@ final class ShardAnswers implements TableSpread.Answers {
         String away = titles + ": " + String.join("; ", reasons.values());
         if (!skipsAbsent || !work.mayBePartial()) {
             throw new UserException(ErrorCode.ALL_CONNECTION_TRIES_FAILED, "No answer from " + away + ". "
-                    + (!skipsAbsent && ExactlyOnce.isStrict(context.settings()) ? ExactlyOnce.STRICT_TEXT + " lets no shard be skipped"
-                    : work.mayBePartial() ? "To read the others, set " + QuerySettings.SKIP_UNAVAILABLE_SHARDS + " = 1"
-                            : "The result would be stored, so nothing may be skipped"));
+                    + (!skipsAbsent && ExactlyOnce.isStrict(context.settings())
+                            ? ExactlyOnce.STRICT_TEXT + " lets no shard be skipped"
+                            : work.mayBePartial()
+                                    ? "To read the others, set " + QuerySettings.SKIP_UNAVAILABLE_SHARDS + " = 1"
+                                    : "The result would be stored, so nothing may be skipped"));
         }
         long maxCount = context.settings().get(QuerySettings.MAX_SKIP_UNAVAILABLE_SHARDS_NUM);
         double maxRatio = context.settings().get(QuerySettings.MAX_SKIP_UNAVAILABLE_SHARDS_RATIO);

@@ -84,8 +84,10 @@ final class ExactlyOnceSettingIT {
             resume("s1r2", ReplicaFailpoints.BEFORE_FETCH);
         }
 
-        assertThat(writer.ask(STRICT + "&async_insert=1&wait_for_async_insert=0", "INSERT INTO copied VALUES (2)")).isEmpty();
-        assertThat(writer.ask("SELECT count() FROM system.asynchronous_insert_log WHERE table = 'copied'")).isEqualTo("1");
+        assertThat(writer.ask(STRICT + "&async_insert=1&wait_for_async_insert=0", "INSERT INTO copied VALUES (2)"))
+                .isEmpty();
+        assertThat(writer.ask("SELECT count() FROM system.asynchronous_insert_log WHERE table = 'copied'"))
+                .isEqualTo("1");
         assertThat(reader.ask("SELECT max(k) FROM copied")).isEqualTo("2");
     }
 
@@ -93,7 +95,8 @@ final class ExactlyOnceSettingIT {
     void aQueryOfTheClusterSeesEveryAcknowledgedInsert() throws Exception {
         writer.run("CREATE TABLE fresh (k UInt8) ORDER BY k",
                 "CREATE TABLE fresh_all AS fresh ENGINE = Distributed(default, default, fresh)");
-        List<String> queries = List.of("SELECT count() FROM fresh_all", "SELECT max(k) FROM cluster(default, default.fresh)",
+        List<String> queries = List.of("SELECT count() FROM fresh_all",
+                "SELECT max(k) FROM cluster(default, default.fresh)",
                 "SELECT count() FROM fresh SETTINGS exactly_once = 'strict'");
 
         for (int count = 1; count <= 30; count++) {
@@ -115,7 +118,8 @@ final class ExactlyOnceSettingIT {
 
         assertThat(writer.ask(small, "INSERT INTO once SELECT number FROM numbers(40)")).isEmpty();
         assertThat(writer.ask("SELECT count(), uniqExact(n) FROM once")).isEqualTo("40\t40");
-        assertThat(writer.ask(small + "&" + STRICT, "INSERT INTO once VALUES (99)")).contains("Code: 344", "other rows");
+        assertThat(writer.ask(small + "&" + STRICT, "INSERT INTO once VALUES (99)")).contains("Code: 344",
+                "other rows");
     }
 
     @Test
@@ -131,7 +135,8 @@ final class ExactlyOnceSettingIT {
 
     @Test
     void aRunningInsertLeavesNoViewOutWhenTablesChangeTheirNames() throws Exception {
-        writer.run("CREATE TABLE named (n UInt64) ORDER BY n", "CREATE TABLE spare AS named", "CREATE TABLE lone AS named",
+        writer.run("CREATE TABLE named (n UInt64) ORDER BY n", "CREATE TABLE spare AS named",
+                "CREATE TABLE lone AS named",
                 "CREATE MATERIALIZED VIEW seen ORDER BY n AS SELECT n FROM named");
         String rows = " SELECT number FROM numbers(2)";
 
@@ -141,7 +146,8 @@ final class ExactlyOnceSettingIT {
         assertThat(insertAround("INSERT INTO lone" + rows, "RENAME TABLE lone TO alone")).isEmpty();
         assertThat(writer.ask("SELECT count() FROM alone")).isEqualTo("2");
 
-        assertThat(insertAround("INSERT INTO named" + rows, "RENAME TABLE named TO unnamed")).contains("Code: 60", "renamed");
+        assertThat(insertAround("INSERT INTO named" + rows, "RENAME TABLE named TO unnamed")).contains("Code: 60",
+                "renamed");
         assertThat(writer.ask("SELECT (SELECT count() FROM unnamed) + (SELECT count() FROM spare) = count() FROM seen"))
                 .isEqualTo("1");
     }
@@ -180,7 +186,8 @@ final class ExactlyOnceSettingIT {
                 .singleElement()
                 .asString()
                 .contains("not stored yet");
-        assertThat(DoctorRun.report(writer, "default").replaceAll("\\s+", " ")).contains("exactly_once is not 'strict'", "one disk",
+        assertThat(DoctorRun.report(writer, "default").replaceAll("\\s+", " ")).contains("exactly_once is not 'strict'",
+                "one disk",
                 "View default.to_memory writes to the Memory table default.scratch");
     }
 
@@ -203,7 +210,8 @@ final class ExactlyOnceSettingIT {
             String skipping = STRICT + "&skip_unavailable_shards=1";
             assertThat(first.ask(skipping, "SELECT count() FROM cluster(default, default.slots)"))
                     .contains("Code: 279", "exactly_once");
-            assertThat(first.ask(skipping, "SELECT count() FROM clusterAllReplicas(default, system.one)")).isEqualTo("1");
+            assertThat(first.ask(skipping, "SELECT count() FROM clusterAllReplicas(default, system.one)"))
+                    .isEqualTo("1");
         }
     }
 

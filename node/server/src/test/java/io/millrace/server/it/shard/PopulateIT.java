@@ -198,7 +198,8 @@ final class PopulateIT {
         assertThat(one().ask(insert)).contains("Code: 117", "halved_mv", "may have those rows or not");
         assertThat(ask("arraySort(groupArray(n))", "halved_mv")).isEqualTo("[1,2]");
 
-        one().run("INSERT INTO halved VALUES (2)", "REPROCESS VIEW halved_mv PARTITION ALL SETTINGS compare_before_swap = 0");
+        one().run("INSERT INTO halved VALUES (2)",
+                "REPROCESS VIEW halved_mv PARTITION ALL SETTINGS compare_before_swap = 0");
         assertThat(ask("arraySort(groupArray(n))", "halved_mv")).isEqualTo("[1,2]");
     }
 

@@ -56,10 +56,12 @@ final class WithoutZooKeeperIT {
 
     /** It cannot know of newer rows, views or shards. */
     private static void assertSaysThatItIsCutOff(NodeProcess node) throws IOException, InterruptedException {
-        for (String statement : List.of("SELECT a FROM t", "SELECT count() FROM everywhere", "INSERT INTO m VALUES (1)")) {
+        for (String statement : List.of("SELECT a FROM t", "SELECT count() FROM everywhere",
+                "INSERT INTO m VALUES (1)")) {
             assertThat(node.send("", statement).headers().allValues(NoticeHeader.NAME)).as(statement)
                     .anyMatch(notice -> NoticeHeader.decode(notice).contains("ZooKeeper"));
-            assertThat(node.send("exactly_once=strict", statement).body()).as(statement).contains("Code: ", "exactly_once");
+            assertThat(node.send("exactly_once=strict", statement).body()).as(statement)
+                    .contains("Code: ", "exactly_once");
         }
         assertThat(node.send("fallback_to_stale_replicas_for_distributed_queries=0", "SELECT a FROM everywhere").body())
                 .contains("Code: 369");
