@@ -62,7 +62,6 @@ public final class FragileZooKeeper implements AutoCloseable {
         server = EmbeddedZooKeeper.start(directory, "127.0.0.1", port);
     }
 
-    /** As {@code deleteall} does, in one transaction: no client loses its connection. */
     /** Appends a copy of the first DDL statement that creates this table, without the checks of a node. */
     void logAgain(String root, String table) {
         Duration timeout = Duration.ofSeconds(30);
@@ -81,6 +80,7 @@ public final class FragileZooKeeper implements AutoCloseable {
         }
     }
 
+    /** As {@code deleteall} does, in one transaction: no client loses its connection. */
     void deleteAll(String root, String path) {
         try (Znodes znodes = CuratorZnodes.connect(ZooKeeperConfig.of(server.connectString()).withBasePath(root),
                 Ticker.SYSTEM)) {
