@@ -7,6 +7,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.log.TableGoneException;
+import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.Znode;
@@ -17,6 +18,7 @@ import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.ZnodeOp.CreateMode;
 import io.millrace.coordination.znode.Znodes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -163,5 +165,14 @@ public final class ReplicaRegistry {
 
     private String alive(String replica) {
         return path(replica) + "/alive";
+    }
+
+    /** Whether the table may have parts, by what its replicas have published. Log entries that none has reported on may have added some. */
+    public boolean mayHaveParts() {
+        Optional<ReplicaState> furthest = list().stream()
+                .map(ReplicaStatus::state)
+                .max(Comparator.comparingLong(ReplicaState::appliedIndex));
+        return furthest.filter(ReplicaState::hasParts).isPresent() || new TableLog(znodes, table).lastIndex()
+                .orElse(TableLog.START) > furthest.map(ReplicaState::appliedIndex).orElse(TableLog.START);
     }
 }

@@ -83,6 +83,11 @@ public record JobMarks(@Stored(orElse = "0", omitDefault = true) long viewsSince
         return new JobMarks(viewsSince, cursors, by.job() + "/" + token, onlyWriter).with(by.notNearEnd());
     }
 
+    /** Returns marks that keep new rows out of the log for something that is no job, such as the DROP of a table with an outbox. */
+    public JobMarks withFreeze(String id) {
+        return new JobMarks(viewsSince, cursors, id, onlyWriter);
+    }
+
     public JobMarks thawed() {
         return new JobMarks(viewsSince, cursors, "", onlyWriter);
     }

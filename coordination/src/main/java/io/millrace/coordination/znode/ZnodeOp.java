@@ -1,6 +1,7 @@
 package io.millrace.coordination.znode;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -24,6 +25,11 @@ public sealed interface ZnodeOp {
         return readVersion.isPresent()
                 ? new SetData(path, text, readVersion.get())
                 : new Create(path, text, CreateMode.PERSISTENT);
+    }
+
+    /** Returns operations that change nothing, and fail if the znode exists or its parent does not. */
+    static List<ZnodeOp> requireAbsent(String path) {
+        return List.of(new Create(path, "", CreateMode.PERSISTENT), new Delete(path, Znodes.ANY_VERSION));
     }
 
     /** Creates a znode; its parent must exist and be persistent. */

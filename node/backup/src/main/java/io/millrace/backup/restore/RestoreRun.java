@@ -37,6 +37,7 @@ import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.kafka.LentCredentials;
 import io.millrace.database.table.newfield.LentAlters;
+import io.millrace.database.table.outbox.OutboxFreeze;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.QueryContext;
@@ -171,7 +172,10 @@ final class RestoreRun {
                 reach(RestoreFailpoints.AFTER_HOLD);
                 EmptyTables empty = EmptyTables.of(plan, settings, storage);
                 // A table that is replaced as empty may get a row at the last moment, so it is always kept.
-                OffsetPlan kafka = publish(plan, staging, addition, !dropsAtOnce || !empty.ends().isEmpty());
+                OffsetPlan kafka;
+                try (OutboxFreeze outboxes = new OutboxFreeze(storage)) {
+                    kafka = publish(plan, staging, addition, outboxes, !dropsAtOnce || !empty.ends().isEmpty());
+                }
                 watch.tookEffect();
                 try {
                     reach(RestoreFailpoints.AFTER_PUBLISHING);
@@ -237,7 +241,7 @@ final class RestoreRun {
 
     // step 5
     private OffsetPlan publish(RestorePlan first, StagingLog.Staging staging, Addition addition,
-            boolean keepsReplaced) {
+            OutboxFreeze outboxes, boolean keepsReplaced) {
         Retry retry = Retry.doubling(PAUSE, LONGEST_PAUSE);
         Optional<Deadline> deadline = Optional.empty();
         while (true) {
@@ -251,6 +255,7 @@ final class RestoreRun {
                 continue;
             }
             List<ZnodeOp> ops = new ArrayList<>(addition.ops());
+            ops.addAll(outboxes.ops(plan.before(), OutboxFreeze.dropped(plan.before(), plan.after())));
             ops.addAll(kafka.ops(TRANSACTION_BYTES - ops.stream().mapToLong(ZnodeOp::sizeBytes).sum()));
             reach(RestoreFailpoints.BEFORE_PUBLISHING);
             watch.checkCancelled();

@@ -379,7 +379,8 @@ public final class DdlService {
         Catalog checked = first;
         while (true) {
             long checkedIndex = checked.ddlIndex();
-            Optional<Long> index = appending(() -> log.appendInPlace(checkedIndex, entry, guard.alongside(), deadline));
+            Optional<Long> index = appending(
+                    () -> log.appendInPlace(checkedIndex, entry, guard.alongside().get(), deadline));
             if (index.isPresent()) {
                 return index.get();
             }

@@ -6,12 +6,9 @@ import io.millrace.catalog.definition.EngineName;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
-import io.millrace.coordination.shard.Shard;
 import io.millrace.database.statement.define.DdlHook;
 import io.millrace.database.table.LiveTables;
-import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
-import io.millrace.database.table.distributed.ShardRemains;
 import io.millrace.database.table.engine.OutboxEngine;
 import io.millrace.database.table.iceberg.IcebergArguments;
 import io.millrace.database.table.iceberg.IcebergSetting;
@@ -130,20 +127,7 @@ record LakeStatements(LiveTables tables, TableServices services) implements DdlH
                             + ", and its last rows would not reach the lake. "
                             + safeOrder(table, writer.get(), kind, catalog, author) + discard);
         }
-        Optional<Outbox> outbox = tables.engine(table.uuid()).flatMap(OutboxEngine::outboxOf);
-        outbox.ifPresent(Outbox::requireSent);
-        long rowCount = outbox.isPresent() ? 0 : Outbox.rowsLeftIn(table, services.storage());
-        if (rowCount > 0) {
-            throw new UserException(ErrorCode.TABLE_WAS_NOT_DROPPED,
-                    "Nothing was dropped. Iceberg table " + table.name()
-                            + " is not running, and " + rowCount + " of its rows may be unsent. Attach it first"
-                            + discard);
-        }
-        stoppedShardWithRows(table, catalog).ifPresent(shard -> {
-            throw new UserException(ErrorCode.TABLE_WAS_NOT_DROPPED, "Nothing was dropped. No node of shard " + shard
-                    + " runs, and it may have unsent rows of Iceberg table " + table.name() + ". Start one first"
-                    + discard);
-        });
+        tables.engine(table.uuid()).flatMap(OutboxEngine::outboxOf).ifPresent(Outbox::requireSent);
     }
 
     private static Optional<TableEntry> queueOf(TableEntry view, Catalog catalog) {
@@ -170,18 +154,5 @@ record LakeStatements(LiveTables tables, TableServices services) implements DdlH
                 : "First " + detach + ", which stops the reading in the whole cluster. Then "
                         + (queueOf(writer, catalog).isPresent() ? "keep" : "drop or detach") + " the " + kind
                         + ", and repeat this statement. A new lake misses no rows if all is back before you ATTACH the Kafka table";
-    }
-
-    /** The shards that run are asked, and send their own rows. */
-    private Optional<String> stoppedShardWithRows(TableEntry table, Catalog catalog) {
-        StorageServices storage = services.storage();
-        return storage.topologies()
-                .current()
-                .withEmptied()
-                .filter(shard -> shard.liveNodes().isEmpty())
-                .map(Shard::name)
-                .filter(shard -> new ShardRemains(storage.context().znodes(), storage.placements(), storage.macros(),
-                        catalog, shard).mayHaveRowsOf(table))
-                .findFirst();
     }
 }

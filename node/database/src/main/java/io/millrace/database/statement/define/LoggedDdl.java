@@ -191,8 +191,7 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         UnaryOperator<DdlStatement> run = each -> {
             DdlStatement done = UnstoredColumns.log(
                     nested.flatten(inferred.complete(TableArguments.qualify(each, database))),
-                    complete -> ddl.execute(complete, database, timeout, query -> columns(query, context), guard), this,
-                    context);
+                    complete -> log(complete, guard, context), this, context);
             guards.forEach(DdlHook.Guard::finish);
             return done;
         };
@@ -204,7 +203,7 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         Optional<TableReplacement> replacement = fill
                 .flatMap(_ -> TableReplacement.of(statement, catalog.catalog(), database));
         if (replacement.isPresent()) {
-            replacement.get().run(database, run, tidy, fill.orElseThrow());
+            replacement.get().run(database, run, tidy, drop -> log(drop, DdlGuard.NONE, context), fill.orElseThrow());
             return;
         }
         boolean isSync = settings.get(QuerySettings.DATABASE_ATOMIC_WAIT_FOR_DROP_AND_DETACH_SYNCHRONOUSLY);
@@ -219,6 +218,13 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
             } else {
                 fill.get().accept(name);
             }
+        }
+    }
+
+    private DdlStatement log(DdlStatement statement, DdlGuard guard, QueryContext context) {
+        try (UnsentRowsGuard outboxes = new UnsentRowsGuard(storage(), context.settings())) {
+            return ddl.execute(statement, context.currentDatabase(), timeout(context), query -> columns(query, context),
+                    guard.and(outboxes.asDdlGuard()));
         }
     }
 

@@ -5,6 +5,7 @@ import io.millrace.catalog.definition.StandInNames;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Optional;
@@ -37,9 +38,12 @@ public record TableReplacement(DdlStatement.CreateTable create) {
                 .anyMatch(first -> first instanceof Literal.StringLiteral path && !path.value().contains("{uuid}"));
     }
 
-    /** @param tidy drops the table under the other name, for which the author needs no right */
+    /**
+     * @param tidy drops the new table after a failure. The author needs no right for the other name
+     * @param dropOld does the same for the replaced table, and refuses if its outbox has rows
+     */
     void run(String database, UnaryOperator<DdlStatement> ddl, Consumer<DdlStatement> tidy,
-            Consumer<QualifiedName> fill) {
+            Consumer<DdlStatement> dropOld, Consumer<QualifiedName> fill) {
         QualifiedName name = create.name().inDatabase(database);
         QualifiedName scratch = StandInNames.of(name, UUID.randomUUID());
         var _ = ddl.apply(new DdlStatement.CreateTable(create.mode(), create.temporary(), false, scratch, null,
@@ -48,7 +52,13 @@ public record TableReplacement(DdlStatement.CreateTable create) {
             fill.accept(scratch);
             var _ = ddl.apply(new DdlStatement.Exchange(scratch, name, null));
         });
-        tidy.accept(dropOf(scratch));
+        try {
+            dropOld.accept(dropOf(scratch));
+        } catch (UserException e) {
+            throw e.code() != ErrorCode.TABLE_WAS_NOT_DROPPED ? e
+                    : e.withDetail(". Table " + name + " is replaced all the same, and the former one has this other"
+                            + " name until you drop it");
+        }
     }
 
     /** Runs the work on a new table, and drops that table if the work fails. */

@@ -5,9 +5,7 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.commit.BlockWindow;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.replica.ReplicaRegistry;
-import io.millrace.coordination.replica.ReplicaState;
 import io.millrace.coordination.replica.ReplicaStatus;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Placements;
@@ -18,7 +16,6 @@ import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.outbox.Outbox;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -169,12 +166,8 @@ public final class ShardRemains {
         return placements.read(table.uuid()).filter(found -> found.value().slots().contains(shard));
     }
 
-    /** Log entries that no replica has reported on may have added rows. */
     private boolean mayHaveRows(Log log) {
-        Optional<ReplicaState> furthest = replicas(log).map(ReplicaStatus::state)
-                .max(Comparator.comparingLong(ReplicaState::appliedIndex));
-        return furthest.filter(ReplicaState::hasParts).isPresent() || new TableLog(znodes, log.path()).lastIndex()
-                .orElse(TableLog.START) > furthest.map(ReplicaState::appliedIndex).orElse(TableLog.START);
+        return new ReplicaRegistry(znodes, log.path()).mayHaveParts();
     }
 
     private Stream<ReplicaStatus> replicas(Log log) {

@@ -111,12 +111,10 @@ public final class StagedInsert implements AutoCloseable {
                 keeper.add(write.put());
             }
             case TableWrite.Messages(KafkaAccess topic, Outbox outbox) -> outbox.admit(topic, rows, List.of())
-                    .ifPresentOrElse(messages -> parts.add(messages.replica(), messages.rows()),
+                    .ifPresentOrElse(this::stage,
                             () -> topic.deliver(rows));
-            case TableWrite.Outgoing(OutboxDestination destination, Outbox outbox) -> {
-                Outbox.Admitted outboxPart = outbox.admit(destination, rows, List.of()).orElseThrow();
-                parts.add(outboxPart.replica(), outboxPart.rows());
-            }
+            case TableWrite.Outgoing(OutboxDestination destination, Outbox outbox) ->
+                stage(outbox.admit(destination, rows, List.of()).orElseThrow());
             case TableWrite.BeforeCommit write -> write.send().run();
             case TableWrite.AfterCommit write -> {
                 allowance.hold(rows.sizeBytes());
@@ -130,6 +128,12 @@ public final class StagedInsert implements AutoCloseable {
                 // The table stores nothing. Only its views see the rows.
             }
         }
+    }
+
+    private void stage(Outbox.Admitted outboxPart) {
+        // The node of a DROP may have died while it had the outbox frozen, and only writers end such a freeze.
+        shards.viewsGuard(plan.ddlIndex(), "").check(outboxPart.replica().path());
+        parts.add(outboxPart.replica(), outboxPart.rows());
     }
 
     /**

@@ -410,7 +410,7 @@ public final class Outbox {
     }
 
     /** What this node has of the outbox of a table that is not open. Another node may have sent some of it since. */
-    public static long rowsLeftIn(TableEntry owner, StorageServices storage) {
+    private static long rowsLeftIn(TableEntry owner, StorageServices storage) {
         return storage.context()
                 .store()
                 .records(idOf(owner.uuid()))

@@ -23,6 +23,8 @@
  * keeps senders from spoiling each other's work. What an insert or a round of the sender costs here does not depend on the number of
  * waiting parts. In the store it does, so consumers make fewer blocks for a lake that has a backlog.
  *
+ * <p>A table is dropped or replaced only by a transaction that proves its outboxes empty; see {@link io.millrace.database.table.outbox.OutboxFreeze}.
+ *
  * <h2>After a crash</h2>
  * Any node goes on from the progress. One that is beyond the log, or names a part with another lineage, dates from before ZooKeeper
  * was recovered, and counts as none. RESTORE gives a table a new UUID, and so its outbox a new log and sender id: all restored parts are

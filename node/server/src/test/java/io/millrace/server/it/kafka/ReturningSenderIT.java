@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.catalog.ddl.DdlFailpoints;
 import io.millrace.catalog.definition.TableEntry;
+import io.millrace.coordination.ddl.DdlLog;
+import io.millrace.coordination.ddl.LoggedStatement;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.table.outbox.topic.OutboxFailpoints;
@@ -11,6 +13,7 @@ import io.millrace.ingest.consume.EmbeddedBroker;
 import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.storage.replica.ReplicaContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,7 +88,13 @@ final class ReturningSenderIT {
                 createPipeline(b, "last");
                 commitOneMessage(b);
             }
-            a.run("DROP VIEW forward", "DROP TABLE sink SYNC");
+            a.run("DROP VIEW forward");
+            assertThat(a.ask("DROP TABLE sink SYNC")).contains("Code: 305", "No node of shard 02 runs");
+            // Release 0.4 logs the statement without that check.
+            ReplicaContext node = a.inside().storage().context();
+            var _ = new DdlLog(node.znodes(), node.fence()).append(
+                    LoggedStatement.of("token", "a", "DROP TABLE default.sink SYNC", Map.of()),
+                    Deadline.after(Ticker.SYSTEM, Duration.ofSeconds(40)));
             try (TestNode b = start("b", "02", "")) {
                 b.await("EXISTS TABLE sink", "0");
                 a.await(messagesOf("last"), "[7]");
@@ -94,8 +103,8 @@ final class ReturningSenderIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"kept, DROP TABLE sink", "deleted, DROP TABLE sink SYNC"})
-    void aMessageThatCameAfterTheCheckOfAMissedDropIsSentToo(String topic, String statement) throws Exception {
+    @CsvSource({"kept, DROP TABLE sink", "deleted, CREATE OR REPLACE TABLE sink (k UInt8) ENGINE = Null"})
+    void aMessageThatCameAfterTheFirstCheckOfADropRefusesIt(String topic, String statement) throws Exception {
         try (TestNode a = start("a", "01", "")) {
             createTopic(a, topic);
             FutureTask<String> drop = new FutureTask<>(() -> a.ask(statement));
@@ -107,10 +116,10 @@ final class ReturningSenderIT {
                 commitOneMessage(b);
             }
             cluster.admin("a", "failpoint", "disarm", DdlFailpoints.BEFORE_APPEND).expect(0);
-            assertThat(drop.get()).isEmpty();
+            assertThat(drop.get()).contains("Code: 305", "No node of shard 02 runs");
             try (TestNode b = start("b", "02", "")) {
-                b.await("EXISTS TABLE sink", "0");
                 a.await(messagesOf(topic), "[7]");
+                b.run(statement);
             }
         }
     }
