@@ -6,8 +6,10 @@ import io.millrace.values.type.Block;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -24,6 +26,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 final class KafkaTransactions implements TopicTransactions {
     /** Closing aborts an open transaction, if that is possible in this time. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+    private static final String CLOSED_CONNECTIONS = "connection-close-total";
 
     private final String topic;
     private final TopicPartition progressKey;
@@ -36,6 +39,9 @@ final class KafkaTransactions implements TopicTransactions {
     /** Of the open transaction, or the next. */
     private TopicTimestamps.Delivery delivery;
     private boolean isInTransaction;
+    /** The result of {@link #closedConnections} when the last transaction began. */
+    private OptionalLong closedAtBegin = OptionalLong.empty();
+    private boolean isReusable = true;
 
     private KafkaTransactions(KafkaClientConfig config, String clientId, String topic, String id, boolean isForLarge,
             TopicTimestamps timestamps) {
@@ -130,8 +136,26 @@ final class KafkaTransactions implements TopicTransactions {
         } catch (KafkaException e) {
             throw refused(e);
         }
+        // The client repeats a request only after an answer, or after it has closed the connection. Only then can the first one be late.
+        isReusable = closedAtBegin.isPresent() && closedAtBegin.equals(closedConnections());
         delivery.succeeded();
         delivery = timestamps.begin();
+    }
+
+    @Override
+    public boolean isReusable() {
+        return isReusable;
+    }
+
+    /** Returns how many connections the producer has closed or lost; empty if the client does not tell. */
+    private OptionalLong closedConnections() {
+        return producer.metrics()
+                .values()
+                .stream()
+                .filter(metric -> metric.metricName().name().equals(CLOSED_CONNECTIONS))
+                .flatMapToLong(metric -> metric.metricValue() instanceof Number count ? LongStream.of(count.longValue())
+                        : LongStream.empty())
+                .reduce(Long::sum);
     }
 
     private RetriableException refused(KafkaException e) {
@@ -145,6 +169,7 @@ final class KafkaTransactions implements TopicTransactions {
 
     private void begin() {
         if (!isInTransaction) {
+            closedAtBegin = closedConnections();
             producer.beginTransaction();
             isInTransaction = true;
         }

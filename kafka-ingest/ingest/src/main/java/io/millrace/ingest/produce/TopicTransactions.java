@@ -22,6 +22,12 @@ public interface TopicTransactions extends AutoCloseable {
     /** False if a message of this size needs another client. */
     boolean isFor(int messageBytes);
 
+    /**
+     * False if this client must not begin another transaction, because a request of its last one may still be on its way to a broker.
+     * Without KIP-890 such a request has the epoch of the next transaction too, and could end it. A new client has a higher epoch.
+     */
+    boolean isReusable();
+
     /** Adds rows of {@link PackedMessages} to the open transaction, or begins one. */
     void send(Block packed);
 

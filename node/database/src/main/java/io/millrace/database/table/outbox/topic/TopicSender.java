@@ -63,7 +63,7 @@ public final class TopicSender implements OutboxSender {
         }
         List<OutboxPart> batch = queue.batch(MAX_OUTBOX_PARTS, TRANSACTION_BYTES);
         int largestBytes = batch.stream().mapToInt(this::largestMessageBytes).max().orElse(0);
-        if (open == null || !open.isFor(largestBytes)) {
+        if (open == null || !open.isFor(largestBytes) || !open.isReusable()) {
             takeOver(largestBytes);
             return true;
         }

@@ -21,6 +21,8 @@
  * <h2>Guarantees</h2>
  * A {@code read_committed} reader gets each committed message once, in log order within a topic partition. A transaction commits only if
  * nobody has run step 1 since its sender did, so the sender knows the true progress. The lease only keeps senders from fencing each other.
+ * Before KIP-890, a late request of one transaction can end the producer's next one. So a producer that has lost a connection during a
+ * transaction is not used again, and step 1 raises the epoch.
  *
  * <h2>After a crash</h2>
  * Any failure leads to step 1. The progress matters only between steps 4 and 5, so it may expire while the outbox is idle. If Kafka loses

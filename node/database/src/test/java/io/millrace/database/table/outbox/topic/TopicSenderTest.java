@@ -185,6 +185,11 @@ final class TopicSenderTest {
             }
 
             @Override
+            public boolean isReusable() {
+                return isCalm || random.nextInt(10) > 0;
+            }
+
+            @Override
             public void send(Block packed) {
                 open.add(((LongColumn) packed.column(0)).valueAt(0));
                 reach("send");
