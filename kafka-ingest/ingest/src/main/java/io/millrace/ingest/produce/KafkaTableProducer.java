@@ -208,7 +208,7 @@ public final class KafkaTableProducer implements AutoCloseable {
                     "Topic " + topic + " on " + settings.brokerList() + " is not available: " + e.getMessage(), e);
         }
         Optional<String> obstacle = brokers().whyNoTransactionLog()
-                .or(() -> KafkaTransactions.probe(config, clientId, topic, id, timestamps));
+                .or(() -> KafkaTransactions.probe(config, clientId, topic, id, timestamps, brokers()));
         if (obstacle.isPresent() && !brokers().isReachable()) {
             throw new UserException(ErrorCode.TIMEOUT_EXCEEDED, "No answer from " + settings.brokerList());
         }
@@ -217,7 +217,7 @@ public final class KafkaTableProducer implements AutoCloseable {
 
     /** A new client for messages up to this size. The caller closes it. */
     public TopicTransactions openTransactions(String id, int largestBytes) {
-        return KafkaTransactions.open(config, clientId, topic(), id, largestBytes, timestamps);
+        return KafkaTransactions.open(config, clientId, topic(), id, largestBytes, timestamps, brokers());
     }
 
     /**

@@ -36,6 +36,7 @@ final class KafkaTransactions implements TopicTransactions {
     /** Never joins the group. Unlike the admin client, it waits for an offset whose transaction is still being completed. */
     private final KafkaConsumer<byte[], byte[]> group;
     private final TopicTimestamps timestamps;
+    private final TopicCheck brokers;
     /** Of the open transaction, or the next. */
     private TopicTimestamps.Delivery delivery;
     private boolean isInTransaction;
@@ -44,7 +45,8 @@ final class KafkaTransactions implements TopicTransactions {
     private boolean isReusable = true;
 
     private KafkaTransactions(KafkaClientConfig config, String clientId, String topic, String id, boolean isForLarge,
-            TopicTimestamps timestamps) {
+            TopicTimestamps timestamps, TopicCheck brokers) {
+        this.brokers = brokers;
         this.timestamps = timestamps;
         this.delivery = timestamps.begin();
         this.topic = topic;
@@ -64,10 +66,10 @@ final class KafkaTransactions implements TopicTransactions {
     }
 
     static KafkaTransactions open(KafkaClientConfig config, String clientId, String topic, String id,
-            int largestBytes, TopicTimestamps timestamps) {
+            int largestBytes, TopicTimestamps timestamps, TopicCheck brokers) {
         try {
             KafkaTransactions opened = new KafkaTransactions(config, clientId, topic, id,
-                    largestBytes > ProducerProperties.MAX_USUAL_BYTES, timestamps);
+                    largestBytes > ProducerProperties.MAX_USUAL_BYTES, timestamps, brokers);
             try {
                 opened.producer.initTransactions();
                 return opened;
@@ -82,8 +84,8 @@ final class KafkaTransactions implements TopicTransactions {
 
     /** Runs a transaction without messages, and aborts it. Returns why that fails. */
     static Optional<String> probe(KafkaClientConfig config, String clientId, String topic, String id,
-            TopicTimestamps timestamps) {
-        try (KafkaTransactions probe = open(config, clientId, topic, id, 0, timestamps)) {
+            TopicTimestamps timestamps, TopicCheck brokers) {
+        try (KafkaTransactions probe = open(config, clientId, topic, id, 0, timestamps, brokers)) {
             var _ = probe.readProgress();
             probe.addProgress(new Progress(0, ""));
             probe.producer.abortTransaction();
@@ -99,6 +101,16 @@ final class KafkaTransactions implements TopicTransactions {
             OffsetAndMetadata found = group.committed(Set.of(progressKey), ProducerProperties.TRANSACTION_TIMEOUT)
                     .get(progressKey);
             return found == null ? Optional.empty() : Optional.of(new Progress(found.offset(), found.metadata()));
+        } catch (KafkaException e) {
+            throw failed(topic, e);
+        }
+    }
+
+    @Override
+    public String readTopicIdentity() {
+        try {
+            var _ = producer.partitionsFor(topic); // waits for the brokers, and lets them create the topic
+            return topic + "/" + brokers.readId(topic);
         } catch (KafkaException e) {
             throw failed(topic, e);
         }

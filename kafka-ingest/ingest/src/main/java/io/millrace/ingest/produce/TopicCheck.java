@@ -108,6 +108,22 @@ final class TopicCheck {
                 settings.getOrDefault("cleanup.policy", "").contains("compact"), TimestampWindow.of(settings)));
     }
 
+    /**
+     * Returns the topic's id, which is all zeros if the brokers report none.
+     *
+     * @throws KafkaException the brokers do not answer, or have no such topic
+     */
+    String readId(String topic) {
+        try (Admin admin = Admin.create(properties)) {
+            try {
+                return String.valueOf(
+                        answer(admin.describeTopics(List.of(topic)).allTopicNames()).values().iterator().next().topicId());
+            } finally {
+                admin.close(Duration.ZERO);
+            }
+        }
+    }
+
     boolean isReachable() {
         return ask(admin -> answer(admin.describeCluster().nodes())).isPresent();
     }

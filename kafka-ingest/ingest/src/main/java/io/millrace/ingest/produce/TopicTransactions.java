@@ -14,7 +14,17 @@ public interface TopicTransactions extends AutoCloseable {
      *
      * @param mark tells what stood at the index; empty if an earlier release wrote the progress
      */
-    record Progress(long index, String mark) {}
+    record Progress(long index, String mark) {
+        /** Says that no waiting message was sent. Its index is beyond every log, so release 0.4 concludes the same from it. */
+        public static final Progress NOTHING_SENT = new Progress(Long.MAX_VALUE, "nothing sent");
+
+        public boolean isNothingSent() {
+            return index == NOTHING_SENT.index;
+        }
+    }
+
+    /** Asks the brokers for a text that tells this topic from others, and from an earlier one of its name if they report topic ids. */
+    String readTopicIdentity();
 
     /** The progress of the last transaction with this id; empty if there was none, or the brokers have forgotten it. */
     Optional<Progress> readProgress();

@@ -5,6 +5,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.database.table.outbox.OutboxKind;
 import io.millrace.database.table.outbox.OutboxQueue;
 import io.millrace.database.table.outbox.OutboxQueue.OutboxPart;
 import io.millrace.database.table.outbox.OutboxSender;
@@ -93,6 +94,9 @@ final class LakeSender implements OutboxSender {
             disconnect();
             return false;
         }
+        if (found.isPresent() && known.isEmpty()) {
+            requireRepeatAllowed(batch.getFirst(), found.get());
+        }
         open.addColumns(target.layout().schema());
         try (LakeAppend append = open.begin(id, found, target.layout().schema()).orElseThrow(LakeSender::overtaken)) {
             send(batch, append);
@@ -104,13 +108,19 @@ final class LakeSender implements OutboxSender {
         if (found.isEmpty()) {
             var _ = queue.sync();
         } else if (!queue.syncAndKnows(found.get().index(), found.get().mark())) {
-            LOG.warn(
-                    "The progress {} of {} in its Iceberg table does not fit its outbox: the cluster was restored from an"
-                            + " older copy. All waiting rows are sent, some perhaps again",
-                    found.get().index(), target.table());
             return Optional.empty();
         }
         return found;
+    }
+
+    private void requireRepeatAllowed(OutboxPart first, LakeProgress foreign) {
+        String cause = "The Iceberg table has got block " + foreign.index() + " of an outbox that ZooKeeper no longer has,"
+                + " as after a recovery without the node that sent it";
+        if (!queue.readNote().allowsRepeatOf(first.index())) {
+            throw OutboxKind.LAKE.doubt(target.table(), cause);
+        }
+        LOG.warn("The waiting rows of {} are sent, some perhaps again, as a statement has allowed. {}", target.table(),
+                cause);
     }
 
     /** The values of a column that this node does not know yet would be lost. */

@@ -15,7 +15,7 @@
  * <h2>Steps</h2>
  * <ol>
  * <li>When parts are due, read the progress from the lake. Then apply the log to its end. If the progress has passed a part, go on
- * at step 4.
+ * at step 4. If it does not fit the log, stop until a statement allows duplicates.
  * <li>Write the first parts into new files, in log order, up to one that is not fetched yet or has columns that this node does not know.
  * <li>Commit the files and the new progress, if the progress is still that of step 1. Go on at step 1.
  * <li>Make sure that readers find the current version. Drop the parts up to the progress.

@@ -9,6 +9,7 @@ import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.table.outbox.OutboxQueue;
 import io.millrace.database.table.outbox.OutboxQueue.OutboxPart;
+import io.millrace.database.table.outbox.SendingNote;
 import io.millrace.lake.api.LakeAppend;
 import io.millrace.lake.api.LakeProgress;
 import io.millrace.lake.api.LakeSources;
@@ -34,6 +35,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +79,8 @@ final class LakeSenderTest {
         /** The rows of the lake that readers find. No commit changes it, as each may fail to write its hint. */
         private int publishedCount;
         private boolean hasDroppedUnpublished;
+        private SendingNote note = SendingNote.NONE;
+        private boolean hasDoubted;
         private boolean isCalm;
 
         Model(long seed, Flaw flaw) {
@@ -94,7 +98,7 @@ final class LakeSenderTest {
                 schemaVersion = i / 100;
                 event();
             }
-            return drains();
+            return drains() && !hasDoubted;
         }
 
         /** Whether the lake has each row once, after the faults have ended. */
@@ -188,6 +192,17 @@ final class LakeSenderTest {
                     follow();
                 }
                 return inserted.size() - 1L;
+            }
+
+            @Override
+            public SendingNote readNote() {
+                hasDoubted = true;
+                return note;
+            }
+
+            @Override
+            public void updateNote(UnaryOperator<SendingNote> change) {
+                throw new AssertionError("a lake needs no note");
             }
 
             @Override
@@ -342,10 +357,13 @@ final class LakeSenderTest {
 
     @ParameterizedTest
     @CsvSource({"500, other", "1, other"})
-    void aProgressOfAnotherLogDropsNothing(long index, String mark) {
+    void aProgressOfAnotherLogStopsTheSenderUntilDuplicatesAreAllowed(long index, String mark) {
         Model model = new Model(0, Flaw.NONE);
         IntStream.range(0, 3).forEach(_ -> model.insert());
         model.progress = Optional.of(new LakeProgress(index, mark));
+        assertThat(model.drains()).isFalse();
+        assertThat(model.lake).isEmpty();
+        model.note = model.note.allowingRepeatsUpTo(2);
         assertThat(model.drains()).isTrue();
     }
 

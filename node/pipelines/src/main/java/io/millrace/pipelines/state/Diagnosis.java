@@ -19,8 +19,8 @@ final class Diagnosis {
     /** Beyond two flush intervals, for which a message may wait in any case. */
     private static final Duration TOLERATED_LAG = Duration.ofMinutes(1);
     private static final Duration TOLERATED_OUTBOX_DELAY = Duration.ofMinutes(1);
-    /** A retry resolves most errors of a lake. */
-    private static final Duration TOLERATED_LAKE_ERROR = Duration.ofSeconds(5);
+    /** A retry resolves most errors of a lake or a topic. */
+    private static final Duration TOLERATED_OUTBOX_ERROR = Duration.ofSeconds(5);
 
     /** The first that finds something decides. A cause comes before what follows from it, and what stops reading before what does not. */
     private static final List<Function<PipelineFacts, Optional<PipelineVerdict>>> RULES = List.of(
@@ -159,13 +159,13 @@ final class Diagnosis {
                 : Optional.of(PipelineVerdict.of(State.BLOCKED, Severity.ERROR,
                         "Reading waits, since an Iceberg table has not taken its rows and its outbox is full.",
                         "Mend the lake, or raise iceberg_outbox_max_bytes or iceberg_outbox_max_blocks. Kafka keeps the messages meanwhile.")
-                        .because(facts.outboxes().lakeError()));
+                        .because(facts.outboxes().error()));
     }
 
     private static Optional<PipelineVerdict> lateLake(PipelineFacts facts) {
         OutboxShare outboxes = facts.outboxes();
-        boolean isFailing = !outboxes.lakeError().isEmpty();
-        return outboxes.lakeOverdueSeconds() <= (isFailing ? TOLERATED_LAKE_ERROR : TOLERATED_OUTBOX_DELAY).toSeconds()
+        boolean isFailing = !outboxes.error().isEmpty();
+        return outboxes.lakeOverdueSeconds() <= (isFailing ? TOLERATED_OUTBOX_ERROR : TOLERATED_OUTBOX_DELAY).toSeconds()
                 ? Optional.empty()
                 : Optional.of(PipelineVerdict.of(State.RUNNING, Severity.WARNING,
                         (isFailing ? "An Iceberg table cannot be written, and its rows are "
@@ -173,7 +173,7 @@ final class Diagnosis {
                                 + span((double) outboxes.lakeOverdueSeconds()) + " late.",
                         (isFailing ? "Mend what the error names. " : "")
                                 + "The rows wait in the outbox, and reading goes on until that is full: see system.iceberg_outboxes.")
-                        .because(outboxes.lakeError()));
+                        .because(outboxes.error()));
     }
 
     private static Optional<PipelineVerdict> failingBlock(PipelineFacts facts) {
@@ -269,12 +269,16 @@ final class Diagnosis {
     }
 
     private static Optional<PipelineVerdict> outbox(PipelineFacts facts) {
-        return facts.outboxes().topicDelaySeconds() <= TOLERATED_OUTBOX_DELAY.toSeconds()
+        OutboxShare outboxes = facts.outboxes();
+        boolean isFailing = !outboxes.error().isEmpty();
+        return outboxes.topicDelaySeconds() <= (isFailing ? TOLERATED_OUTBOX_ERROR : TOLERATED_OUTBOX_DELAY).toSeconds()
                 ? Optional.empty()
                 : Optional.of(PipelineVerdict.of(State.RUNNING, Severity.WARNING,
                         "Messages that a view writes to a topic have waited for "
-                                + span((double) facts.outboxes().topicDelaySeconds()) + ".",
-                        "See the reason in system.kafka_outboxes."));
+                                + span((double) outboxes.topicDelaySeconds()) + ".",
+                        isFailing ? "Mend what the error names. The messages wait meanwhile: see system.kafka_outboxes."
+                                : "See the reason in system.kafka_outboxes.")
+                        .because(outboxes.error()));
     }
 
     private static Optional<PipelineVerdict> letters(PipelineFacts facts) {

@@ -9,26 +9,26 @@ import io.millrace.storage.part.BinaryCodec;
  *
  * @param topicDelaySeconds  the age of the oldest message that is not in its topic yet
  * @param lakeOverdueSeconds for how long rows should have been in their Iceberg table
- * @param lakeError          with the name of that table; empty for none
+ * @param error              why rows wait, with the name of their Kafka or Iceberg table; empty for none
  */
-record OutboxShare(long topicDelaySeconds, long lakeOverdueSeconds, boolean isLakeFull, String lakeError) {
+record OutboxShare(long topicDelaySeconds, long lakeOverdueSeconds, boolean isLakeFull, String error) {
     static final OutboxShare NONE = new OutboxShare(0, 0, false, "");
     static final BinaryCodec<OutboxShare> CODEC = BinaryCodec.of(OutboxShare.class);
 
     static OutboxShare of(QualifiedName table, OutboxStatus status) {
+        String error = status.reason().isEmpty() || status.unsentBlocks() == 0 ? "" : table + ": " + status.reason();
         return switch (status.details()) {
-            case OutboxStatus.OfTopic _ -> new OutboxShare(status.delaySeconds(), 0, false, "");
-            case OutboxStatus.OfLake _ -> new OutboxShare(0, status.overdueSeconds(), status.isFull(),
-                    status.reason().isEmpty() ? "" : table + ": " + status.reason());
+            case OutboxStatus.OfTopic _ -> new OutboxShare(status.delaySeconds(), 0, false, error);
+            case OutboxStatus.OfLake _ -> new OutboxShare(0, status.overdueSeconds(), status.isFull(), error);
         };
     }
 
     /** Only a node that has tried to send knows the error. */
     OutboxShare worst(OutboxShare other) {
-        boolean keepsError = other.lakeError.isEmpty()
-                || (!lakeError.isEmpty() && lakeOverdueSeconds >= other.lakeOverdueSeconds);
+        boolean keepsError = other.error.isEmpty()
+                || (!error.isEmpty() && lakeOverdueSeconds >= other.lakeOverdueSeconds);
         return new OutboxShare(Math.max(topicDelaySeconds, other.topicDelaySeconds),
                 Math.max(lakeOverdueSeconds, other.lakeOverdueSeconds), isLakeFull || other.isLakeFull,
-                keepsError ? lakeError : other.lakeError);
+                keepsError ? error : other.error);
     }
 }

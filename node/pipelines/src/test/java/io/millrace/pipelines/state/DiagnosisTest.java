@@ -80,6 +80,8 @@ final class DiagnosisTest {
         assertThat(verdict().problem()).contains("no answer from node c");
         letters = 1200;
         assertThat(verdict().problem()).startsWith("1,200 messages have failed");
+        outboxes = new OutboxShare(6, 0, false, "db.out: Nothing is sent");
+        assertThat(verdict().error()).isEqualTo("db.out: Nothing is sent");
         outboxes = new OutboxShare(300, 0, false, "");
         assertThat(verdict().advice()).contains("kafka_outboxes");
         outboxes = outboxes.worst(new OutboxShare(0, 30, false, ""));

@@ -592,6 +592,8 @@ public final class QuerySettings {
             "A table of more bytes cannot be dropped or truncated. 0 is no limit.");
     public static final SettingKey<Boolean> ICEBERG_DISCARD_UNSENT_ROWS = bool("iceberg_discard_unsent_rows", false,
             "1: DROP does not wait until an Iceberg table has sent its rows. Those that are not in the lake are lost.");
+    public static final SettingKey<Boolean> ALLOW_DUPLICATES = bool("allow_duplicates", false,
+            "1: SYSTEM FLUSH OUTBOX also sends rows that may have arrived already. RESTORE has its own setting of this name.");
     public static final SettingKey<Boolean> ICEBERG_ALLOW_REPEATED_ROWS = bool("iceberg_allow_repeated_rows", false,
             "1: a Kafka table may be connected to an Iceberg table that has rows of its topic from another consumer group.");
     public static final SettingKey<Long> MUTATIONS_SYNC = unsigned("mutations_sync", 0,

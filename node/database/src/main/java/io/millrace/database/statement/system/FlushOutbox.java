@@ -7,6 +7,7 @@ import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.engine.OutboxEngine;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.values.error.ErrorCode;
@@ -26,7 +27,7 @@ public record FlushOutbox(CatalogHolder catalog, LiveTables tables) implements S
                 .flatMap(OutboxEngine::outboxOf)
                 .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS, tables.reason(table)
                         .orElse("Table " + table.name() + " has no outbox: its engine is " + table.engineName())))
-                .flush();
+                .flush(call.context().settings().get(QuerySettings.ALLOW_DUPLICATES));
         return call.done();
     }
 }

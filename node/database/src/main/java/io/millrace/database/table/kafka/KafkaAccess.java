@@ -162,8 +162,8 @@ public final class KafkaAccess implements OutboxDestination, AutoCloseable {
 
     @Override
     public OutboxSender newSender(OutboxQueue queue, String senderId) {
-        return new TopicSender(queue, largestBytes -> producer.openTransactions(senderId, largestBytes),
-                node.failpoints());
+        return new TopicSender(queue, table, largestBytes -> producer.openTransactions(senderId, largestBytes),
+                node.ticker(), node.failpoints());
     }
 
     /** Returns when the brokers have all rows. @throws io.millrace.values.error.UserException when they do not take them */

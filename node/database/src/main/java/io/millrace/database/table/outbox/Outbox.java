@@ -301,9 +301,16 @@ public final class Outbox {
     /**
      * Requests that all committed parts be sent at once, and waits for that.
      *
+     * @param allowsDuplicates whether these parts are to be sent even if the sender cannot tell whether they have arrived
      * @throws UserException TIMEOUT_EXCEEDED (159) if some are left
      */
-    public void flush() {
+    public void flush(boolean allowsDuplicates) {
+        if (allowsDuplicates) {
+            existingTable().ifPresent(open -> {
+                long index = open.sync();
+                open.updateNote(note -> note.allowingRepeatsUpTo(index));
+            });
+        }
         if (!drains(INSERT_TIMEOUT)) {
             throw new UserException(ErrorCode.TIMEOUT_EXCEEDED, "The outbox is not flushed yet. " + backlog());
         }
@@ -329,11 +336,15 @@ public final class Outbox {
         }
     }
 
-    private boolean drains(Duration maxWait) {
+    private Optional<OutboxTable> existingTable() {
         if (table == null && worker != null && storage.context().znodes().exists(path().log())) {
             open(); // another node has just created it
         }
-        OutboxTable open = table;
+        return table();
+    }
+
+    private boolean drains(Duration maxWait) {
+        OutboxTable open = existingTable().orElse(null);
         return open == null || open.replica().view().phase() == ReplicaPhase.GONE
                 || awaitPassed(open, open.sync(), maxWait);
     }

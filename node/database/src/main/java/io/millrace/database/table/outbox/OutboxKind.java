@@ -1,5 +1,7 @@
 package io.millrace.database.table.outbox;
 
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.sql.settings.QuerySettings;
 import java.time.Duration;
 
 /** The wording of messages about an outbox, and how long statements wait for it. */
@@ -39,6 +41,18 @@ public enum OutboxKind {
             case TOPIC -> "their messages may not be in the topic yet";
             case LAKE -> "may not be in the Iceberg table yet";
         };
+    }
+
+    /**
+     * Returns the error of a sender that cannot tell which of the waiting parts have arrived.
+     *
+     * @param cause a sentence without its full stop
+     */
+    public RetriableException doubt(String table, String cause) {
+        return new RetriableException("Nothing is sent, because it is not known which of the waiting " + items + " "
+                + receiver + " has already. " + cause + ". To send them all, perhaps again, run SYSTEM FLUSH OUTBOX "
+                + table + " SETTINGS " + QuerySettings.ALLOW_DUPLICATES + " = 1 on this node. To discard them, run "
+                + (this == LAKE ? "DROP TABLE " + table + " " : "") + howToDiscard(table));
     }
 
     String howToDiscard(String table) {

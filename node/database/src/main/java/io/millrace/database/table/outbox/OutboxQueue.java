@@ -5,6 +5,7 @@ import io.millrace.values.type.Block;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** One replica's view of the parts in an outbox. It may lag. */
 public interface OutboxQueue {
@@ -32,6 +33,12 @@ public interface OutboxQueue {
 
     /** Removes the parts up to and including this index, on all replicas, and in log order. */
     void dropUpTo(long index);
+
+    /** Asks ZooKeeper. After {@link #sync}, the answer has every change that was made before. */
+    SendingNote readNote();
+
+    /** Returns when ZooKeeper has the changed note. */
+    void updateNote(UnaryOperator<SendingNote> change);
 
     /**
      * The parts to send next. It stops at a missing one, because the progress would pass it.

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** This node's open replica of an outbox. Any thread. */
 final class OutboxTable implements OutboxQueue {
@@ -173,6 +174,16 @@ final class OutboxTable implements OutboxQueue {
     @Override
     public void dropUpTo(long index) {
         merges.drop(part -> part.maxBlock() <= index, "sent to " + kind.receiver, TIMEOUT);
+    }
+
+    @Override
+    public SendingNote readNote() {
+        return new SendingNotes(storage.context().znodes(), replica.path()).read();
+    }
+
+    @Override
+    public void updateNote(UnaryOperator<SendingNote> change) {
+        new SendingNotes(storage.context().znodes(), replica.path()).update(change);
     }
 
     void truncate() {

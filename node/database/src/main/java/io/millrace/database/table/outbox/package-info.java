@@ -13,6 +13,8 @@
  * /tables/{outbox id}/{shard}          an ordinary table
  * /tables/{outbox id}/{shard}/schema   the sender id, under which the destination has the progress; random, so that a new log never meets
  *                                      an old progress
+ * /tables/{outbox id}/{shard}/schema/sending
+ *                                      sending/1, the <i>note</i>: which parts a topic may have got, and which may be sent again
  * /tables/{outbox id}/{shard}/urged    a flush is requested up to this log index; only where parts are batched
  * /leases/{sender id}                  the sender
  * space "outboxes" in the store        outbox id -> 1, for each replica on this node
@@ -23,12 +25,13 @@
  * keeps senders from spoiling each other's work. What an insert or a round of the sender costs here does not depend on the number of
  * waiting parts. In the store it does, so consumers make fewer blocks for a lake that has a backlog.
  *
- * <p>A table is dropped or replaced only by a transaction that proves its outboxes empty; see {@link io.millrace.database.table.outbox.OutboxFreeze}.
+ * <p>A table is dropped or replaced only by a transaction that proves its outboxes empty; see
+ * {@link io.millrace.database.table.outbox.OutboxFreeze}.
  *
  * <h2>After a crash</h2>
  * Any node goes on from the progress. One that is beyond the log, or names a part with another lineage, dates from before ZooKeeper
- * was recovered, and counts as none. RESTORE gives a table a new UUID, and so its outbox a new log and sender id: all restored parts are
- * sent.
+ * was recovered. The waiting parts may then have arrived or not, so they are sent only if {@code SYSTEM FLUSH OUTBOX} allows duplicates.
+ * RESTORE gives a table a new UUID, and so its outbox a new log and sender id: all restored parts are sent.
  */
 @NullMarked
 package io.millrace.database.table.outbox;

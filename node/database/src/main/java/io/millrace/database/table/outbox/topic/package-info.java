@@ -11,9 +11,11 @@
  * <h2>Steps</h2>
  * <ol>
  * <li>Open a producer with the transactional id. The brokers fence earlier senders and end their transactions.
- * <li>Read the progress. Then apply the log to its end. A progress beyond the log, or with another lineage, dates from before ZooKeeper was
- * recovered, and counts as none.
- * <li>Send the parts after the progress, in log order, up to the first one that is not fetched yet.
+ * <li>Read the progress. Then apply the log to its end, and read the note. If the progress is missing or was reset, stop if the note
+ * covers a waiting part. If it is beyond the log or has another lineage, it dates from before ZooKeeper was recovered: stop too. Where no
+ * stop is needed or a statement has allowed duplicates, replace such a progress by one which says that nothing is sent.
+ * <li>Choose the parts after the progress, in log order, up to the first one that is not fetched yet. Write the last one's index and the
+ * topic's id into the note. Send them.
  * <li>Commit them and the new progress in one Kafka transaction.
  * <li>Drop the parts up to the progress. Go on at step 3.
  * </ol>
@@ -25,9 +27,9 @@
  * transaction is not used again, and step 1 raises the epoch.
  *
  * <h2>After a crash</h2>
- * Any failure leads to step 1. The progress matters only between steps 4 and 5, so it may expire while the outbox is idle. If Kafka loses
- * it in between, the parts of one transaction are sent again. That is right if the topic was recreated.
- * RESTORE gives a Kafka table a new UUID, and so its outbox a new log and transactional id: all restored parts are sent.
+ * Any failure leads to step 1. The progress matters only between steps 3 and 5, so it may expire while the outbox is idle. It exists
+ * whenever a note is written, so a note without a progress means that Kafka has lost it. Then nothing is sent until a statement decides,
+ * unless the topic is another one by now. Release 0.4 neither writes nor reads notes, and sends again in that case.
  */
 @NullMarked
 package io.millrace.database.table.outbox.topic;

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.failpoint.DeclaredFailpoints;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.memory.ManualTicker;
 import io.millrace.database.table.outbox.OutboxQueue;
+import io.millrace.database.table.outbox.SendingNote;
 import io.millrace.ingest.produce.PackedMessages;
 import io.millrace.ingest.produce.TopicTransactions;
 import io.millrace.ingest.produce.TopicTransactions.Progress;
@@ -15,6 +17,7 @@ import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.number.NumberType;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -23,6 +26,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,19 +42,23 @@ final class TopicSenderTest {
 
     /** Something that the protocol needs, taken away. */
     enum Flaw {
-        NONE, NO_FENCE, NO_PROGRESS, NO_SYNC, HIDES_MISSING_PARCELS
+        NONE, NO_FENCE, NO_PROGRESS, NO_SYNC, HIDES_MISSING_PARCELS, NO_NOTE
     }
 
     private static final class Model {
         private final Random random;
         private final Flaw flaw;
+        private final ManualTicker ticker = new ManualTicker();
         private final List<Replica> replicas = List.of(new Replica(), new Replica(), new Replica());
         private final List<Long> inserted = new ArrayList<>();
         private final NavigableSet<Long> outbox = new TreeSet<>();
         private final List<Long> topic = new ArrayList<>();
         private final Set<String> crashes = new TreeSet<>();
         private Optional<Progress> progress = Optional.empty();
+        private String topicIdentity = "out/first";
+        private boolean losesProgress;
         private int epoch;
+        private SendingNote note = SendingNote.NONE;
         private boolean isCalm;
 
         Model(long seed, Flaw flaw) {
@@ -83,8 +91,11 @@ final class TopicSenderTest {
                     outbox.add(inserted.getLast());
                 }
                 case 1 -> replica.follow();
-                case 2 -> { // the group's offset expires
-                    if (outbox.floor(progress.map(Progress::index).orElse(-1L)) == null) {
+                case 2 -> {
+                    if (losesProgress && random.nextInt(5) == 0) {
+                        progress = Optional.empty();
+                    } else if (outbox.isEmpty() && replicas.stream().noneMatch(each -> each.isWorking)) {
+                        ticker.advance(Duration.ofDays(7)); // the offset of an idle group expires
                         progress = Optional.empty();
                     }
                 }
@@ -106,7 +117,8 @@ final class TopicSenderTest {
         }
 
         private final class Replica implements OutboxQueue {
-            private final TopicSender sender = new TopicSender(this, Client::new, Model.this::reach);
+            private final TopicSender sender = new TopicSender(this, "db.out", Client::new, ticker,
+                    Model.this::reach);
             private List<OutboxPart> seen = List.of();
             private boolean isWorking;
 
@@ -158,6 +170,17 @@ final class TopicSenderTest {
             }
 
             @Override
+            public SendingNote readNote() {
+                return note;
+            }
+
+            @Override
+            public void updateNote(UnaryOperator<SendingNote> change) {
+                note = flaw == Flaw.NO_NOTE ? note : change.apply(note);
+                reach("reply to a note");
+            }
+
+            @Override
             public void dropUpTo(long index) {
                 outbox.headSet(index, true).clear();
                 reach("reply to a drop");
@@ -172,6 +195,11 @@ final class TopicSenderTest {
 
             Client(int largestBytes) {
                 this.largestBytes = largestBytes;
+            }
+
+            @Override
+            public String readTopicIdentity() {
+                return topicIdentity;
             }
 
             @Override
@@ -225,18 +253,46 @@ final class TopicSenderTest {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @EnumSource(names = {"NONE", "NO_NOTE"})
+    void aProgressThatIsLostAtAnyMomentDoublesNothingThanksToTheNote(Flaw flaw) {
+        assertThat(IntStream.range(0, SEEDS).allMatch(seed -> {
+            Model model = new Model(seed, flaw);
+            model.losesProgress = true;
+            return model.deliversOnce() || model.topic.equals(model.inserted.subList(0, Math.min(model.inserted.size(), model.topic.size())));
+        })).isEqualTo(flaw == Flaw.NONE);
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"NONE", "NO_NOTE"})
     void aFlawIsNoticed(Flaw flaw) {
         assertThat(IntStream.range(0, SEEDS).allMatch(seed -> new Model(seed, flaw).deliversOnce())).isFalse();
     }
 
     @ParameterizedTest
-    @CsvSource({"500, ''", "500, other", "1, other"})
-    void aProgressFromBeforeARestoreDropsNothing(long index, String mark) {
+    @CsvSource({"500, other, -1", "1, other, -1", "500, '', 1", "2, '', 1", "0, '', 2"})
+    void aProgressThatDoesNotFitStopsTheSenderUntilDuplicatesAreAllowed(long index, String mark, long notedUpTo) {
         Model model = new Model(0, Flaw.NONE);
         model.inserted.addAll(List.of(0L, 1L, 2L));
         model.outbox.addAll(model.inserted);
         model.progress = Optional.of(new Progress(index, mark));
+        model.note = SendingNote.NONE.beforeSending(model.topicIdentity, notedUpTo - 1, notedUpTo);
+        assertThat(model.drains()).isFalse();
+        assertThat(model.topic).isEmpty();
+        assertThat(model.outbox).hasSize(3);
+        model.note = model.note.allowingRepeatsUpTo(2);
+        assertThat(model.drains()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"out/first, 0", "out/recreated, 2"})
+    void aGroupThatWasResetStopsNothingIfThisTopicCannotHaveAWaitingPart(String topicIdentity, long notedUpTo) {
+        Model model = new Model(0, Flaw.NONE);
+        model.inserted.addAll(List.of(0L, 1L, 2L));
+        model.topic.add(0L);
+        model.outbox.addAll(List.of(1L, 2L));
+        model.progress = Optional.of(new Progress(500, ""));
+        model.note = SendingNote.NONE.beforeSending(model.topicIdentity, -1, notedUpTo);
+        model.topicIdentity = topicIdentity;
         assertThat(model.drains()).isTrue();
     }
 
