@@ -2,13 +2,17 @@ package io.millrace.coordination.commit;
 
 import io.millrace.coordination.codec.Fields;
 import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.Znode;
+import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -60,6 +64,36 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
         return znodes.read(path)
                 .map(znode -> new Witness(new ZnodeOp.Check(path, znode.version()),
                         decode(znode.text(), path).dropped()));
+    }
+
+    /**
+     * Deletes the record of a block, unless another table has a block with the given hash at that instant. The first table then takes a
+     * repeat whenever the other one does.
+     *
+     * @param logs      those of the first table in which its record may be
+     * @param otherLogs the same for the other table
+     * @throws RetriableException it is not known whether the record was deleted
+     */
+    public static void forgetUnless(Znodes znodes, List<TablePath> logs, BlockHash hash, List<TablePath> otherLogs,
+            BlockHash otherHash) {
+        List<ZnodeOp> ops = new ArrayList<>();
+        logs.stream()
+                .map(log -> path(log, hash))
+                .filter(znodes::exists)
+                .forEach(path -> ops.add(new ZnodeOp.Delete(path, Znodes.ANY_VERSION)));
+        if (ops.isEmpty()) {
+            return;
+        }
+        otherLogs.stream()
+                .filter(log -> znodes.exists(log.blocks()))
+                .forEach(log -> ops.addAll(ZnodeOp.requireAbsent(path(log, otherHash))));
+        try {
+            znodes.multi(ops);
+        } catch (ZnodeConflictException _) {
+            // The other table has the block, or somebody else has deleted the record.
+        } catch (UnknownOutcomeException e) {
+            throw new RetriableException("the record of block " + hash + " may not be deleted", e);
+        }
     }
 
     /**

@@ -216,6 +216,33 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
                 .toList());
     }
 
+    /**
+     * Runs the views that lie between some rows of this plan and the tables behind them, without storing anything.
+     *
+     * @param wanted the chains of views whose rows {@code out} gets, each from the plan's own table on
+     */
+    void passOn(Routed rows, Set<String> wanted, Consumer<Routed> out) {
+        InsertPlan source = this;
+        for (String id : rows.viewPath().isEmpty() ? new String[0] : rows.viewPath().split("/", -1)) {
+            source = source.views.stream().filter(view -> view.id().equals(id)).findFirst().orElseThrow().target();
+        }
+        String prefix = rows.viewPath().isEmpty() ? "" : rows.viewPath() + "/";
+        source.along(prefix, wanted).pass(rows.block(), each -> {
+            if (wanted.contains(prefix + each.viewPath())) {
+                out.accept(new Routed(each.table(), each.block(), prefix + each.viewPath(), each.viewVersion(),
+                        each.route(), each.ddlIndex()));
+            }
+        });
+    }
+
+    /** Returns the plan without the views that are in none of these chains. The prefix is the chain that leads to the plan's table. */
+    private InsertPlan along(String prefix, Set<String> viewPaths) {
+        return withViews(views.stream()
+                .filter(view -> viewPaths.stream().anyMatch(path -> (path + "/").startsWith(prefix + view.id() + "/")))
+                .map(view -> view.withTarget(view.target().along(prefix + view.id() + "/", viewPaths)))
+                .toList());
+    }
+
     /** Whether the plan runs this view. */
     public boolean runs(UUID view) {
         return views.stream().anyMatch(each -> each.id().equals(view.toString()) || each.target().runs(view));

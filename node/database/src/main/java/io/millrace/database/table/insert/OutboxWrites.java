@@ -1,25 +1,43 @@
 package io.millrace.database.table.insert;
 
 import io.millrace.coordination.commit.BlockRecord;
+import io.millrace.coordination.commit.CommitGuard;
 import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.log.BlockHash;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.znode.Znodes;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.database.table.outbox.OutboxKind;
 import io.millrace.storage.replica.InsertTarget;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 
 /**
  * The writes of one block to outboxes, the tables that hold messages until they are delivered outside the cluster. The <i>source</i> of
- * such a write is the nearest table with parts that its rows came through. If the source skips a block as a duplicate, so does the outbox.
+ * such a write is the nearest table with parts that its rows came through. If the source skips a block as a duplicate, so does the outbox,
+ * and if the source takes rows again that were dropped from it, the outbox gets their messages in the same transaction.
  * Not thread-safe; owned by the inserting thread.
  */
 final class OutboxWrites {
-    private record Write(Outbox outbox, InsertTarget target, Optional<String> sourcePath) {}
+    /** @param source empty unless both the source and the outbox have a block hash */
+    private record Write(Outbox outbox, InsertTarget target, Optional<Source> source) {}
+
+    private record Source(String viewPath, BlockHash hash) {}
+
+    /**
+     * A source that has had the block, but has lost some of its table partitions since.
+     *
+     * @param outboxPaths the chains of views that lead to its outboxes, which have skipped the block
+     */
+    record PartlyDropped(String sourcePath, List<String> partitions, Set<String> outboxPaths) {}
 
     private final List<Write> writes = new ArrayList<>();
 
@@ -28,43 +46,69 @@ final class OutboxWrites {
      * the commit. They are deduplicated like the rows of the nearest table with parts that they came through.
      *
      * @param earlier the tables with parts that the block has reached so far, each named by the chain of views that leads to it, and with
-     *     whether its rows have a block hash
+     *     the block hash of its rows
      * @param hashes computes the block hash from such a chain of views and from whether the table deduplicates
      */
-    InsertTarget add(Outbox outbox, Outbox.Admitted messages, InsertPlan.Routed routed, Map<String, Boolean> earlier,
-            BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
+    InsertTarget add(Outbox outbox, Outbox.Admitted messages, InsertPlan.Routed routed,
+            Map<String, Optional<BlockHash>> earlier, BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
         String path = routed.viewPath();
-        Optional<String> source = earlier.keySet()
+        Optional<Source> source = earlier.entrySet()
                 .stream()
-                .filter(each -> each.isEmpty() || path.startsWith(each + "/"))
-                .max(Comparator.comparingInt(String::length));
+                .filter(each -> each.getKey().isEmpty() || path.startsWith(each.getKey() + "/"))
+                .max(Comparator.comparingInt(each -> each.getKey().length()))
+                .flatMap(each -> each.getValue().map(hash -> new Source(each.getKey(), hash)));
         InsertTarget target = new InsertTarget(messages.replica(), messages.rows(), path, routed.viewVersion(),
-                hashes.apply(path, source.map(earlier::get).orElse(false)));
-        writes.add(new Write(outbox, target, source));
+                hashes.apply(path, source.isPresent()));
+        writes.add(new Write(outbox, target, source.filter(_ -> target.hash().isPresent())));
         return target;
     }
 
     /**
-     * Returns the outgoing messages that the commit skipped as duplicates although the table that they came through took the rows again, as
-     * it does after a TRUNCATE. The returned writes have no block hash, so that a second commit stores them.
+     * Returns a guard that makes an outbox forget a block which its source has forgotten, as after a TRUNCATE. The commit checks the hash
+     * of each table that it leaves out, so it is then tried again with both. The guard asks ZooKeeper nothing for a block that is new.
+     *
+     * @param logs     for each block hash, the logs in which a repeat is looked for
+     * @param isSpread whether the commit looks for repeats before its first attempt, as it does for rows of several shards
      */
-    OutboxWrites missed(Map<String, TargetResult> results) {
-        OutboxWrites missed = new OutboxWrites();
-        for (Write write : writes) {
-            InsertTarget target = write.target();
-            if (isDuplicate(results, target.viewPath())
-                    && write.sourcePath().filter(path -> !isDuplicate(results, path)).isPresent()) {
-                missed.writes.add(new Write(write.outbox(),
-                        new InsertTarget(target.table(), target.rows(), target.viewPath(), target.viewVersion(),
-                                Optional.empty()),
-                        Optional.empty()));
+    CommitGuard guard(Znodes znodes, Map<BlockHash, List<TablePath>> logs, boolean isSpread) {
+        AtomicBoolean isRetry = new AtomicBoolean();
+        return heads -> {
+            boolean hasFailed = isRetry.getAndSet(true);
+            for (Write write : writes) {
+                TablePath outbox = write.target().table().path();
+                boolean isShared = writes.stream().filter(each -> each.outbox() == write.outbox()).count() > 1;
+                boolean mayBeLeftOut = !heads.containsKey(outbox) || (isShared && (hasFailed || isSpread));
+                write.source().filter(_ -> mayBeLeftOut).ifPresent(source -> {
+                    BlockHash hash = write.target().hash().orElseThrow();
+                    BlockRecord.forgetUnless(znodes, logs.getOrDefault(hash, List.of()), hash,
+                            logs.getOrDefault(source.hash(), List.of()), source.hash());
+                });
             }
+            return List.of();
+        };
+    }
+
+    /** Returns the sources whose outboxes need the messages of the rows that a repeated block inserts again. */
+    List<PartlyDropped> partlyDropped(Map<String, TargetResult> results) {
+        Map<String, PartlyDropped> bySource = new TreeMap<>();
+        for (Write write : writes) {
+            String path = write.target().viewPath();
+            write.source().ifPresent(source -> {
+                if (results.get(path) instanceof TargetResult.AlreadyThere
+                        && results.get(source.viewPath()) instanceof TargetResult.AlreadyThere there
+                        && !BlockRecord.isWholeRepeat(there.droppedPartitions())) {
+                    bySource.computeIfAbsent(source.viewPath(),
+                            sourcePath -> new PartlyDropped(sourcePath, there.droppedPartitions(), new HashSet<>()))
+                            .outboxPaths()
+                            .add(path);
+                }
+            });
         }
-        return missed;
+        return List.copyOf(bySource.values());
     }
 
     void forgetRows() {
-        writes.replaceAll(write -> new Write(write.outbox(), write.target().withoutRows(), write.sourcePath()));
+        writes.replaceAll(write -> new Write(write.outbox(), write.target().withoutRows(), write.source()));
     }
 
     List<InsertTarget> targets() {
@@ -80,10 +124,5 @@ final class OutboxWrites {
                 .filter(write -> write.outbox().kind() != OutboxKind.LAKE || write.target().viewPath().isEmpty())
                 .forEach(write -> Optional.ofNullable(results.get(write.target().viewPath()))
                         .ifPresent(write.outbox()::awaitSent));
-    }
-
-    private static boolean isDuplicate(Map<String, TargetResult> results, String viewPath) {
-        return results.get(viewPath) instanceof TargetResult.AlreadyThere there
-                && BlockRecord.isWholeRepeat(there.droppedPartitions());
     }
 }

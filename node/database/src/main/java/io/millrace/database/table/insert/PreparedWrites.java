@@ -78,18 +78,20 @@ final class PreparedWrites implements PreparedInsert {
     private final List<Runnable> afterCommit = new ArrayList<>();
     private final List<Runnable> beforeCommit = new ArrayList<>();
     private final KeeperWrites keeper = new KeeperWrites();
-    private final OutboxWrites outboxes;
+    private final OutboxWrites outboxes = new OutboxWrites();
     private final Participants holders;
     private final PreparedParts parts;
     private final QuorumInsert quorum;
     private CommitGuard guard;
     /**
-     * For each table that gets parts, whether its rows have a block hash to recognise a repeat by. The key is the chain of views that leads
-     * to the table.
+     * For each table that gets parts, the block hash by which it recognises a repeat, if it has one. The key is the chain of views that
+     * leads to the table.
      */
-    private final Map<String, Boolean> hashed = new HashMap<>();
+    private final Map<String, Optional<BlockHash>> hashed = new HashMap<>();
     /** The block hashes that must be looked up in all shards, each with the logs of its table. */
     private final Map<BlockHash, List<TablePath>> spread = new HashMap<>();
+    /** The block hashes of this node's targets, each with the log of its table. */
+    private final Map<BlockHash, List<TablePath>> ownLogs = new HashMap<>();
     /** Proves the plan of a block without a transaction. It does nothing for a writer that has no {@link PlanGuard}. */
     private Runnable confirmation = () -> {};
     private boolean isSent;
@@ -114,7 +116,6 @@ final class PreparedWrites implements PreparedInsert {
         ShardedBlock block = new ShardedBlock(shards, routed, isFromKafka, !rules.writer().isEmpty(), placements);
         this.shards = shards;
         this.rules = rules;
-        this.outboxes = new OutboxWrites();
         this.holders = new Participants(storage.context(), storage.calls(), token);
         this.guard = requireOpen(block.isOwnShardClosed()).and(placements)
                 .and(RepeatedBlocks.guardOf(routed))
@@ -128,6 +129,7 @@ final class PreparedWrites implements PreparedInsert {
         } catch (ShardAwayException e) {
             throw block.explain(e);
         }
+        guard = guard.and(outboxes.guard(storage.context().znodes(), block.isSpread() ? spread : ownLogs, block.isSpread()));
         parts.guardBy(guard);
         parts.spread(spread);
         this.quorum = quorumOf(parts, tables, rules);
@@ -137,12 +139,11 @@ final class PreparedWrites implements PreparedInsert {
      * Prepares a second commit for rows of this shard that the first commit skipped as duplicates, although the rows of the original insert
      * were dropped since.
      */
-    private PreparedWrites(PreparedWrites first, OutboxWrites outboxes, List<InsertTarget> targets) {
+    private PreparedWrites(PreparedWrites first, List<InsertTarget> targets) {
         StorageServices storage = first.shards.storage();
         String token = storage.context().newUuid().toString();
         this.shards = first.shards;
         this.rules = first.rules;
-        this.outboxes = outboxes;
         this.holders = new Participants(storage.context(), storage.calls(), token);
         this.guard = first.guard;
         this.parts = storage.inserter().prepare(token, targets);
@@ -197,7 +198,7 @@ final class PreparedWrites implements PreparedInsert {
     }
 
     private Optional<BlockHash> note(InsertPlan.Routed rows, Optional<BlockHash> hash, ShardedBlock block) {
-        hashed.put(rows.viewPath(), hash.isPresent());
+        hashed.put(rows.viewPath(), hash);
         if (block.isSpread() && hash.isPresent()) {
             spread.computeIfAbsent(hash.get(), _ -> shards.logsOf(rows.table().entry()));
         }
@@ -240,6 +241,7 @@ final class PreparedWrites implements PreparedInsert {
                 }
             }
         }
+        targets.forEach(target -> target.hash().ifPresent(hash -> ownLogs.put(hash, List.of(target.table().path()))));
         return targets;
     }
 
@@ -312,10 +314,13 @@ final class PreparedWrites implements PreparedInsert {
      * The result is empty if there are no such rows.
      */
     Optional<PreparedWrites> prepareDropped(CommitOutcome outcome) {
-        OutboxWrites missed = outboxes.missed(parts.resultsByViewPath(outcome));
-        List<InsertTarget> missing = Stream.concat(parts.droppedDuplicates(outcome).stream(), missed.targets().stream())
-                .toList();
-        return missing.isEmpty() ? Optional.empty() : Optional.of(new PreparedWrites(this, missed, missing));
+        List<InsertTarget> missing = parts.droppedDuplicates(outcome);
+        return missing.isEmpty() ? Optional.empty() : Optional.of(new PreparedWrites(this, missing));
+    }
+
+    /** Returns the tables with outboxes behind them that have had the block, and have lost some of its table partitions since. */
+    List<OutboxWrites.PartlyDropped> partlyDroppedSources(CommitOutcome outcome) {
+        return outboxes.partlyDropped(parts.resultsByViewPath(outcome));
     }
 
     /**

@@ -334,15 +334,16 @@ public final class TableWriter implements InsertWriter {
                 return Optional.empty();
             }
             judgeRepeat(outcome);
+            // These come first, so that the next two steps find their rows stored, and never store them without their messages.
+            insert.partlyDroppedSources(outcome).forEach(source -> commitWithMessages(source, routed, hashes, optimize));
             insert.prepareDropped(outcome).ifPresent(dropped -> {
                 try (dropped) {
-                    dropped.awaitSent(commit(dropped));
+                    var _ = commit(dropped);
                 }
             });
             insert.droppedInShards(outcome)
-                    .forEach((partition, viewPaths) -> commitDropped(
-                            routed.stream().filter(each -> viewPaths.contains(each.viewPath())), partition, hashes,
-                            optimize));
+                    .forEach((partition, viewPaths) -> commitDropped(rowsIn(routed, viewPaths, partition), partition,
+                            hashes, optimize));
             insert.awaitSent(outcome);
             return Optional.empty();
         } catch (StaleBlockException e) {
@@ -444,13 +445,31 @@ public final class TableWriter implements InsertWriter {
      * Inserts the rows that a repeated block has for a table partition which was dropped since the first insert. They get a block hash of
      * their own.
      */
-    private void commitDropped(Stream<InsertPlan.Routed> routed, String partition,
+    private void commitDropped(List<InsertPlan.Routed> rows, String partition,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
-        try (PreparedWrites insert = prepare(shards.storage().context().newUuid().toString(),
-                routed.flatMap(each -> each.in(Set.of(partition)).stream()).toList(),
+        try (PreparedWrites insert = prepare(shards.storage().context().newUuid().toString(), rows,
                 hashes.andThen(whole -> whole.map(hash -> InsertTarget.hashOf(hash, partition))), optimize)) {
-            var _ = commit(insert);
+            insert.awaitSent(commit(insert));
         }
+    }
+
+    /** Inserts the rows of each dropped table partition in one transaction with the messages that the views make of only those rows. */
+    private void commitWithMessages(OutboxWrites.PartlyDropped source, List<InsertPlan.Routed> routed,
+            BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
+        for (String partition : source.partitions()) {
+            List<InsertPlan.Routed> missing = rowsIn(routed, Set.of(source.sourcePath()), partition);
+            List<InsertPlan.Routed> withMessages = new ArrayList<>(missing);
+            missing.forEach(rows -> plan.passOn(rows, source.outboxPaths(), withMessages::add));
+            commitDropped(withMessages, partition, hashes, optimize);
+        }
+    }
+
+    private static List<InsertPlan.Routed> rowsIn(List<InsertPlan.Routed> routed, Set<String> viewPaths,
+            String partition) {
+        return routed.stream()
+                .filter(each -> viewPaths.contains(each.viewPath()))
+                .flatMap(each -> each.in(Set.of(partition)).stream())
+                .toList();
     }
 
     PreparedWrites prepare(String token, List<InsertPlan.Routed> routed,
