@@ -4,6 +4,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.database.table.outbox.OutboxDestination;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.quorum.TableQuorum;
 import java.util.Optional;
 
 /** An engine whose rows leave the cluster through an {@link Outbox}. Its kind has {@link TableKind.Feature#OUTBOX}. */
@@ -23,6 +24,11 @@ public non-sealed interface OutboxEngine extends TableEngine {
      * @throws RetriableException it does not answer
      */
     boolean hasSentRows();
+
+    @Override
+    default Optional<TableQuorum> quorum() {
+        return outbox().quorum();
+    }
 
     /** Empty for other engines. */
     static Optional<Outbox> outboxOf(TableEngine open) {

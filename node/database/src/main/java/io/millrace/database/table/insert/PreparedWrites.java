@@ -21,6 +21,7 @@ import io.millrace.database.table.outbox.Outbox;
 import io.millrace.database.table.outbox.OutboxDestination;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.Rejection;
+import io.millrace.sql.settings.ExactlyOnce;
 import io.millrace.storage.quorum.QuorumInsert;
 import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.storage.replica.InsertTarget;
@@ -62,9 +63,17 @@ final class PreparedWrites implements PreparedInsert {
      *     those tables' earlier blocks too
      * @param writer the name of the {@link HistoryWriter} that writes the block; empty for other writers
      * @param sideTables the ids of tables whose parts are worth writing on a second thread, at the same time as the others
+     * @param ifAtLeastOnce is told the risk if a view has to send its rows outside the commit, and throws to refuse the block. If it is
+     *     empty, {@code exactly_once} of the default profile decides
      */
     record Rules(long maxPartitions, boolean optimize, Supplier<InsertLimits> limits,
-            Supplier<Stream<TableQuorum>> passed, String writer, Set<UUID> sideTables) {
+            Supplier<Stream<TableQuorum>> passed, String writer, Set<UUID> sideTables,
+            Optional<Consumer<String>> ifAtLeastOnce) {
+        Rules(long maxPartitions, boolean optimize, Supplier<InsertLimits> limits,
+                Supplier<Stream<TableQuorum>> passed, String writer, Set<UUID> sideTables) {
+            this(maxPartitions, optimize, limits, passed, writer, sideTables, Optional.empty());
+        }
+
         Rules(long maxPartitions, boolean optimize, Supplier<InsertLimits> limits,
                 Supplier<Stream<TableQuorum>> passed) {
             this(maxPartitions, optimize, limits, passed, "", Set.of());
@@ -212,6 +221,10 @@ final class PreparedWrites implements PreparedInsert {
             BiConsumer<Outbox, Outbox.Admitted> toOutbox = (outbox, outboxPart) -> {
                 targets.add(outboxes.add(outbox, outboxPart, r, hashed, hashes));
                 var _ = note(r, targets.getLast().hash(), block);
+                if (terms.limits().quorum().isOn()) {
+                    outbox.awaitReplicas();
+                }
+                outbox.quorum().ifPresent(tables::add);
             };
             switch (r.table().write(r.block(), terms.ranges(), terms.maxPartitions())) {
                 case TableWrite.Parts write -> {
@@ -226,11 +239,15 @@ final class PreparedWrites implements PreparedInsert {
                 }
                 case TableWrite.Keys write -> keeper.add(write.put());
                 case TableWrite.Messages(KafkaAccess topic, Outbox outbox) -> {
-                    Optional<Outbox.Admitted> admitted = r.viewPath().isEmpty() ? Optional.empty()
-                            : outbox.admit(topic, r.block(), terms.ranges());
-                    admitted.ifPresentOrElse(outboxPart -> toOutbox.accept(outbox, outboxPart),
-                            () -> beforeCommit.add(r.viewPath().isEmpty() ? () -> topic.produce(r.block())
-                                    : () -> topic.deliver(r.block())));
+                    if (r.viewPath().isEmpty()) {
+                        beforeCommit.add(() -> topic.produce(r.block()));
+                    } else {
+                        outbox.admit(topic, r.block(), terms.ranges())
+                                .ifPresentOrElse(outboxPart -> toOutbox.accept(outbox, outboxPart), () -> {
+                                    allowAtLeastOnce(outbox.atLeastOnceRisk(), terms.isFromKafka());
+                                    beforeCommit.add(() -> topic.deliver(r.block()));
+                                });
+                    }
                 }
                 case TableWrite.Outgoing(OutboxDestination destination, Outbox outbox) ->
                     toOutbox.accept(outbox, outbox.admit(destination, r.block(), terms.ranges()).orElseThrow());
@@ -243,6 +260,15 @@ final class PreparedWrites implements PreparedInsert {
         }
         targets.forEach(target -> target.hash().ifPresent(hash -> ownLogs.put(hash, List.of(target.table().path()))));
         return targets;
+    }
+
+    private void allowAtLeastOnce(String risk, boolean isFromKafka) {
+        if (rules.ifAtLeastOnce().isPresent()) {
+            rules.ifAtLeastOnce().get().accept(risk);
+        } else if (ExactlyOnce.isStrict(shards.contexts().get().settings())) {
+            UserException refusal = ExactlyOnce.refusal(risk);
+            throw isFromKafka ? new RetriableException(refusal.describe(), refusal) : refusal;
+        }
     }
 
     /** Commits the block. It may be called again after a RetriableException or an UnknownOutcomeException. */

@@ -15,6 +15,7 @@ import io.millrace.database.table.engine.TableWrite;
 import io.millrace.database.table.kafka.KafkaAccess;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.database.table.outbox.OutboxDestination;
+import io.millrace.sql.settings.ExactlyOnce;
 import io.millrace.storage.partition.StagedParts;
 import io.millrace.storage.shardcommit.Participants;
 import io.millrace.storage.shardcommit.ShardAwayException;
@@ -112,7 +113,12 @@ public final class StagedInsert implements AutoCloseable {
             }
             case TableWrite.Messages(KafkaAccess topic, Outbox outbox) -> outbox.admit(topic, rows, List.of())
                     .ifPresentOrElse(this::stage,
-                            () -> topic.deliver(rows));
+                            () -> {
+                                if (ExactlyOnce.isStrict(shards.contexts().get().settings())) {
+                                    throw ExactlyOnce.refusal(outbox.atLeastOnceRisk());
+                                }
+                                topic.deliver(rows);
+                            });
             case TableWrite.Outgoing(OutboxDestination destination, Outbox outbox) ->
                 stage(outbox.admit(destination, rows, List.of()).orElseThrow());
             case TableWrite.BeforeCommit write -> write.send().run();

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -88,6 +89,7 @@ public final class TableWriter implements InsertWriter {
     /** Whether a block waits in a batch of asynchronous inserts, whose thread then reads this field. */
     private volatile boolean isQueued;
     private boolean isStrict;
+    private final Set<String> toldRisks = ConcurrentHashMap.newKeySet();
     private boolean isKeeperMapStrict;
     private boolean ignoresViewErrors;
     private ShardChoice shardChoice = ShardChoice.BY_KEY;
@@ -390,6 +392,16 @@ public final class TableWriter implements InsertWriter {
         warn(risk);
     }
 
+    /** Unlike the other risks, this one holds for every block and the node has logged it before. So the client is told once. */
+    private void allowAtLeastOnce(String risk) {
+        if (isStrict) {
+            throw ExactlyOnce.refusal(risk);
+        }
+        if (toldRisks.add(risk)) {
+            notices.accept(risk);
+        }
+    }
+
     /** Memory, File, Kafka and Redis tables take rows while ZooKeeper is away, although a new view may then miss them. */
     private void unconfirmed(RetriableException failure) {
         if (!TableKind.WITHOUT_ZOOKEEPER.contains(first.kind())) {
@@ -475,7 +487,9 @@ public final class TableWriter implements InsertWriter {
     PreparedWrites prepare(String token, List<InsertPlan.Routed> routed,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
         return new PreparedWrites(token, routed, List.of(), hashes,
-                new PreparedWrites.Rules(options.maxPartitions(), optimize, options::limits, Stream::empty), shards)
+                new PreparedWrites.Rules(options.maxPartitions(), optimize, options::limits, Stream::empty, "", Set.of(),
+                        Optional.of(this::allowAtLeastOnce)),
+                shards)
                 .plannedAs(plan, isQueued, this::unconfirmed);
     }
 

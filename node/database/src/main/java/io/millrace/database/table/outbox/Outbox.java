@@ -4,6 +4,7 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.SourceRange;
+import io.millrace.coordination.replica.ReplicaRegistry;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.time.Deadline;
@@ -14,6 +15,7 @@ import io.millrace.storage.load.LoadTarget;
 import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.mergescheduler.TargetDisk;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.MetaSpace;
@@ -61,6 +63,7 @@ public final class Outbox {
     private volatile @Nullable OutboxWorker worker;
     private volatile @Nullable OutboxTable table;
     private volatile boolean isClosed;
+    private volatile boolean hasAwaitedReplicas;
 
     public Outbox(UUID owner, OutboxDestination destination, StorageServices storage) {
         this.id = idOf(owner);
@@ -205,6 +208,36 @@ public final class Outbox {
                 return new Admitted(open.replica(), packed);
             });
         });
+    }
+
+    /** Says in whole sentences why {@link #admit} has left the sending to its caller, and what can happen then. */
+    public String atLeastOnceRisk() {
+        return "Views write to the Kafka table " + destination.table() + " without transactions, so after a failure its"
+                + " topic can get messages twice. Cause: " + obstacle().orElse("no test transaction has worked yet") + ".";
+    }
+
+    /** Why views cannot use the outbox; empty if they can, or if no view has tried yet. */
+    private Optional<String> obstacle() {
+        return destination.delivery() == ViewDelivery.AT_LEAST_ONCE ? Optional.of("set by kafka_view_delivery")
+                : Optional.ofNullable(worker).flatMap(OutboxWorker::obstacle).filter(_ -> table == null);
+    }
+
+    /** Empty until the outbox exists. */
+    public Optional<TableQuorum> quorum() {
+        return table().map(OutboxTable::quorum);
+    }
+
+    /**
+     * Waits briefly until the live nodes of the shard have registered their replicas, at most once. They learn of a new outbox only by
+     * looking for it, and until then a quorum would count this node alone.
+     */
+    public void awaitReplicas() {
+        if (!hasAwaitedReplicas) {
+            ReplicaRegistry registry = new ReplicaRegistry(storage.context().znodes(), path());
+            var _ = await(() -> registry.list().size() >= storage.topologies().current().own().liveNodes().size(),
+                    CONSUMER_TIMEOUT);
+            hasAwaitedReplicas = true;
+        }
     }
 
     /** The same rows always give the same part, so a lost one can be repaired. */
@@ -376,9 +409,7 @@ public final class Outbox {
         if (running == null) {
             return Optional.empty();
         }
-        Optional<String> obstacle = destination.delivery() == ViewDelivery.AT_LEAST_ONCE
-                ? Optional.of("set by kafka_view_delivery")
-                : running.obstacle().filter(_ -> open == null);
+        Optional<String> obstacle = obstacle();
         String delivery = obstacle.isPresent() && destination.delivery() != ViewDelivery.EXACTLY_ONCE ? "at_least_once"
                 : open == null ? "unknown" : "exactly_once";
         PartRecord first = open == null ? null : open.head().orElse(null);

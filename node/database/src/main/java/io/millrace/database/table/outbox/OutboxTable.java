@@ -14,6 +14,7 @@ import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.ReplicaSpec;
 import io.millrace.storage.replica.TableReplica;
@@ -45,6 +46,7 @@ final class OutboxTable implements OutboxQueue {
     private final OutboxKind kind;
     private final TableReplica replica;
     private final TableMerges merges;
+    private final TableQuorum quorum;
 
     /** Creates the outbox in ZooKeeper, in the background, unless it is there. */
     OutboxTable(UUID id, TablePath path, OutboxDestination destination, StorageServices storage, Runnable onChange) {
@@ -52,6 +54,7 @@ final class OutboxTable implements OutboxQueue {
         this.kind = destination.kind();
         this.replica = openReplica(id, path, destination.layout(), storage);
         this.merges = storage.merging().merges().find(id).orElseThrow();
+        this.quorum = new TableQuorum("the outbox of " + destination.table(), replica, false);
         replica.storage().onChange(_ -> onChange.run()); // replaces the listener that plans merges
     }
 
@@ -97,6 +100,10 @@ final class OutboxTable implements OutboxQueue {
 
     TableReplica replica() {
         return replica;
+    }
+
+    TableQuorum quorum() {
+        return quorum;
     }
 
     String readSenderId() {
