@@ -200,6 +200,10 @@ public final class LedgerRestores {
         return writes(List.of(new GroupRestore(group, List.of(), Instant.EPOCH, Map.of())));
     }
 
+    public DeliveredRecords delivered() {
+        return new DeliveredRecords(znodes);
+    }
+
     /** 0 for a group that was never restored. It rises with each transaction that restores any of its ledgers. */
     public int countOf(String group) {
         return znodes.read(RestoredTopics.path(group)).map(znode -> znode.version() + 1).orElse(0);

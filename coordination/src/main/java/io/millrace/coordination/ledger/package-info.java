@@ -14,6 +14,7 @@
  * /kafka-clusters/&lt;cluster&gt;/&lt;group&gt;/&lt;topic&gt;/&lt;topic partition&gt;
  *                                                 ledger/1, of another Kafka cluster with equal names
  * /cluster/restored-groups/&lt;group&gt;                restored-topics/1: the time of the cut that each topic or pattern was taken back to
+ * /cluster/delivered/&lt;path of a ledger&gt;           delivered/1: how far topics and lakes had got its messages before a restore
  * /cluster/restored-ledgers                       restored-ledgers-due/1 while its children are pending; otherwise empty
  * /cluster/restored-ledgers/&lt;n&gt;                   group-restore/1: a batch of ledger states to restore
  * </pre>

@@ -116,6 +116,21 @@ final class LedgerRestoresTest {
     }
 
     @Test
+    void aSecondRestoreKeepsWhatTheFirstHasFoundDelivered() throws IOException {
+        DeliveredRecords records = restores.delivered();
+        znodes.multi(records.adding(Map.of(FIRST, new DeliveredOffsets("id", Map.of("db.lake", 90L, "db.out", 90L)))));
+        znodes.multi(records.adding(Map.of(FIRST, new DeliveredOffsets("id", Map.of("db.out", 70L, "db.new", 70L)))));
+
+        DeliveredOffsets both = records.read(FIRST).orElseThrow();
+        assertThat(both.outputsThatHave(70)).containsExactlyInAnyOrder("db.lake", "db.out");
+        assertThat(List.of(both.nextEndAfter(69), both.nextEndAfter(70), both.nextEndAfter(90)))
+                .containsExactly(70L, 90L, Long.MAX_VALUE);
+        assertThat(znodes.read(DeliveredRecords.deleting(FIRST).path()).orElseThrow().text()).isEqualTo(golden("delivered"));
+        znodes.multi(records.deletingAny(List.of(FIRST, new LedgerKey("other", "events", 0))));
+        assertThat(records.read(FIRST)).isEmpty();
+    }
+
+    @Test
     void textsAreThoseOfTheGoldenFiles() throws IOException {
         GroupRestore piece = to(5, 1).getFirst();
         RestoredTopics topics = RestoredTopics.NONE.with(List.of("events", "^logs-.*"), CUT);

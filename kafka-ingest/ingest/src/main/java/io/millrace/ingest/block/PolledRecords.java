@@ -7,6 +7,9 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +43,17 @@ public final class PolledRecords {
     @Nullable
     public MessageRun first() {
         return runs.peekFirst();
+    }
+
+    /** Moves the runs of these topic partitions to the front, in their order. Returns false if there are none. */
+    public boolean moveToFront(Predicate<TopicPartition> isWanted) {
+        Map<Boolean, List<MessageRun>> divided = runs.stream()
+                .collect(Collectors.partitioningBy(run -> isWanted.test(run.topicPartition())));
+        List<MessageRun> wanted = divided.getOrDefault(true, List.of());
+        runs.clear();
+        runs.addAll(wanted);
+        runs.addAll(divided.getOrDefault(false, List.of()));
+        return !wanted.isEmpty();
     }
 
     public void removeFirst() {

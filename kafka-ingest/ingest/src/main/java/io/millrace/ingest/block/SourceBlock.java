@@ -26,7 +26,7 @@ import java.util.function.LongConsumer;
  */
 public record SourceBlock(Block block, List<SourceRange> ranges, List<LedgerAdvance> advances, String token,
         String group, long messageCount,
-        BlockTrace trace, LongConsumer made, List<UnknownField> unknownFields) {
+        BlockTrace trace, LongConsumer made, List<UnknownField> unknownFields, Withholding withholding) {
     public SourceBlock {
         ranges = List.copyOf(ranges);
         advances = List.copyOf(advances);
@@ -34,6 +34,12 @@ public record SourceBlock(Block block, List<SourceRange> ranges, List<LedgerAdva
         if (ranges.isEmpty()) {
             throw new IllegalArgumentException("a block of no topic partition");
         }
+    }
+
+    /** For messages that no output has got before. */
+    public SourceBlock(Block block, List<SourceRange> ranges, List<LedgerAdvance> advances, String token, String group,
+            long messageCount, BlockTrace trace, LongConsumer made, List<UnknownField> unknownFields) {
+        this(block, ranges, advances, token, group, messageCount, trace, made, unknownFields, Withholding.NONE);
     }
 
     /**
@@ -53,7 +59,7 @@ public record SourceBlock(Block block, List<SourceRange> ranges, List<LedgerAdva
     /** The same with other values in its rows, of which so many bytes have been made. */
     public SourceBlock with(Block rows, long madeBytes) {
         return new SourceBlock(rows, ranges, advances, token, group, messageCount, trace,
-                ofViews -> made.accept(madeBytes + ofViews), unknownFields);
+                ofViews -> made.accept(madeBytes + ofViews), unknownFields, withholding);
     }
 
     /**
@@ -66,6 +72,6 @@ public record SourceBlock(Block block, List<SourceRange> ranges, List<LedgerAdva
         long madeBytes = otherBytes + (rows.isEmpty() ? 0 : rest.sizeBytes());
         made.accept(madeBytes);
         return new SourceBlock(rest, ranges, advances, token, group, messageCount, trace.without(rows),
-                ofViews -> made.accept(madeBytes + ofViews), unknownFields);
+                ofViews -> made.accept(madeBytes + ofViews), unknownFields, withholding);
     }
 }

@@ -193,6 +193,7 @@ final class Acquisition {
                             StartPosition.metadata(held.value().epoch()))),
                     timing.tuning().brokerTimeout());
         }
+        partition.setDelivered(restores.readDelivered(partition.key()));
         restores.requireNoRestoreSince();
         parking.taken(partition);
         partition.acquired(held);
@@ -374,6 +375,7 @@ final class Acquisition {
         }
         Versioned<LedgerState> held = take(partition, topicId, to,
                 subscription.ledgers().read(partition.key()).map(Versioned::value).orElse(null));
+        partition.setDelivered(restores.readDelivered(partition.key()));
         restores.requireNoRestoreSince();
         return held;
     }

@@ -273,8 +273,10 @@ final class BlockFiller {
             try {
                 if (partition == null || partition.phase() != PartitionPhase.RUNNING) {
                     polled.drop(Set.of(run.topicPartition()));
-                } else {
+                } else if (open.sharesOutputsWith(partition)) {
                     fillFirst(run, partition);
+                } else if (!polled.moveToFront(this::sharesOutputs)) {
+                    open.fillUp();
                 }
             } catch (ShortOfMemoryException e) {
                 forgetPolled();
@@ -285,6 +287,11 @@ final class BlockFiller {
             log.read(open.messageCount() - messages, open.rowCount() - rows, open.payloadBytes() - bytes);
         }
         report(decoder.changedTimes());
+    }
+
+    private boolean sharesOutputs(TopicPartition topicPartition) {
+        OwnedPartition partition = assignment.get(topicPartition);
+        return partition != null && partition.phase() == PartitionPhase.RUNNING && open.sharesOutputsWith(partition);
     }
 
     private void report(ChangedTimes changed) {
@@ -300,8 +307,9 @@ final class BlockFiller {
         boolean isSliced = mayDecodeAhead(polledFirst, partition) && ahead.start(polled, polledFirst, open, virtuals);
         MessageRun run = isSliced ? Objects.requireNonNull(polled.first()) : polledFirst;
         open.enter(partition);
+        long endExclusive = partition.withheldEndExclusive();
         DecodedSlice slice = polled.takeDecoded(run);
-        if (slice != null && isUsable(slice, partition)) {
+        if (slice != null && isUsable(slice, partition) && slice.last().offset() < endExclusive) {
             if (!hasRoom(slice.rows().sizeBytes())) {
                 polled.decoded(run, slice); // keep the decoded slice for the next block
                 return;
@@ -316,7 +324,7 @@ final class BlockFiller {
         } else if (slice != null || isSliced) {
             decodesAhead = false;
         }
-        switch (fill(run, partition)) {
+        switch (fill(run, partition, endExclusive)) {
             case STANDS_STILL -> polled.drop(Set.of(run.topicPartition()));
             case ENDED -> {
                 passToEndOf(run);
@@ -354,12 +362,21 @@ final class BlockFiller {
         STANDS_STILL
     }
 
-    /** Decodes the messages of a run into the open block on the consumer's own thread, and returns why the decoding stopped. */
-    private Stop fill(MessageRun run, OwnedPartition partition) {
+    /**
+     * Decodes the messages of a run into the open block on the consumer's own thread, and returns why the decoding stopped.
+     *
+     * @param endExclusive the messages from this offset on go to other outputs, and so need another block
+     */
+    private Stop fill(MessageRun run, OwnedPartition partition, long endExclusive) {
         while (run.hasNext() && !open.isFull() && !isOverdue && hasRoom(lastMessageBytes)) {
             Message message = run.next();
             if (message.offset() < partition.readOffset()) {
                 continue; // the message was delivered twice, or was already decoded ahead
+            }
+            if (message.offset() >= endExclusive) {
+                open.passTo(endExclusive, -1);
+                assignment.seek(partition); // the run has moved past this message, so it is fetched again
+                return Stop.STANDS_STILL;
             }
             lastMessageBytes = message.valueLength();
             if (lastMessageBytes >= memory.blockRoomBytes() && !memory.admitsMessage(lastMessageBytes + 1L)) {

@@ -11,6 +11,7 @@ import io.millrace.ingest.block.KeptMessage;
 import io.millrace.ingest.block.Rejection;
 import io.millrace.ingest.block.SourceBlock;
 import io.millrace.ingest.block.SpareArrays;
+import io.millrace.ingest.block.Withholding;
 import io.millrace.ingest.pin.ShardRule;
 import io.millrace.values.type.Block;
 import java.util.ArrayList;
@@ -34,13 +35,13 @@ import org.apache.kafka.common.TopicPartition;
  */
 record ClosedBlock(Block block, SpareArrays memory, List<OwnedPartition> partitions, List<SourceRange> ranges,
         List<LedgerAdvance> advances, List<Long> firstMessagesMs, String token, String group, Counts counts,
-        BlockTrace trace, List<UnknownField> unknownFields) {
+        BlockTrace trace, List<UnknownField> unknownFields, Withholding withholding) {
 
     /** Counts of the block's messages, by what became of them. {@code rejected} counts the messages that a view failed on and skipped. */
     record Counts(long messages, long payloadBytes, long skipped, long filtered, long errorRows, long rejected) {}
 
     SourceBlock toSource(LongConsumer made) {
-        return new SourceBlock(block, ranges, advances, token, group, counts.messages(), trace, made, unknownFields);
+        return new SourceBlock(block, ranges, advances, token, group, counts.messages(), trace, made, unknownFields, withholding);
     }
 
     /**
@@ -49,7 +50,7 @@ record ClosedBlock(Block block, SpareArrays memory, List<OwnedPartition> partiti
     ClosedBlock withoutRows() {
         return new ClosedBlock(block.gather(new int[0], 0), new SpareArrays(), partitions, ranges, advances,
                 firstMessagesMs,
-                token, group, counts, new BlockTrace(0), List.of());
+                token, group, counts, new BlockTrace(0), List.of(), withholding);
     }
 
     /**
@@ -60,7 +61,7 @@ record ClosedBlock(Block block, SpareArrays memory, List<OwnedPartition> partiti
         return !rule.isPinned() ? this
                 : new ClosedBlock(block, memory, partitions, ranges, advances.stream()
                         .map(each -> each.to(rule.stamp(each.next())))
-                        .toList(), firstMessagesMs, token, group, counts, trace, unknownFields);
+                        .toList(), firstMessagesMs, token, group, counts, trace, unknownFields, withholding);
     }
 
     boolean holds(TopicPartition partition) {
@@ -90,7 +91,7 @@ record ClosedBlock(Block block, SpareArrays memory, List<OwnedPartition> partiti
                 new Counts(counts.messages(), counts.payloadBytes(),
                         counts.skipped() + Collections.frequency(hasLetter.values(), false), counts.filtered(),
                         counts.errorRows(), hasLetter.size()),
-                trace, unknownFields);
+                trace, unknownFields, withholding);
     }
 
     /**
@@ -101,7 +102,7 @@ record ClosedBlock(Block block, SpareArrays memory, List<OwnedPartition> partiti
                 .mapToObj(i -> recounted(advances.get(i), 0, 0, repeats.getOrDefault(ranges.get(i), 0L)))
                 .toList();
         return new ClosedBlock(block, memory, partitions, ranges, recounted, firstMessagesMs, token, group, counts,
-                trace, unknownFields);
+                trace, unknownFields, withholding);
     }
 
     private static LedgerAdvance recounted(LedgerAdvance advance, long skipped, long deadLettered, long repeated) {

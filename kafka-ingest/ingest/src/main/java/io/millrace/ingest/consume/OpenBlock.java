@@ -1,5 +1,6 @@
 package io.millrace.ingest.consume;
 
+import io.millrace.coordination.ledger.DeliveredRecords;
 import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.DecoderUnavailableException;
@@ -13,6 +14,7 @@ import io.millrace.ingest.block.Rejection;
 import io.millrace.ingest.block.RunOrder;
 import io.millrace.ingest.block.SpareArrays;
 import io.millrace.ingest.block.VirtualColumns;
+import io.millrace.ingest.block.Withholding;
 import io.millrace.ingest.fetch.Message;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
@@ -27,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +77,8 @@ final class OpenBlock {
     private int brokenCount;
     private int errorRows;
     private boolean isCrowded;
+    /** The outputs that have got this block's messages before a restore. They are the same for all of its messages. */
+    private Set<String> withheldOutputs = Set.of();
 
     /** Opens an empty block. The builders {@code rows} and {@code virtuals} must be empty, and the block uses them until {@link #close}. */
     OpenBlock(BlockBuilder rows, VirtualColumns virtuals, BlockTrace trace, BlockLimits limits, long nowNs) {
@@ -92,8 +97,19 @@ final class OpenBlock {
         return !isCrowded;
     }
 
+    /**
+     * Returns whether the next messages of this topic partition go to the same outputs as those in the block. A view may combine the rows
+     * of a block, so an output can only get all of them or none.
+     */
+    boolean sharesOutputsWith(OwnedPartition partition) {
+        return partition.withheldOutputs().equals(withheldOutputs) || !hasProgress();
+    }
+
     /** Selects the topic partition of the messages that are added next. They begin at the partition's read offset. */
     void enter(OwnedPartition partition) {
+        if (!hasProgress()) {
+            withheldOutputs = partition.withheldOutputs();
+        }
         if (current != null && current.isContinuedBy(partition)) {
             return;
         }
@@ -272,7 +288,7 @@ final class OpenBlock {
         return measuredBytes + unmeasuredBytes + decodedBytes + trace.sizeBytes();
     }
 
-    /** Marks the block as full although it has reached no limit, because there is no memory for more messages. */
+    /** Marks the block as full although it has reached no limit, because the next messages lack memory or go to other outputs. */
     void fillUp() {
         isCrowded = true;
     }
@@ -348,7 +364,14 @@ final class OpenBlock {
                 inOrder.stream().map(PartitionTally::range).toList(),
                 inOrder.stream().map(tally -> tally.advance(token)).toList(),
                 inOrder.stream().map(PartitionTally::firstMessageMs).toList(), token, group, counts(inOrder), trace,
-                withDecoded(unknownFields));
+                withDecoded(unknownFields), withholding(inOrder));
+    }
+
+    private Withholding withholding(List<PartitionTally> advanced) {
+        return new Withholding(withheldOutputs, advanced.stream()
+                .filter(tally -> tally.partition().passesDelivered(tally.endOffsetExclusive()))
+                .map(tally -> DeliveredRecords.deleting(tally.partition().key()))
+                .toList());
     }
 
     /**

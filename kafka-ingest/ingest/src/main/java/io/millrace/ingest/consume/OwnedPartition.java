@@ -1,12 +1,15 @@
 package io.millrace.ingest.consume;
 
+import io.millrace.coordination.ledger.DeliveredOffsets;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.ingest.block.UnknownSchemaPolicy;
+import io.millrace.ingest.source.TopicIds;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -53,6 +56,8 @@ final class OwnedPartition {
     private long upToDateMs = -1;
     /** Why this shard may not take its ledger; empty if that was not refused. */
     private String parkedFor = "";
+    /** What outputs had got before a restore, for as long as ZooKeeper has that record. It is read whenever the ledger is taken. */
+    private Optional<DeliveredOffsets> delivered = Optional.empty();
 
     OwnedPartition(TopicPartition topicPartition, LedgerKey key, Retry backoff, long nowNs) {
         this.topicPartition = topicPartition;
@@ -185,9 +190,37 @@ final class OwnedPartition {
         this.dispatchedLeaderEpoch = readLeaderEpoch;
     }
 
+    void setDelivered(Optional<DeliveredOffsets> stored) {
+        this.delivered = stored;
+    }
+
+    /** Offsets of an earlier topic of this name mean nothing. */
+    private Optional<DeliveredOffsets> deliveredOfTopic() {
+        return delivered.filter(stored -> !TopicIds.areOfTwo(stored.topicId(), heldLedger().value().topicId()));
+    }
+
+    /** Returns the outputs that have the message at the read offset already, and all others up to {@link #withheldEndExclusive}. */
+    Set<String> withheldOutputs() {
+        return deliveredOfTopic().map(stored -> stored.outputsThatHave(readOffset)).orElse(Set.of());
+    }
+
+    /** Returns the next offset for which other outputs are withheld; {@code Long.MAX_VALUE} if none is withheld now. */
+    long withheldEndExclusive() {
+        return deliveredOfTopic().map(stored -> stored.nextEndAfter(readOffset)).orElse(Long.MAX_VALUE);
+    }
+
+    /** Whether there is a record of delivered offsets that is of no more use once the ledger is at this offset. */
+    boolean passesDelivered(long nextOffset) {
+        return delivered.isPresent()
+                && deliveredOfTopic().map(stored -> stored.outputsThatHave(nextOffset).isEmpty()).orElse(true);
+    }
+
     /** A write of ours to the ledger succeeded. */
     void wrote(Versioned<LedgerState> state) {
         this.ledger = state;
+        if (passesDelivered(state.value().nextOffset())) {
+            delivered = Optional.empty();
+        }
         if (state.value().nextOffset() == dispatchedOffset) {
             committedUntil(dispatchedMs);
         }

@@ -1,8 +1,11 @@
 package io.millrace.ingest.consume;
 
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.ledger.DeliveredOffsets;
+import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerRestores;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Keeps a consumer from using restored positions while its node may still have the tables from before the restore. The tables are published
@@ -47,6 +50,11 @@ final class RestoreGate {
                     + " was restored or has got a view, and this node has not reached the end of the DDL log since");
         }
         return false;
+    }
+
+    /** After a ledger was taken: returns what outputs had got of it before a restore. A group that was never restored costs no request. */
+    Optional<DeliveredOffsets> readDelivered(LedgerKey key) {
+        return passed == 0 ? Optional.empty() : subscription.ledgers().restores().delivered().read(key);
     }
 
     /** After a ledger was taken, and before anything is counted in it. A later restore fences it. */

@@ -2,6 +2,7 @@ package io.millrace.backup.offsets;
 
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.kafka.KafkaDefinition;
@@ -78,5 +79,10 @@ final class AskedPositions implements PresentPositions {
         } catch (UserException | UncheckedIOException e) {
             return new GroupDescription.Unknown(String.valueOf(e.getMessage()), false); // such as a missing certificate
         }
+    }
+
+    @Override
+    public boolean canWithhold() {
+        return new ClusterLevel(services.storage().context().znodes()).behind().isEmpty();
     }
 }

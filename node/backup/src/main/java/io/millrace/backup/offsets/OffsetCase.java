@@ -106,7 +106,7 @@ record OffsetCase(BackupManifest backup, RestorePlan plan, RestoreSettings setti
 
     /** A refusal, or a notice if duplicates are allowed. */
     PlanLine duplicates(Object object, String what, String remedy) {
-        return settings.allowsDuplicates() ? notice(object, what)
+        return settings.allowsDuplicates() ? repeats(object, what)
                 : refusal(object, what + ". " + remedy + ". To accept the duplicates, set allow_duplicates = 1");
     }
 
@@ -116,6 +116,10 @@ record OffsetCase(BackupManifest backup, RestorePlan plan, RestoreSettings setti
 
     static PlanLine notice(Object object, String text) {
         return PlanLine.notice(KIND, object, text);
+    }
+
+    static PlanLine repeats(Object object, String text) {
+        return PlanLine.repeats(KIND, object, text);
     }
 
     static PlanLine refusal(Object object, String text) {

@@ -6,6 +6,7 @@ import static io.millrace.backup.offsets.OffsetCase.refusal;
 
 import io.millrace.backup.plan.PlanLine;
 import io.millrace.catalog.definition.TableEntry;
+import io.millrace.coordination.ledger.DeliveredOffsets;
 import io.millrace.coordination.ledger.GroupRestore;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
@@ -34,10 +35,12 @@ import java.util.stream.Stream;
  * @param clusters the Kafka cluster of each ledger that is set
  * @param reliedOn the groups whose positions the lines about other targets depend on
  * @param hasStrangers whether a group is refused for its members, which may be about to time out
+ * @param delivered what topics and lakes have got of the messages that are read again, and are not to get again
+ * @param sentAgain the ledgers whose messages all outputs are to get, whatever an earlier RESTORE has recorded
  */
 record OffsetDecision(List<PlanLine> lines, Set<UUID> held, List<GroupRestore> restores,
         Map<LedgerKey, String> clusters,
-        Set<String> reliedOn, boolean hasStrangers) {
+        Set<String> reliedOn, boolean hasStrangers, Map<LedgerKey, DeliveredOffsets> delivered, Set<LedgerKey> sentAgain) {
     /** @param stopped the tables that are held already */
     static OffsetDecision of(OffsetCase facts, Set<UUID> stopped, Instant now) {
         return new Builder(facts, now).decide(stopped);
@@ -54,6 +57,7 @@ record OffsetDecision(List<PlanLine> lines, Set<UUID> held, List<GroupRestore> r
         private final Set<String> reliedOn = new HashSet<>();
         private final Map<LedgerKey, LedgerState> wanted = new LinkedHashMap<>();
         private final Map<LedgerKey, String> clusters = new HashMap<>();
+        private final Map<LedgerKey, DeliveredOffsets> delivered = new HashMap<>();
         private final Map<String, Set<String>> topics = new TreeMap<>();
 
         Builder(OffsetCase facts, Instant now) {
@@ -82,13 +86,17 @@ record OffsetDecision(List<PlanLine> lines, Set<UUID> held, List<GroupRestore> r
             requireUseOfGroupName();
             boolean hasStrangers = refuseStrangers(stopped);
             return new OffsetDecision(List.copyOf(lines), Set.copyOf(held), restores(), Map.copyOf(clusters),
-                    Set.copyOf(reliedOn), hasStrangers);
+                    Set.copyOf(reliedOn), hasStrangers, Map.copyOf(delivered),
+                    facts.settings().allowsDuplicates() ? Set.copyOf(wanted.keySet()) : Set.of());
         }
 
         private void rewind(RewindLedgers ledgers) {
             Rewind rewind = ledgers.rewind();
             new TopicLines(facts, ledgers, lines::add).tellRestored();
-            repeats.tellRewound(ledgers);
+            FedOutputs outputs = new FedOutputs(facts, ledgers);
+            List<TableEntry> withheld = outputs.among(repeats.otherTargets(ledgers));
+            outputs.delivered(withheld).forEach((key, offsets) -> delivered.merge(key, offsets, DeliveredOffsets::plus));
+            repeats.tellRewound(ledgers, withheld);
             tellPartitions(rewind);
             if (!repeats.otherTargets(ledgers).isEmpty()) {
                 reliedOn.add(rewind.group());

@@ -1,12 +1,14 @@
 package io.millrace.backup.offsets;
 
 import io.millrace.backup.plan.PlanLine;
+import io.millrace.coordination.ledger.DeliveredRecords;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -42,12 +44,16 @@ public final class OffsetPlan {
     /**
      * Step 5: the operations for the transaction that publishes. After a conflict, ask again.
      *
-     * @param roomBytes what that transaction has left for them; one small operation always does
+     * @param roomBytes what that transaction has left for them; one small operation does, beside the records of delivered offsets
      * @throws UserException ABORTED (236) if messages were committed that the plan does not know, and that a table would get twice
      */
     public List<ZnodeOp> ops(long roomBytes) {
         claimNames();
-        List<ZnodeOp> ops = ledgers.restores().ops(decision.restores(), roomBytes);
+        DeliveredRecords records = ledgers.restores().delivered();
+        List<ZnodeOp> ops = new ArrayList<>(records.adding(decision.delivered()));
+        ops.addAll(records.deletingAny(decision.sentAgain()));
+        ops.addAll(ledgers.restores()
+                .ops(decision.restores(), roomBytes - ops.stream().mapToLong(ZnodeOp::sizeBytes).sum()));
         decision.reliedOn().forEach(this::requireUnmoved); // the operations expect the versions that were read before this check
         return ops;
     }

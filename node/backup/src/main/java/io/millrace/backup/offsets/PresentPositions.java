@@ -8,6 +8,9 @@ import java.util.Map;
 
 /** What ZooKeeper and the brokers say now. Within one plan, the same question gets the same answer. */
 interface PresentPositions {
+    /** Whether every node can leave outputs out of the blocks that it reads again, which those of format level 8 cannot. */
+    boolean canWithhold();
+
     /** Of all topics and Kafka clusters. */
     Map<LedgerKey, LedgerState> ledgers(String group);
 

@@ -57,10 +57,12 @@ final class RepeatLines {
                 && !seen.cluster().isEmpty() && !seen.cluster().equals(ledgers.cluster());
     }
 
-    void tellRewound(RewindLedgers ledgers) {
+    /** @param withheld those of the other targets that get no message again */
+    void tellRewound(RewindLedgers ledgers, List<TableEntry> withheld) {
         Rewind rewind = ledgers.rewind();
         QualifiedName name = rewind.table().name();
-        List<TableEntry> others = otherTargets(ledgers);
+        List<TableEntry> all = otherTargets(ledgers);
+        List<TableEntry> others = all.stream().filter(target -> !withheld.contains(target)).toList();
         long count = readSince(ledgers, others);
         String again = name + " reads " + messages(count) + " again";
 
@@ -72,7 +74,7 @@ final class RepeatLines {
                     facts.duplicates(name, again + ", so their rows would be in " + facts.names(doubled) + " twice",
                             exactWay(ledgers, doubled)));
         } else if (isUntold && !doubled.isEmpty()) {
-            lines.accept(notice(name, name + " starts at the positions of the backup. If " + facts.names(doubled)
+            lines.accept(OffsetCase.repeats(name, name + " starts at the positions of the backup. If " + facts.names(doubled)
                     + " already got later messages from another cluster, they get them twice"));
         }
         List<TableEntry> setAgain = others.stream().filter(RepeatLines::setsKeys).toList();
@@ -88,8 +90,11 @@ final class RepeatLines {
                             ? "those made from the " + messages(known) + " that " + name + " reads again"
                             : "those made from what " + name + " had read after the backup. Their number is unknown"));
         }
-        if (ledgers.passedOver() > 0 && !others.isEmpty()) {
-            lines.accept(notice(name, "The backup is ahead of group " + rewind.group() + ", so " + facts.names(others)
+        if (count > 0 && !withheld.isEmpty()) {
+            lines.accept(OffsetCase.info(name, again + ". Their rows are not sent to " + facts.names(withheld) + " again"));
+        }
+        if (ledgers.passedOver() > 0 && !all.isEmpty()) {
+            lines.accept(notice(name, "The backup is ahead of group " + rewind.group() + ", so " + facts.names(all)
                     + " will miss " + messages(ledgers.passedOver())));
         }
         boolean replacesLetters = facts.staged(DeadLetterTables.LETTERS)
@@ -239,7 +244,7 @@ final class RepeatLines {
             lines.accept(doubledThrough(writer, text,
                     "To avoid that, leave the Kafka tables and views out of the RESTORE,"
                             + " and set " + KEEP_POSITIONS)
-                    .orElseGet(() -> notice(writer.name(), text + ". Readers of the topic may get them twice")));
+                    .orElseGet(() -> OffsetCase.repeats(writer.name(), text + ". Readers of the topic may get them twice")));
         });
     }
 

@@ -155,7 +155,7 @@ final class RewindChoice {
         lines.accept(facts.settings().restoresKafkaOffsets()
                 ? refusal(table.name(), text + ". Restore into as many shards as the backup has, or set"
                         + " restore_kafka_offsets = 0 and choose the positions with SYSTEM SEEK")
-                : notice(table.name(), text + ". So messages may be missing or doubled"));
+                : OffsetCase.repeats(table.name(), text + ". So messages may be missing or doubled"));
         return List.of();
     }
 
@@ -188,7 +188,7 @@ final class RewindChoice {
         lines.accept(facts.settings().restoresKafkaOffsets()
                 ? facts.duplicates(table.name(), text,
                         "To leave the positions alone, set restore_kafka_offsets = 0. To choose them, restore the table while no view feeds it, and use SYSTEM SEEK")
-                : notice(table.name(), text + ". SYSTEM SEEK sets the positions"));
+                : OffsetCase.repeats(table.name(), text + ". SYSTEM SEEK sets the positions"));
     }
 
     private void tellUnmoved(KafkaFeed table) {

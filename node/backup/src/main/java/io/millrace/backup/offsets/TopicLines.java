@@ -161,8 +161,9 @@ final class TopicLines {
         }
         String text = "With restore_kafka_offsets = 0, " + table.name() + " goes on where its group "
                 + ledgers.rewind().group() + " stands, or else " + table.start();
+        String told = text + ". So " + String.join("; ", effects);
         lines.accept(effects.isEmpty() ? info(table.name(), text + ". That is the position of the backup")
-                : notice(table.name(), text + ". So " + String.join("; ", effects)));
+                : doubled > 0 || !isKnown ? OffsetCase.repeats(table.name(), told) : notice(table.name(), told));
     }
 
     /** Where a consumer would start; empty if that cannot be compared with the backup's position. */

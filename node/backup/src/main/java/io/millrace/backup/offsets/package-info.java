@@ -18,7 +18,9 @@
  * <li>Step 4. All live nodes stop the consumers of the held tables.
  * <li>Step 5. Plan again: now the positions stand still, and the members that a group still has are not this cluster's. The ledgers are
  * written in the transaction that publishes the tables, which fences their previous owners. A ledger that the backup lacks loses its
- * position. A consumer that takes one of them afterwards first makes sure that its node has applied the DDL log.
+ * position. A consumer that takes one of them afterwards first makes sure that its node has applied the DDL log. The same transaction
+ * records the present positions for the topics and lakes that {@code FedOutputs} finds. Consumers cut their blocks there, and leave those
+ * outputs out of the blocks below.
  * <li>Step 6. Apply the ledgers that did not fit into that transaction.
  * </ul>
  *

@@ -1,6 +1,8 @@
 package io.millrace.backup.plan;
 
+import io.millrace.sql.settings.ExactlyOnce;
 import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,8 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param object the name of that
  * @param text whole sentences without the last full stop, which make sense alone: an error or a notice has only this
  * @param code of the error, for a refusal alone
+ * @param repeatsRows whether it is a notice that a table, a topic or a lake may get rows twice
  */
-public record PlanLine(String kind, String object, String text, Severity severity, @Nullable ErrorCode code) {
+public record PlanLine(String kind, String object, String text, Severity severity, @Nullable ErrorCode code,
+        boolean repeatsRows) {
     public enum Severity {
         /** Only {@code dry_run} shows it. */
         INFO,
@@ -28,14 +32,28 @@ public record PlanLine(String kind, String object, String text, Severity severit
     }
 
     public static PlanLine info(String kind, Object object, String text) {
-        return new PlanLine(kind, object.toString(), text, Severity.INFO, null);
+        return new PlanLine(kind, object.toString(), text, Severity.INFO, null, false);
     }
 
     public static PlanLine notice(String kind, Object object, String text) {
-        return new PlanLine(kind, object.toString(), text, Severity.NOTICE, null);
+        return new PlanLine(kind, object.toString(), text, Severity.NOTICE, null, false);
     }
 
     public static PlanLine refusal(String kind, Object object, ErrorCode code, String text) {
-        return new PlanLine(kind, object.toString(), text, Severity.REFUSAL, code);
+        return new PlanLine(kind, object.toString(), text, Severity.REFUSAL, code, false);
+    }
+
+    /** Returns a notice that a table, a topic or a lake may get rows twice. */
+    public static PlanLine repeats(String kind, Object object, String text) {
+        return new PlanLine(kind, object.toString(), text, Severity.NOTICE, null, true);
+    }
+
+    /** Returns what this line is under {@code exactly_once = 'strict'}, which refuses whatever repeats rows. */
+    public PlanLine underStrict() {
+        if (!repeatsRows) {
+            return this;
+        }
+        UserException error = ExactlyOnce.refusal(text);
+        return refusal(kind, object, error.code(), String.valueOf(error.getMessage()));
     }
 }

@@ -71,7 +71,7 @@ record ReferenceLines(Catalog saved, Catalog after, Set<QualifiedName> restored,
         if (isRenamed && entry.kind() == TableKind.MATERIALIZED_VIEW
                 && destination.flatMap(after::entry).filter(target -> target.kind() == TableKind.KAFKA).isPresent()) {
             lines.add(
-                    PlanLine.notice(KIND, entry.name(), "View " + entry.name() + " sends its rows to the same topic as "
+                    PlanLine.repeats(KIND, entry.name(), "View " + entry.name() + " sends its rows to the same topic as "
                             + table.saved().name() + ". While both run, the topic gets them twice"));
         }
         return lines;
@@ -106,6 +106,7 @@ record ReferenceLines(Catalog saved, Catalog after, Set<QualifiedName> restored,
         return doubles && !settings.allowsDuplicates()
                 ? PlanLine.refusal(KIND, table.name(), ErrorCode.CANNOT_RESTORE_TABLE, text
                         + ". With both views it would get rows twice. Restore it too, with AS, or set allow_duplicates = 1")
+                : doubles ? PlanLine.repeats(KIND, table.name(), text + ". With both views it gets rows twice")
                 : PlanLine.notice(KIND, table.name(), text);
     }
 }

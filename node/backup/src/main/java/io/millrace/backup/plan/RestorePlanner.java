@@ -4,6 +4,7 @@ import io.millrace.backup.operation.RestoreSettings;
 import io.millrace.backup.plan.RestoreChoice.Chosen;
 import io.millrace.backup.plan.RestoredTable.Action;
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.catalog.definition.Renaming;
 import io.millrace.catalog.definition.StagedRestore;
 import io.millrace.catalog.definition.StagingStep;
@@ -160,6 +161,10 @@ public final class RestorePlanner {
                 decided.put(candidate.chosen().name(), table);
                 lines.addAll(
                         new TableLines(table, candidate.view(), settings, source, rows).lines());
+                if (addsToItself(table, rows)) {
+                    lines.add(PlanLine.repeats("table", table.name(), table.name() + " keeps its rows, and gets those of"
+                            + " its own backup. Rows that it has kept since the backup will be in it twice"));
+                }
             } catch (UserException e) {
                 lines.add(
                         PlanLine.refusal("table", candidate.chosen().name(), e.code(), String.valueOf(e.getMessage())));
@@ -187,6 +192,13 @@ public final class RestorePlanner {
         }
         lines.addAll(RestoredShards.room(tables, map, source, rows));
         return new RestorePlan(request.id(), tables, map, staged, present, after, paths.freed(), lines);
+    }
+
+    private boolean addsToItself(RestoredTable table, PresentRows rows) {
+        return table.action() == Action.ADD && settings.allowsNonEmptyTables() && !KafkaKeyTables.isKeyTable(table.name())
+                && table.result().kind().has(TableKind.Feature.PARTS) && table.result().uuid().equals(table.saved().uuid())
+                && rows.total(table.result(), id -> table.partitions().map(ids -> ids.contains(id)).orElse(true))
+                        .rowCount() > 0;
     }
 
     /** @throws UserException why the table cannot be restored */
@@ -225,9 +237,12 @@ public final class RestorePlanner {
             return new RestoredTable(chosen.saved(), candidate.existing().orElseThrow(), action, candidate.existing(),
                     false, Optional.empty(), candidate.isSame());
         }
-        // The rows of a table with an outbox are those that wait in it.
+        // The rows of a table with an outbox are those that wait in it. If this very table is replaced, its outbox is drained first, so it
+        // has sent what the backup has.
+        boolean hasSentThem = !settings.allowsDuplicates()
+                && candidate.existing().filter(old -> old.uuid().equals(chosen.saved().uuid())).isPresent();
         return new RestoredTable(chosen.saved(), candidate.entry(), action, candidate.existing(),
-                loadsRows || (hasRows && chosen.saved().kind().has(TableKind.Feature.OUTBOX)),
+                loadsRows || (hasRows && chosen.saved().kind().has(TableKind.Feature.OUTBOX) && !hasSentThem),
                 inner(chosen).isPresent() ? Optional.empty() : chosen.partitions(), candidate.isSame());
     }
 

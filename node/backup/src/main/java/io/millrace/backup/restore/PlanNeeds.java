@@ -93,7 +93,7 @@ record PlanNeeds(Principal author, BackupManifest backup, BiConsumer<DdlStatemen
                         .map(line -> !hidden.areIn(line.object()) && !hidden.areIn(line.text()) ? line
                                 : new PlanLine(line.kind(), "", "The RESTORE concerns " + HiddenNames.SOMETHING
                                         + ". An administrator gets the details with dry_run = 1", line.severity(),
-                                        line.code()))
+                                        line.code(), line.repeatsRows()))
                         .distinct()
                         .toList();
     }

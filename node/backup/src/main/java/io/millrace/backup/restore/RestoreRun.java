@@ -38,6 +38,7 @@ import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.kafka.LentCredentials;
 import io.millrace.database.table.newfield.LentAlters;
 import io.millrace.database.table.outbox.OutboxFreeze;
+import io.millrace.sql.settings.ExactlyOnce;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.QueryContext;
@@ -80,6 +81,7 @@ final class RestoreRun {
     private final RestoreSettings settings;
     private final Duration timeout;
     private final boolean dropsAtOnce;
+    private final boolean isStrict;
     private final BackupReader reader;
     private final BackupWatch watch;
     private final OpenBackup source;
@@ -102,6 +104,7 @@ final class RestoreRun {
                 services.tables().principals().config());
         this.needs = new PlanNeeds(context.principal(), reader.manifest(), wanted.statementNeeds());
         this.dropsAtOnce = context.settings().get(QuerySettings.DATABASE_ATOMIC_WAIT_FOR_DROP_AND_DETACH_SYNCHRONOUSLY);
+        this.isStrict = ExactlyOnce.isStrict(context.settings());
         this.reader = reader;
         this.watch = watch;
         this.source = new OpenBackup(reader, new RestoredGroups(reader.manifest().withFeeders(),
@@ -119,7 +122,7 @@ final class RestoreRun {
     }
 
     List<PlanLine> dryRun() {
-        return shown(plan().lines());
+        return shown(judged(plan().lines()));
     }
 
     // step 1
@@ -373,8 +376,12 @@ final class RestoreRun {
         return active.isEmpty() ? topology.names() : active;
     }
 
-    private static List<PlanLine> refusals(List<PlanLine> lines) {
-        return lines.stream().filter(line -> line.severity() == Severity.REFUSAL).toList();
+    private List<PlanLine> judged(List<PlanLine> lines) {
+        return isStrict ? lines.stream().map(PlanLine::underStrict).toList() : lines;
+    }
+
+    private List<PlanLine> refusals(List<PlanLine> lines) {
+        return judged(lines).stream().filter(line -> line.severity() == Severity.REFUSAL).toList();
     }
 
     private List<PlanLine> shown(List<PlanLine> lines) {

@@ -172,15 +172,28 @@ final class OffsetDecisionTest {
                         "NOTICE|Only some partitions of default.t"),
                 row("keys are set again", plain(engine("r", "Redis('r:6379') PRIMARY KEY x"), view("mr", "queue", "r"))
                         .restoreAll(), REWOUND, "NOTICE|30 messages again|set again in default.r"),
-                row("a topic", sending().restoreAll(), REWOUND, "NOTICE|topic alerts again|30 messages"),
+                row("a topic", sending().restoreAll(), REWOUND),
+                row("a topic, with duplicates", sending().restoreAll().with("allow_duplicates = 1"), REWOUND,
+                        "NOTICE|topic alerts again|30 messages"),
+                row("a topic, during an upgrade", sending().besideLevel8().restoreAll(), REWOUND,
+                        "NOTICE|topic alerts again|30 messages"),
+                row("a topic whose view was dropped", sending().since("DROP VIEW mo").restoreAll(), REWOUND,
+                        "NOTICE|topic alerts again|30 messages"),
+                row("a topic whose view was changed",
+                        sending().since("ALTER TABLE mo MODIFY QUERY SELECT x FROM default.queue WHERE x > 1").restoreAll(),
+                        REWOUND, "NOTICE|topic alerts again|30 messages"),
+                row("a table that has got another topic",
+                        sending().since("DROP TABLE out", kafka("out", "other", "o")).restoreAll(), REWOUND,
+                        "NOTICE|topic alerts again|30 messages"),
                 row("a topic, after the loss of the cluster", sending().inEmptyCluster()
                         .kafka(brokers("cluster", "id", 0, 150, Map.of(0, 120L), List.of()))
                         .restoreAll(), REWOUND, "NOTICE|topic alerts again|20 messages"),
                 row("a topic, and nothing has come since", sending().inEmptyCluster()
                         .kafka(brokers("cluster", "id", 0, 100, Map.of(), List.of()))
                         .restoreAll(), REWOUND),
-                row("a topic that feeds a table", sending(table("u"), view("mu", "out", "u")).restoreAll(), REWOUND,
-                        "REFUSAL|That topic feeds default.u"),
+                row("a topic that feeds a table", sending(table("u"), view("mu", "out", "u")).restoreAll(), REWOUND),
+                row("the same during an upgrade", sending(table("u"), view("mu", "out", "u")).besideLevel8().restoreAll(),
+                        REWOUND, "REFUSAL|That topic feeds default.u"),
                 row("an outbox", sending().now(FIRST, at(100)).unsent("out", 7).restoreAll(), REWOUND,
                         "NOTICE|7 messages that waited in its outbox"),
                 row("dead letters", plain().now(FIRST, new LedgerState("id", 130, 4, "n1", 7,

@@ -61,6 +61,7 @@ final class RestoreScene implements PresentPositions {
     private String firstCluster = "";
     private GroupDescription look = brokers("cluster", "id", 0, 150, Map.of(), List.of());
     private boolean isHeld;
+    private boolean canWithhold = true;
 
     private record Request(String saved, String name, Action action, Optional<Set<String>> partitions) {}
 
@@ -139,6 +140,11 @@ final class RestoreScene implements PresentPositions {
     RestoreScene shards(Map<String, String> map, String... present) {
         shardMap = new TreeMap<>(map);
         shards = List.of(present);
+        return this;
+    }
+
+    RestoreScene besideLevel8() {
+        canWithhold = false;
         return this;
     }
 
@@ -239,5 +245,10 @@ final class RestoreScene implements PresentPositions {
     @Override
     public GroupDescription look(KafkaFeed table, String group) {
         return look;
+    }
+
+    @Override
+    public boolean canWithhold() {
+        return canWithhold;
     }
 }

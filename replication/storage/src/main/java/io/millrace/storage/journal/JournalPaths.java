@@ -1,5 +1,6 @@
 package io.millrace.storage.journal;
 
+import io.millrace.coordination.ledger.DeliveredRecords;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.ZnodeOp;
 import java.util.List;
@@ -17,12 +18,12 @@ public final class JournalPaths {
     static final String BACKUPS = "/cluster/backups";
     static final String RESTORED_GROUPS = "/cluster/restored-groups";
     /** These roots are read together, and a restored group before its ledgers, which lie deeper. */
-    static final Set<String> OF_POSITIONS = Set.of("/kafka", "/kafka-clusters", RESTORED_GROUPS);
+    static final Set<String> OF_POSITIONS = Set.of("/kafka", "/kafka-clusters", RESTORED_GROUPS, DeliveredRecords.ROOT);
     /** The znode copy has these, with all below them. */
     public static final List<String> COPIED = List.of("/kafka", "/kafka-clusters", "/kafka-names", "/refreshes",
             "/initial-statements",
             TOPOLOGY, PLACEMENTS, ORDERS, "/cluster/rebalance", BACKUPS,
-            RESTORED_GROUPS, "/cluster/restored-ledgers");
+            RESTORED_GROUPS, "/cluster/restored-ledgers", DeliveredRecords.ROOT);
 
     private static final Pattern ENTRY = Pattern.compile("(/([^/]+)/.+)/log/([^/]+)-(\\d{1,9})/log-\\d*");
 

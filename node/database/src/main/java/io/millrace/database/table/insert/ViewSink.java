@@ -1,19 +1,26 @@
 package io.millrace.database.table.insert;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
+import io.millrace.coordination.commit.CommitGuard;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.RecentLevel;
 import io.millrace.coordination.meter.Histogram;
 import io.millrace.coordination.shard.Topology;
+import io.millrace.coordination.table.LogHead;
+import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.thread.ThreadPool;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.znode.Versioned;
+import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.table.distributed.ShardChoice;
 import io.millrace.database.table.distributed.ShardRouter;
 import io.millrace.database.table.distributed.Splitter;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.mergetree.InsertLimits;
+import io.millrace.database.table.outbox.Outbox;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.FlushDelay;
 import io.millrace.ingest.block.KeptMessage;
@@ -22,6 +29,7 @@ import io.millrace.ingest.block.PoisonSearch;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.Rejection;
 import io.millrace.ingest.block.SourceBlock;
+import io.millrace.ingest.block.Withholding;
 import io.millrace.sql.execution.CompiledView;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
@@ -30,8 +38,10 @@ import io.millrace.values.type.Block;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -209,14 +219,40 @@ public final class ViewSink implements BlockSink {
                 () -> level.isCurrent() ? LetterOrigins.of(source) : LetterOrigins.NONE)
                 .ifPresent(letters -> letterPlans.get().splitBy(splitter).insert(letters, null, routed::add));
         routed.addAll(sideRows);
+        // The views of these outputs have run all the same. So a message fails as it did before, and a repair finds the same rows.
+        Withholding withholding = source.withholding();
+        routed.removeIf(rows -> isWithheld(rows.table().entry(), withholding));
         // The rows get no block hash for deduplication. The offsets are committed with the rows, so each range of them gets in only once,
         // and a range that is read again after a seek is meant to be stored again.
-        return new PreparedWrites(source.token(), routed, source.ranges(),
+        PreparedWrites insert = new PreparedWrites(source.token(), routed, source.ranges(),
                 (viewPath, write) -> Optional.empty(),
                 new PreparedWrites.Rules(maxPartitions, profile.get().settings().get(QuerySettings.OPTIMIZE_ON_INSERT),
                         () -> InsertLimits.of(profile.get().settings()), plan::quorums, "",
                         sideRows.stream().map(rows -> rows.table().entry().uuid()).collect(Collectors.toSet())),
                 shards).plannedAs(plan).without(rejections);
+        insert.alsoGuardBy(deleting(withholding.deletions()));
+        return insert;
+    }
+
+    private static boolean isWithheld(TableEntry table, Withholding withholding) {
+        return !withholding.outputs().isEmpty() && table.kind().has(TableKind.Feature.OUTBOX)
+                && !Collections.disjoint(withholding.outputs(), Outbox.namesOf(table));
+    }
+
+    /** Returns a guard that adds these deletions to the commit, and gives up one whose znode is gone already. */
+    private static CommitGuard deleting(List<ZnodeOp> deletions) {
+        List<ZnodeOp> left = new ArrayList<>(deletions);
+        return new CommitGuard() {
+            @Override
+            public List<ZnodeOp> ops(Map<TablePath, Versioned<LogHead>> heads) {
+                return List.copyOf(left);
+            }
+
+            @Override
+            public void failed(String path) {
+                left.removeIf(op -> op.path().equals(path));
+            }
+        };
     }
 
     @Override

@@ -76,6 +76,14 @@ public final class Outbox {
         return UUID.nameUUIDFromBytes(("outbox of " + owner).getBytes(StandardCharsets.UTF_8));
     }
 
+    /**
+     * Returns the texts by which a RESTORE records what a table's destination has got. The UUID stays through a RENAME, and the name
+     * stays when the table is created again or replaced.
+     */
+    public static Set<String> namesOf(TableEntry owner) {
+        return Set.of(owner.uuid().toString(), owner.name().toString());
+    }
+
     /** For the schema of a new log. */
     public static String newSenderId() {
         return OutboxTable.ID_PREFIX + UUID.randomUUID();
