@@ -125,7 +125,8 @@ final class LedgerRestoresTest {
         assertThat(both.outputsThatHave(70)).containsExactlyInAnyOrder("db.lake", "db.out");
         assertThat(List.of(both.nextEndAfter(69), both.nextEndAfter(70), both.nextEndAfter(90)))
                 .containsExactly(70L, 90L, Long.MAX_VALUE);
-        assertThat(znodes.read(DeliveredRecords.deleting(FIRST).path()).orElseThrow().text()).isEqualTo(golden("delivered"));
+        assertThat(znodes.read(DeliveredRecords.deleting(FIRST).path()).orElseThrow().text())
+                .isEqualTo(golden("delivered"));
         znodes.multi(records.deletingAny(List.of(FIRST, new LedgerKey("other", "events", 0))));
         assertThat(records.read(FIRST)).isEmpty();
     }

@@ -41,7 +41,8 @@ record ClosedBlock(Block block, SpareArrays memory, List<OwnedPartition> partiti
     record Counts(long messages, long payloadBytes, long skipped, long filtered, long errorRows, long rejected) {}
 
     SourceBlock toSource(LongConsumer made) {
-        return new SourceBlock(block, ranges, advances, token, group, counts.messages(), trace, made, unknownFields, withholding);
+        return new SourceBlock(block, ranges, advances, token, group, counts.messages(), trace, made, unknownFields,
+                withholding);
     }
 
     /**

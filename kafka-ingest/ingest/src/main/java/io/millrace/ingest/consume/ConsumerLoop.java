@@ -3,6 +3,7 @@ package io.millrace.ingest.consume;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.commit.StaleBlockException;
+import io.millrace.coordination.commit.StaleViewsException;
 import io.millrace.coordination.failure.RequestTooLargeException;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.time.Retry;
@@ -288,6 +289,8 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
                 log.record("a block is read again in smaller ones: " + e.describe());
                 dropBoth();
             }
+            // The plan stays outdated until this node has applied a statement, which can take long.
+            case Result.Failed(StaleViewsException e) -> failed("a block is read again: " + e.getMessage(), null);
             case Result.Failed(StaleBlockException e) -> {
                 log.record("a block is read again: " + e.getMessage());
                 dropBoth();

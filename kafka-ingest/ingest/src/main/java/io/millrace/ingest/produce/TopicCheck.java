@@ -117,7 +117,10 @@ final class TopicCheck {
         try (Admin admin = Admin.create(properties)) {
             try {
                 return String.valueOf(
-                        answer(admin.describeTopics(List.of(topic)).allTopicNames()).values().iterator().next().topicId());
+                        answer(admin.describeTopics(List.of(topic)).allTopicNames()).values()
+                                .iterator()
+                                .next()
+                                .topicId());
             } finally {
                 admin.close(Duration.ZERO);
             }

@@ -38,9 +38,10 @@ record FedOutputs(OffsetCase facts, RewindLedgers ledgers) {
         List<TableEntry> known = targets.stream()
                 .filter(target -> target.kind().has(TableKind.Feature.OUTBOX) && isFedAsBefore(target))
                 .toList();
-        return known.isEmpty() || facts.settings().allowsDuplicates() || !hasAllLedgers() || !facts.present().canWithhold()
-                ? List.of()
-                : known;
+        return known.isEmpty() || facts.settings().allowsDuplicates() || !hasAllLedgers()
+                || !facts.present().canWithhold()
+                        ? List.of()
+                        : known;
     }
 
     private boolean hasAllLedgers() {
@@ -92,7 +93,8 @@ record FedOutputs(OffsetCase facts, RewindLedgers ledgers) {
         feedersOf(output, feeds).forEach(feed -> feeds.reachedFrom(feed)
                 .stream()
                 .filter(step -> feeds.walk(List.of(step)).stream().anyMatch(behind -> behind.name().equals(output)))
-                .forEach(step -> ways.computeIfAbsent(List.of(feed.brokers(), feed.topics().listed()), _ -> new HashSet<>())
+                .forEach(step -> ways
+                        .computeIfAbsent(List.of(feed.brokers(), feed.topics().listed()), _ -> new HashSet<>())
                         .add(new Step(feeds.visibleName(step), step.kind(), step.query(), step.target(),
                                 !step.isDetached() && !step.isFilling()))));
         return ways;
@@ -100,10 +102,13 @@ record FedOutputs(OffsetCase facts, RewindLedgers ledgers) {
 
     /** Returns how far these outputs have got each topic partition that is read again. */
     Map<LedgerKey, DeliveredOffsets> delivered(List<TableEntry> outputs) {
-        Set<String> names = outputs.stream().flatMap(output -> Outbox.namesOf(output).stream()).collect(Collectors.toSet());
+        Set<String> names = outputs.stream()
+                .flatMap(output -> Outbox.namesOf(output).stream())
+                .collect(Collectors.toSet());
         Map<LedgerKey, DeliveredOffsets> delivered = new HashMap<>();
         ledgers.presentOf(ledgers.rewind().group()).forEach((key, now) -> {
-            if (!names.isEmpty() && !now.owner().equals(LedgerState.UNSTARTED) && now.nextOffset() > startOf(key, now)) {
+            if (!names.isEmpty() && !now.owner().equals(LedgerState.UNSTARTED)
+                    && now.nextOffset() > startOf(key, now)) {
                 delivered.put(key, new DeliveredOffsets(now.topicId(),
                         names.stream().collect(Collectors.toMap(name -> name, _ -> now.nextOffset()))));
             }
@@ -114,8 +119,9 @@ record FedOutputs(OffsetCase facts, RewindLedgers ledgers) {
     /** Returns the lowest offset at which the consumer may go on after the RESTORE. */
     private long startOf(LedgerKey key, LedgerState now) {
         LedgerState then = ledgers.saved().get(key);
-        return then == null || then.owner().equals(LedgerState.UNSTARTED) || TopicIds.areOfTwo(then.topicId(), now.topicId())
-                ? 0
-                : then.nextOffset();
+        return then == null || then.owner().equals(LedgerState.UNSTARTED)
+                || TopicIds.areOfTwo(then.topicId(), now.topicId())
+                        ? 0
+                        : then.nextOffset();
     }
 }

@@ -40,7 +40,8 @@ import java.util.stream.Stream;
  */
 record OffsetDecision(List<PlanLine> lines, Set<UUID> held, List<GroupRestore> restores,
         Map<LedgerKey, String> clusters,
-        Set<String> reliedOn, boolean hasStrangers, Map<LedgerKey, DeliveredOffsets> delivered, Set<LedgerKey> sentAgain) {
+        Set<String> reliedOn, boolean hasStrangers, Map<LedgerKey, DeliveredOffsets> delivered,
+        Set<LedgerKey> sentAgain) {
     /** @param stopped the tables that are held already */
     static OffsetDecision of(OffsetCase facts, Set<UUID> stopped, Instant now) {
         return new Builder(facts, now).decide(stopped);
@@ -95,7 +96,8 @@ record OffsetDecision(List<PlanLine> lines, Set<UUID> held, List<GroupRestore> r
             new TopicLines(facts, ledgers, lines::add).tellRestored();
             FedOutputs outputs = new FedOutputs(facts, ledgers);
             List<TableEntry> withheld = outputs.among(repeats.otherTargets(ledgers));
-            outputs.delivered(withheld).forEach((key, offsets) -> delivered.merge(key, offsets, DeliveredOffsets::plus));
+            outputs.delivered(withheld)
+                    .forEach((key, offsets) -> delivered.merge(key, offsets, DeliveredOffsets::plus));
             repeats.tellRewound(ledgers, withheld);
             tellPartitions(rewind);
             if (!repeats.otherTargets(ledgers).isEmpty()) {

@@ -74,8 +74,9 @@ final class RepeatLines {
                     facts.duplicates(name, again + ", so their rows would be in " + facts.names(doubled) + " twice",
                             exactWay(ledgers, doubled)));
         } else if (isUntold && !doubled.isEmpty()) {
-            lines.accept(OffsetCase.repeats(name, name + " starts at the positions of the backup. If " + facts.names(doubled)
-                    + " already got later messages from another cluster, they get them twice"));
+            lines.accept(
+                    OffsetCase.repeats(name, name + " starts at the positions of the backup. If " + facts.names(doubled)
+                            + " already got later messages from another cluster, they get them twice"));
         }
         List<TableEntry> setAgain = others.stream().filter(RepeatLines::setsKeys).toList();
         if ((count > 0 || isUntold) && !setAgain.isEmpty()) {
@@ -91,7 +92,8 @@ final class RepeatLines {
                             : "those made from what " + name + " had read after the backup. Their number is unknown"));
         }
         if (count > 0 && !withheld.isEmpty()) {
-            lines.accept(OffsetCase.info(name, again + ". Their rows are not sent to " + facts.names(withheld) + " again"));
+            lines.accept(
+                    OffsetCase.info(name, again + ". Their rows are not sent to " + facts.names(withheld) + " again"));
         }
         if (ledgers.passedOver() > 0 && !all.isEmpty()) {
             lines.accept(notice(name, "The backup is ahead of group " + rewind.group() + ", so " + facts.names(all)
@@ -103,7 +105,7 @@ final class RepeatLines {
         if (ledgers.deadLettersSince() > 0 && !replacesLetters) {
             lines.accept(notice(name, messages(ledgers.deadLettersSince()) + " of " + name
                     + " that failed after the backup will be in " + DeadLetterTables.LETTERS
-                    + " once more. Delete their earlier letters before a replay, or the tables get their rows twice"));
+                    + " once more. A replay leaves out their earlier letters"));
         }
         tellReplays(rewind.table());
         tellLostKeys(rewind.table());
@@ -244,7 +246,8 @@ final class RepeatLines {
             lines.accept(doubledThrough(writer, text,
                     "To avoid that, leave the Kafka tables and views out of the RESTORE,"
                             + " and set " + KEEP_POSITIONS)
-                    .orElseGet(() -> OffsetCase.repeats(writer.name(), text + ". Readers of the topic may get them twice")));
+                    .orElseGet(() -> OffsetCase.repeats(writer.name(),
+                            text + ". Readers of the topic may get them twice")));
         });
     }
 

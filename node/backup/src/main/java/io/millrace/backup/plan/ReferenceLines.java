@@ -71,8 +71,9 @@ record ReferenceLines(Catalog saved, Catalog after, Set<QualifiedName> restored,
         if (isRenamed && entry.kind() == TableKind.MATERIALIZED_VIEW
                 && destination.flatMap(after::entry).filter(target -> target.kind() == TableKind.KAFKA).isPresent()) {
             lines.add(
-                    PlanLine.repeats(KIND, entry.name(), "View " + entry.name() + " sends its rows to the same topic as "
-                            + table.saved().name() + ". While both run, the topic gets them twice"));
+                    PlanLine.repeats(KIND, entry.name(),
+                            "View " + entry.name() + " sends its rows to the same topic as "
+                                    + table.saved().name() + ". While both run, the topic gets them twice"));
         }
         return lines;
     }
@@ -107,6 +108,6 @@ record ReferenceLines(Catalog saved, Catalog after, Set<QualifiedName> restored,
                 ? PlanLine.refusal(KIND, table.name(), ErrorCode.CANNOT_RESTORE_TABLE, text
                         + ". With both views it would get rows twice. Restore it too, with AS, or set allow_duplicates = 1")
                 : doubles ? PlanLine.repeats(KIND, table.name(), text + ". With both views it gets rows twice")
-                : PlanLine.notice(KIND, table.name(), text);
+                        : PlanLine.notice(KIND, table.name(), text);
     }
 }

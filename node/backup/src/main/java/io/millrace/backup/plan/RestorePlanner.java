@@ -162,8 +162,9 @@ public final class RestorePlanner {
                 lines.addAll(
                         new TableLines(table, candidate.view(), settings, source, rows).lines());
                 if (addsToItself(table, rows)) {
-                    lines.add(PlanLine.repeats("table", table.name(), table.name() + " keeps its rows, and gets those of"
-                            + " its own backup. Rows that it has kept since the backup will be in it twice"));
+                    lines.add(
+                            PlanLine.repeats("table", table.name(), table.name() + " keeps its rows, and gets those of"
+                                    + " its own backup. Rows that it has kept since the backup will be in it twice"));
                 }
             } catch (UserException e) {
                 lines.add(
@@ -195,8 +196,10 @@ public final class RestorePlanner {
     }
 
     private boolean addsToItself(RestoredTable table, PresentRows rows) {
-        return table.action() == Action.ADD && settings.allowsNonEmptyTables() && !KafkaKeyTables.isKeyTable(table.name())
-                && table.result().kind().has(TableKind.Feature.PARTS) && table.result().uuid().equals(table.saved().uuid())
+        return table.action() == Action.ADD && settings.allowsNonEmptyTables()
+                && !KafkaKeyTables.isKeyTable(table.name())
+                && table.result().kind().has(TableKind.Feature.PARTS)
+                && table.result().uuid().equals(table.saved().uuid())
                 && rows.total(table.result(), id -> table.partitions().map(ids -> ids.contains(id)).orElse(true))
                         .rowCount() > 0;
     }

@@ -180,7 +180,8 @@ final class OffsetDecisionTest {
                 row("a topic whose view was dropped", sending().since("DROP VIEW mo").restoreAll(), REWOUND,
                         "NOTICE|topic alerts again|30 messages"),
                 row("a topic whose view was changed",
-                        sending().since("ALTER TABLE mo MODIFY QUERY SELECT x FROM default.queue WHERE x > 1").restoreAll(),
+                        sending().since("ALTER TABLE mo MODIFY QUERY SELECT x FROM default.queue WHERE x > 1")
+                                .restoreAll(),
                         REWOUND, "NOTICE|topic alerts again|30 messages"),
                 row("a table that has got another topic",
                         sending().since("DROP TABLE out", kafka("out", "other", "o")).restoreAll(), REWOUND,
@@ -192,7 +193,8 @@ final class OffsetDecisionTest {
                         .kafka(brokers("cluster", "id", 0, 100, Map.of(), List.of()))
                         .restoreAll(), REWOUND),
                 row("a topic that feeds a table", sending(table("u"), view("mu", "out", "u")).restoreAll(), REWOUND),
-                row("the same during an upgrade", sending(table("u"), view("mu", "out", "u")).besideLevel8().restoreAll(),
+                row("the same during an upgrade",
+                        sending(table("u"), view("mu", "out", "u")).besideLevel8().restoreAll(),
                         REWOUND, "REFUSAL|That topic feeds default.u"),
                 row("an outbox", sending().now(FIRST, at(100)).unsent("out", 7).restoreAll(), REWOUND,
                         "NOTICE|7 messages that waited in its outbox"),

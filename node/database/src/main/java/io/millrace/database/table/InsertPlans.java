@@ -268,6 +268,11 @@ public final class InsertPlans {
         }
 
         @Override
+        public boolean isOutdated(InsertPlan plan) {
+            return !plan.flow().isSameIn(tables.catalog());
+        }
+
+        @Override
         public InsertPlan after(InsertPlan outdated, Deadline deadline) {
             RowFlow before = outdated.flow();
             try {

@@ -114,7 +114,8 @@ final class LakeSender implements OutboxSender {
     }
 
     private void requireRepeatAllowed(OutboxPart first, LakeProgress foreign) {
-        String cause = "The Iceberg table has got block " + foreign.index() + " of an outbox that ZooKeeper no longer has,"
+        String cause = "The Iceberg table has got block " + foreign.index()
+                + " of an outbox that ZooKeeper no longer has,"
                 + " as after a recovery without the node that sent it";
         if (!queue.readNote().allowsRepeatOf(first.index())) {
             throw OutboxKind.LAKE.doubt(target.table(), cause);

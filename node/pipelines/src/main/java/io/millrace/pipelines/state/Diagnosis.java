@@ -165,15 +165,16 @@ final class Diagnosis {
     private static Optional<PipelineVerdict> lateLake(PipelineFacts facts) {
         OutboxShare outboxes = facts.outboxes();
         boolean isFailing = !outboxes.error().isEmpty();
-        return outboxes.lakeOverdueSeconds() <= (isFailing ? TOLERATED_OUTBOX_ERROR : TOLERATED_OUTBOX_DELAY).toSeconds()
-                ? Optional.empty()
-                : Optional.of(PipelineVerdict.of(State.RUNNING, Severity.WARNING,
-                        (isFailing ? "An Iceberg table cannot be written, and its rows are "
-                                : "The rows of an Iceberg table are ")
-                                + span((double) outboxes.lakeOverdueSeconds()) + " late.",
-                        (isFailing ? "Mend what the error names. " : "")
-                                + "The rows wait in the outbox, and reading goes on until that is full: see system.iceberg_outboxes.")
-                        .because(outboxes.error()));
+        return outboxes.lakeOverdueSeconds() <= (isFailing ? TOLERATED_OUTBOX_ERROR : TOLERATED_OUTBOX_DELAY)
+                .toSeconds()
+                        ? Optional.empty()
+                        : Optional.of(PipelineVerdict.of(State.RUNNING, Severity.WARNING,
+                                (isFailing ? "An Iceberg table cannot be written, and its rows are "
+                                        : "The rows of an Iceberg table are ")
+                                        + span((double) outboxes.lakeOverdueSeconds()) + " late.",
+                                (isFailing ? "Mend what the error names. " : "")
+                                        + "The rows wait in the outbox, and reading goes on until that is full: see system.iceberg_outboxes.")
+                                .because(outboxes.error()));
     }
 
     private static Optional<PipelineVerdict> failingBlock(PipelineFacts facts) {

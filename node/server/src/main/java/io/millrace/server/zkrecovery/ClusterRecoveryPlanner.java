@@ -175,8 +175,8 @@ record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
                 .map(names -> "the topics of " + names);
         return Stream.concat(lakes.stream(), topics.stream())
                 .map(outputs -> "No rows are taken out of " + outputs
-                        + ". They get rows twice if a node that is left out, or whose history does not go on, has"
-                        + " sent them, and their messages are read again.")
+                        + ". If a node that is left out, or whose history does not go on, has sent them rows, their outboxes stop"
+                        + " until SYSTEM FLUSH OUTBOX allows duplicates.")
                 .toList();
     }
 

@@ -138,7 +138,8 @@ final class PreparedWrites implements PreparedInsert {
         } catch (ShardAwayException e) {
             throw block.explain(e);
         }
-        guard = guard.and(outboxes.guard(storage.context().znodes(), block.isSpread() ? spread : ownLogs, block.isSpread()));
+        guard = guard
+                .and(outboxes.guard(storage.context().znodes(), block.isSpread() ? spread : ownLogs, block.isSpread()));
         parts.guardBy(guard);
         parts.spread(spread);
         this.quorum = quorumOf(parts, tables, rules);

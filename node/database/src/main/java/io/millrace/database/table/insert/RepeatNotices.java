@@ -78,11 +78,12 @@ final class RepeatNotices {
         }
     }
 
-    /** Returns the error for a repeated block of which a populated view may have any share. */
-    static UserException unknownToView(String table, String view) {
-        return new UserException(ErrorCode.INCORRECT_DATA, wasDropped(table) + "POPULATE has filled the view " + view
-                + " after that INSERT, so the view may have those rows or not. Nothing of the block was inserted. Insert only"
-                + " the missing rows, and REPROCESS the view if it then has them twice");
+    /** Returns the error for a repeated block of which a filled view may have any share. The client may not be allowed to see their names. */
+    static UserException unknownToView() {
+        return new UserException(ErrorCode.INCORRECT_DATA, "This block was inserted before, and some of its rows were"
+                + " dropped since. POPULATE or REPROCESS has filled a view after that INSERT, so the view may have those"
+                + " rows or not. Nothing of the block was inserted. Insert only the missing rows, and REPROCESS the view if"
+                + " it then has them twice");
     }
 
     private static String wasDropped(String table) {

@@ -51,15 +51,13 @@ record RepeatedBlocks(ShardWrites shards, BiFunction<String, Boolean, Optional<B
                         .map(this::witnessesOf)
                         .orElse(List.of());
         if (!earlier.stream().allMatch(BlockRecord.Witness::isWholeRepeat)) {
-            plan.views()
+            if (plan.views()
                     .stream()
                     .filter(view -> view.isFilled() && view.copy().isEmpty())
-                    .filter(view -> areAllNew(
-                            routed.stream().filter(rows -> isBelow(rows, below(path, view.id()))).toList()))
-                    .findFirst()
-                    .ifPresent(view -> {
-                        throw RepeatNotices.unknownToView(source.name().toString(), view.name());
-                    });
+                    .anyMatch(view -> areAllNew(
+                            routed.stream().filter(rows -> isBelow(rows, below(path, view.id()))).toList()))) {
+                throw RepeatNotices.unknownToView();
+            }
             // The table takes only the rows that were dropped from it since, while a hidden table that gets a copy of its inserts could
             // take only all rows or none.
             plan.views()

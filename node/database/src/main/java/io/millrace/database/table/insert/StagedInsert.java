@@ -169,7 +169,8 @@ public final class StagedInsert implements AutoCloseable {
                 // check then fails the transaction.
                 plan.tables()
                         .map(TableEngine::entry)
-                        .filter(table -> table.kind() == TableKind.MERGE_TREE)
+                        .filter(table -> table.kind() == TableKind.MERGE_TREE
+                                || table.kind().has(TableKind.Feature.OUTBOX))
                         .flatMap(table -> shards.logsOf(table).stream())
                         .distinct()
                         .forEach(shards.viewsGuard(plan.ddlIndex(), "")::check);

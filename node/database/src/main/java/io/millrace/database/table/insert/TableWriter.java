@@ -118,6 +118,9 @@ public final class TableWriter implements InsertWriter {
     public interface Replanning {
         InsertPlan newest();
 
+        /** Whether this node has applied a statement that changes where the rows of the plan go. */
+        boolean isOutdated(InsertPlan plan);
+
         /**
          * Returns the plan that takes the place of an outdated one. It waits until this node has applied the statements that it knows of.
          *
@@ -163,6 +166,10 @@ public final class TableWriter implements InsertWriter {
     public void write(Block block, @Nullable OmittedMask omitted, @Nullable Consumer<SmallInsert> later) {
         if (block.rowCount() == 0) {
             return;
+        }
+        // A block that sends rows before its commit may keep an outdated plan, so it must not begin with one.
+        if (plans.isOutdated(plan)) {
+            replan(Deadline.after(ticker, options.timeout()));
         }
         String source = options.token().isEmpty() ? ContentHash.of(block).toString() : "token:" + options.token();
         contentEnding = options.token().isEmpty() || !options.deduplicate() || !tokenEnding.isEmpty() ? ""
@@ -337,7 +344,8 @@ public final class TableWriter implements InsertWriter {
             }
             judgeRepeat(outcome);
             // These come first, so that the next two steps find their rows stored, and never store them without their messages.
-            insert.partlyDroppedSources(outcome).forEach(source -> commitWithMessages(source, routed, hashes, optimize));
+            insert.partlyDroppedSources(outcome)
+                    .forEach(source -> commitWithMessages(source, routed, hashes, optimize));
             insert.prepareDropped(outcome).ifPresent(dropped -> {
                 try (dropped) {
                     var _ = commit(dropped);
@@ -487,7 +495,8 @@ public final class TableWriter implements InsertWriter {
     PreparedWrites prepare(String token, List<InsertPlan.Routed> routed,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
         return new PreparedWrites(token, routed, List.of(), hashes,
-                new PreparedWrites.Rules(options.maxPartitions(), optimize, options::limits, Stream::empty, "", Set.of(),
+                new PreparedWrites.Rules(options.maxPartitions(), optimize, options::limits, Stream::empty, "",
+                        Set.of(),
                         Optional.of(this::allowAtLeastOnce)),
                 shards)
                 .plannedAs(plan, isQueued, this::unconfirmed);

@@ -221,7 +221,8 @@ public final class Outbox {
     /** Says in whole sentences why {@link #admit} has left the sending to its caller, and what can happen then. */
     public String atLeastOnceRisk() {
         return "Views write to the Kafka table " + destination.table() + " without transactions, so after a failure its"
-                + " topic can get messages twice. Cause: " + obstacle().orElse("no test transaction has worked yet") + ".";
+                + " topic can get messages twice. Cause: " + obstacle().orElse("no test transaction has worked yet")
+                + ".";
     }
 
     /** Why views cannot use the outbox; empty if they can, or if no view has tried yet. */

@@ -82,7 +82,9 @@ public final class OutboxFreeze implements AutoCloseable {
         }
         List<ZnodeOp> ops = new ArrayList<>(storage.topologies().checkOfShards());
         Topology topology = storage.topologies().fresh();
-        Set<QualifiedName> written = before.tables().flatMap(each -> each.passesTo().stream()).collect(Collectors.toSet());
+        Set<QualifiedName> written = before.tables()
+                .flatMap(each -> each.passesTo().stream())
+                .collect(Collectors.toSet());
         List<ShardOutbox> present = new ArrayList<>();
         for (TableEntry table : tables) {
             // Only a view or a forwarding table creates the outbox of a Kafka table, and most of those tables have none.
@@ -93,7 +95,9 @@ public final class OutboxFreeze implements AutoCloseable {
                 Optional<Versioned<LogHead>> head = freeze(outbox.path());
                 if (head.isPresent()) {
                     present.add(outbox);
-                    ops.addAll(thawing(outbox.path(), head.get()));
+                    // Jobs, refreshes and nodes of format level 8 do not check the DDL log, but they all respect this mark.
+                    ops.addAll(LogHead.mark(outbox.path(), head.get(),
+                            head.get().value().jobs().thawed().withViewsSince(before.ddlIndex() + 1)));
                 } else if (mayGetOutbox) {
                     absent.add(firstMissing(outbox.path().log()));
                 }
@@ -119,10 +123,6 @@ public final class OutboxFreeze implements AutoCloseable {
             }
         }
         throw new RetriableException("the outbox at " + log + " was not frozen in " + MAX_TRIES + " tries");
-    }
-
-    private static List<ZnodeOp> thawing(TablePath log, Versioned<LogHead> head) {
-        return LogHead.mark(log, head, head.value().jobs().thawed());
     }
 
     /** Returns the topmost znode of a path that does not exist, or else the path itself. */
@@ -169,7 +169,7 @@ public final class OutboxFreeze implements AutoCloseable {
             try {
                 new Tables(znodes).head(log)
                         .filter(head -> head.value().jobs().freeze().equals(freeze))
-                        .ifPresent(head -> znodes.multi(thawing(log, head)));
+                        .ifPresent(head -> znodes.multi(LogHead.mark(log, head, head.value().jobs().thawed())));
             } catch (RetriableException | ZnodeConflictException | UnknownOutcomeException e) {
                 LOG.info("The outbox at {} may still be frozen: {}", log, e.getMessage());
             }

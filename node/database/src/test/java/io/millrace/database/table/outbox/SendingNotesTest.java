@@ -11,8 +11,8 @@ import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.storage.part.GoldenFile;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
 
 final class SendingNotesTest {

@@ -65,7 +65,8 @@ final class OutboxIT {
         proxy.forwardTo(broker.bootstrap());
         try (Admin admin = admin()) {
             admin.updateFeatures(
-                    Map.of("transaction.version", new FeatureUpdate((short) 1, FeatureUpdate.UpgradeType.SAFE_DOWNGRADE)),
+                    Map.of("transaction.version",
+                            new FeatureUpdate((short) 1, FeatureUpdate.UpgradeType.SAFE_DOWNGRADE)),
                     new UpdateFeaturesOptions()).all().get();
         }
         cluster = ShardedCluster.of(dir.resolve("cluster"), keys(), 1);
@@ -158,7 +159,8 @@ final class OutboxIT {
         String advice = "LIKE '%SYSTEM FLUSH OUTBOX $.out SETTINGS allow_duplicates = 1%TRUNCATE TABLE $.out%'";
         await("SELECT reason " + advice + " FROM system.kafka_outboxes WHERE database = '$'", "1");
         disarm(CommitFailpoints.BEFORE_CHANGE);
-        await("SELECT severity, error " + advice + " FROM system.kafka_pipelines WHERE database = '$' AND table = 'queue'",
+        await("SELECT severity, error " + advice
+                + " FROM system.kafka_pipelines WHERE database = '$' AND table = 'queue'",
                 "warning\t1");
         awaitTopic("count()", "1");
         run("SYSTEM FLUSH OUTBOX out SETTINGS allow_duplicates = 1");
@@ -212,7 +214,8 @@ final class OutboxIT {
         }
         broker.createTopic(database + "-in", PARTITIONS);
         send(1);
-        try (TestNode strict = TestNode.alone(dir.resolve(database), keys + "profiles: {default: {exactly_once: strict}}\n")) {
+        try (TestNode strict = TestNode.alone(dir.resolve(database),
+                keys + "profiles: {default: {exactly_once: strict}}\n")) {
             strict.run(kafkaTable("queue", database + "-in") + " SETTINGS kafka_flush_interval_ms = 50",
                     "CREATE MATERIALIZED VIEW store TO t AS SELECT k FROM queue");
             strict.await("SELECT inserted, error LIKE '%without transactions%' FROM system.kafka_pipelines"
@@ -224,10 +227,12 @@ final class OutboxIT {
     @Test
     void aQuorumCoversAnOutbox() throws Exception {
         try (ShardedCluster pair = ShardedCluster.of(dir.resolve(database), keys(), 2)) {
-            pair.node(NODE).run(lake("default"), "CREATE TABLE t (k UInt32) ENGINE = Null",
-                    "CREATE MATERIALIZED VIEW forward TO lake AS SELECT k FROM t");
+            pair.node(NODE)
+                    .run(lake("default"), "CREATE TABLE t (k UInt32) ENGINE = Null",
+                            "CREATE MATERIALIZED VIEW forward TO lake AS SELECT k FROM t");
             pair.admin("s1r2", "failpoint", "arm", ReplicaFailpoints.BEFORE_FETCH + "=pause:120000").expect(0);
-            String answer = pair.node(NODE).ask("insert_quorum=2&insert_quorum_timeout=200", "INSERT INTO t VALUES (1)");
+            String answer = pair.node(NODE)
+                    .ask("insert_quorum=2&insert_quorum_timeout=200", "INSERT INTO t VALUES (1)");
             pair.admin("s1r2", "failpoint", "disarm", ReplicaFailpoints.BEFORE_FETCH).expect(0);
 
             assertThat(answer).contains("Code: 319", "the outbox of default.lake");
@@ -272,7 +277,8 @@ final class OutboxIT {
         String place = "File('" + database + "')";
         try (TestNode alone = TestNode.alone(data, keys)) {
             alone.run(kafkaTable("queue", database + "-in"), kafkaTable("out", database),
-                    "CREATE TABLE t (k UInt32) ORDER BY k", "CREATE MATERIALIZED VIEW store TO t AS SELECT k FROM queue",
+                    "CREATE TABLE t (k UInt32) ORDER BY k",
+                    "CREATE MATERIALIZED VIEW store TO t AS SELECT k FROM queue",
                     "CREATE MATERIALIZED VIEW forward TO out AS SELECT k FROM queue",
                     "BACKUP TABLE t TO " + place + " FORMAT Null");
             send(10);
@@ -306,7 +312,8 @@ final class OutboxIT {
     }
 
     private static String kafkaTable(String name, String topic) {
-        return "CREATE TABLE %s (k UInt32) ENGINE = Kafka('%s', '%s', '%s', 'CSV')".formatted(name, proxy.address(), topic,
+        return "CREATE TABLE %s (k UInt32) ENGINE = Kafka('%s', '%s', '%s', 'CSV')".formatted(name, proxy.address(),
+                topic,
                 topic);
     }
 
@@ -338,11 +345,15 @@ final class OutboxIT {
         Deadline deadline = Deadline.after(Ticker.SYSTEM, Duration.ofSeconds(40));
         try (Admin admin = admin()) {
             while (true) {
-                long end = admin.listOffsets(Map.of(partition, OffsetSpec.latest())).partitionResult(partition).get().offset();
+                long end = admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+                        .partitionResult(partition)
+                        .get()
+                        .offset();
                 if (end >= leastOffset) {
                     return end;
                 }
-                assertThat(deadline.isPassed() || !deadline.sleep(Duration.ofMillis(20))).as("the topic ends at %d", end)
+                assertThat(deadline.isPassed() || !deadline.sleep(Duration.ofMillis(20)))
+                        .as("the topic ends at %d", end)
                         .isFalse();
             }
         }

@@ -152,6 +152,17 @@ final class ExactlyOnceSettingIT {
                 .isEqualTo("1");
     }
 
+    @Test
+    void aRunningInsertThatAlsoWritesAFileFeedsANewView() throws Exception {
+        writer.run("CREATE TABLE filed (n UInt64) ORDER BY n", "CREATE TABLE file AS filed ENGINE = File(TSV)",
+                "CREATE MATERIALIZED VIEW to_file TO file AS SELECT n FROM filed");
+
+        assertThat(insertAround("INSERT INTO filed SELECT number FROM numbers(3)",
+                "CREATE MATERIALIZED VIEW added ORDER BY n AS SELECT n FROM filed")).isEmpty();
+
+        assertThat(writer.ask("SELECT (SELECT count() FROM file), count() FROM added")).isEqualTo("3\t2");
+    }
+
     /** Runs a statement on the other node after the first row of an INSERT is committed, and returns the answer to the INSERT. */
     private static String insertAround(String insert, String statement) throws Exception {
         pause("s1r1", CommitFailpoints.AFTER_MULTI);

@@ -195,7 +195,7 @@ final class PopulateIT {
                 "CREATE MATERIALIZED VIEW halved_mv ENGINE = ReplicatedMergeTree ORDER BY n POPULATE AS SELECT n FROM halved",
                 "ALTER TABLE halved DROP PARTITION 2");
 
-        assertThat(one().ask(insert)).contains("Code: 117", "halved_mv", "may have those rows or not");
+        assertThat(one().ask(insert)).contains("Code: 117", "may have those rows or not");
         assertThat(ask("arraySort(groupArray(n))", "halved_mv")).isEqualTo("[1,2]");
 
         one().run("INSERT INTO halved VALUES (2)",

@@ -123,7 +123,8 @@ public final class TopicSender implements OutboxSender {
         topicIdentity = open.readTopicIdentity();
         Optional<Progress> found = open.readProgress();
         Optional<Progress> ofPart = found.filter(each -> !each.isNothingSent());
-        boolean fitsLog = queue.syncAndKnows(ofPart.map(Progress::index).orElse(NOTHING), ofPart.map(Progress::mark).orElse(""));
+        boolean fitsLog = queue.syncAndKnows(ofPart.map(Progress::index).orElse(NOTHING),
+                ofPart.map(Progress::mark).orElse(""));
         SendingNote note = queue.readNote();
         List<OutboxPart> first = queue.first(1);
         if (first.isEmpty()) {
@@ -144,12 +145,14 @@ public final class TopicSender implements OutboxSender {
             String cause = isOfOtherHistory
                     ? "The topic has got block " + progress + " of an outbox that ZooKeeper no longer has, as after a"
                             + " recovery without the node that sent it"
-                    : "A transaction had the blocks up to " + note.upToIndex() + ", and the offset that tells whether it"
+                    : "A transaction had the blocks up to " + note.upToIndex()
+                            + ", and the offset that tells whether it"
                             + " was committed has been " + (found.isEmpty() ? "deleted, or has expired" : "reset");
             if (!note.allowsRepeatOf(first.getFirst().index())) {
                 throw OutboxKind.TOPIC.doubt(table, cause);
             }
-            LOG.warn("The waiting messages of {} are sent, some perhaps again, as a statement has allowed. {}", table, cause);
+            LOG.warn("The waiting messages of {} are sent, some perhaps again, as a statement has allowed. {}", table,
+                    cause);
         }
         open.commit(Progress.NOTHING_SENT);
         progress = NOTHING;

@@ -258,7 +258,8 @@ final class TopicSenderTest {
         assertThat(IntStream.range(0, SEEDS).allMatch(seed -> {
             Model model = new Model(seed, flaw);
             model.losesProgress = true;
-            return model.deliversOnce() || model.topic.equals(model.inserted.subList(0, Math.min(model.inserted.size(), model.topic.size())));
+            return model.deliversOnce() || model.topic
+                    .equals(model.inserted.subList(0, Math.min(model.inserted.size(), model.topic.size())));
         })).isEqualTo(flaw == Flaw.NONE);
     }
 
