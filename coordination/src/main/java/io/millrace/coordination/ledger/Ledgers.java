@@ -126,6 +126,31 @@ public final class Ledgers {
         return keys;
     }
 
+    /** How far a group had read a topic partition when its ledger was last written, and that time by ZooKeeper's clock. */
+    public record LastReading(LedgerKey key, long endOffsetExclusive, long atMs) {}
+
+    /**
+     * Returns the ledgers, in any group, that a consumer of this table has owned last. It lists all groups.
+     *
+     * @param table as a consumer has it in the name under which it owns ledgers
+     */
+    public List<LastReading> lastReadingsOf(String table, Predicate<String> isWantedTopic) {
+        List<LedgerKey> keys = Stream
+                .concat(namesBelow(LedgerKey.ROOT),
+                        znodes.children(LedgerKey.CLUSTERS).stream().flatMap(cluster -> namesBelow(LedgerKey.CLUSTERS + "/" + cluster)))
+                .distinct()
+                .flatMap(group -> keysOf(group, isWantedTopic).stream())
+                .toList();
+        List<LastReading> readings = new ArrayList<>();
+        znodes.readExisting(keys, LedgerKey::path).forEach((key, znode) -> {
+            LedgerState state = LedgerState.decode(znode.text(), key.path());
+            if (state.owner().contains("/" + table + "/")) {
+                readings.add(new LastReading(key, state.nextOffset(), znode.writtenAtMs()));
+            }
+        });
+        return readings;
+    }
+
     private Stream<String> namesBelow(String path) {
         return znodes.children(path).stream().map(ZnodeName::unescape).sorted();
     }

@@ -3,6 +3,7 @@ package io.millrace.database.table.insert;
 import io.millrace.coordination.ledger.Gap;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.ingest.block.LetterOrigin;
 import io.millrace.ingest.block.LetterRows.Letter;
 import io.millrace.ingest.source.TopicIds;
@@ -25,8 +26,10 @@ import java.util.stream.Stream;
  *     replaced
  * @param letterCounts tells how many readings of a topic partition's messages have a letter of this table. Only asked for letters without
  *     an origin
+ * @param readings those of a table of this name in all groups, since it may have had another group in between
  */
-record LetterJudge(String group, Map<LedgerKey, LedgerState> ledgers, ToLongFunction<LedgerKey> letterCounts) {
+record LetterJudge(String group, Map<LedgerKey, LedgerState> ledgers, ToLongFunction<LedgerKey> letterCounts,
+ List<Ledgers.LastReading> readings) {
     /** A letter without an origin is ordered among the gaps by the clocks of two nodes. */
     private static final Duration CLOCK_DIFFERENCE = Duration.ofMinutes(1);
     /** Stands for the start of a reading that does not count, or whose start is not known. */
@@ -48,6 +51,25 @@ record LetterJudge(String group, Map<LedgerKey, LedgerState> ledgers, ToLongFunc
 
     /** @param filledView the UUID of the view that has the name of the failed one now, if a POPULATE has filled it */
     Verdict judge(Letter letter, Optional<String> filledView) {
+        Verdict verdict = byPresentGroup(letter, filledView);
+        return verdict instanceof Owed ? groupInBetween(letter)
+                .<Verdict> map(other -> new Unknown("the table has read with the group " + other + " since"))
+                .orElse(verdict) : verdict;
+    }
+
+    /** Returns a group that is neither the letter's nor the present one, and has been past the message after the letter was made. */
+    private Optional<String> groupInBetween(Letter letter) {
+        return readings.stream()
+                .filter(reading -> reading.key().topic().equals(letter.message().topic())
+                        && reading.key().topicPartition() == letter.message().partition()
+                        && reading.endOffsetExclusive() > letter.message().offset()
+                        && reading.atMs() >= letter.storedAt().toEpochMilli())
+                .map(reading -> reading.key().group())
+                .filter(other -> !other.equals(group) && LetterOrigin.hashOf(other) != letter.origin().group())
+                .findFirst();
+    }
+
+    private Verdict byPresentGroup(Letter letter, Optional<String> filledView) {
         List<Map.Entry<LedgerKey, LedgerState>> candidates = ledgers.entrySet()
                 .stream()
                 .filter(each -> each.getKey().topic().equals(letter.message().topic())

@@ -216,7 +216,7 @@ public final class LetterReplay {
         ledgers.restores().finish();
         LetterJudge judge = new LetterJudge(group,
                 services.storage().context().fence().readSettled(() -> ledgers.readGroup(group, topics::contains)),
-                this::letterCountOf);
+                this::letterCountOf, ledgers.lastReadingsOf(kafka.entry().name().toString(), topics::contains));
         List<Letter> owed = new ArrayList<>();
         List<String> settled = new ArrayList<>();
         for (Letter letter : batch) {

@@ -36,7 +36,7 @@ final class LetterJudgeTest {
 
     private static String verdict(LetterOrigin origin, String group, LedgerState ledger, long letterCount) {
         Letter letter = new Letter("", List.of(), KeptMessage.of("t", 0, OFFSET, 0, new byte[0], null), STORED, origin);
-        return new LetterJudge(group, Map.of(new LedgerKey(group, "t", 0), ledger), _ -> letterCount)
+        return new LetterJudge(group, Map.of(new LedgerKey(group, "t", 0), ledger), _ -> letterCount, List.of())
                 .judge(letter, Optional.empty())
                 .getClass()
                 .getSimpleName();

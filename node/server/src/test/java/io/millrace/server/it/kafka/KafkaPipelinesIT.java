@@ -654,6 +654,19 @@ final class KafkaPipelinesIT {
     }
 
     @Test
+    void aLetterStaysIfAnotherGroupHasReadItsMessageInBetween() throws Exception {
+        String topic = "there.and.back";
+        startWithOneLetter(topic);
+        String first = answer("SELECT any(group_name) FROM system.kafka_ledger WHERE database = currentDatabase()");
+        run("DROP TABLE v", "DROP TABLE q", queueOf(topic, "between"), viewOf("toUInt8OrZero"));
+        await("SELECT count() FROM t WHERE n = 0", "1");
+        run("DROP TABLE q", queueOf(topic, first));
+
+        assertThat(answer("SYSTEM REPLAY DEAD LETTERS q")).startsWith("0\t1").contains("between", "FORCE");
+        assertThat(answer("SELECT count() FROM t WHERE n = 0")).isEqualTo("1");
+    }
+
+    @Test
     void aMessageThatHasFailedTwiceIsReplayedOnce() throws Exception {
         startWithOneLetter("failed.twice");
         var _ = answer("SYSTEM SEEK q TO OFFSET 1");
