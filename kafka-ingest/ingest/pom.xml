@@ -79,6 +79,7 @@
                 <include>**/memory/**</include>
                 <include>**/mock/**</include>
                 <include>**/EmbeddedBroker.class</include>
+                <include>**/PackedValues.class</include>
               </includes>
             </configuration>
           </execution>

@@ -13,6 +13,7 @@ public final class Batch {
     /** Fewer runs need not meet every fault. */
     static final long RUNS_FOR_ALL_FAULTS = 2_000;
     private static final long RUNS_FOR_ALL_JOB_STEPS = 100;
+    private static final long RUNS_FOR_ALL_STATEMENTS = 200;
     private static final int FAILURES_TOLD = 10;
 
     private final AtomicLong next;
@@ -116,7 +117,8 @@ public final class Batch {
     synchronized String summary() {
         return String.format(Locale.ROOT, "%d runs, %d events, %.0f s of their time, %d faults (%s), %d messages,"
                 + " %d rows committed and compared, %d violations", runs, events, virtualNs / 1e9, counts.total(),
-                counts, messages, rows, failures.size());
+                counts, messages, rows, failures.size())
+                + (size == Plan.Size.STATEMENTS ? System.lineSeparator() + counts.statementSummary() : "");
     }
 
     /** Faults and failpoints that a batch of this size must have met, and did not. */
@@ -128,6 +130,11 @@ public final class Batch {
                     .flatMap(name -> FaultCounts.AT_JOB_STEPS.stream().map(kind -> name + " with " + kind))
                     .filter(blow -> runs >= RUNS_FOR_ALL_JOB_STEPS && !counts.failpoints().containsKey(blow))
                     .forEach(blow -> missed.add("failpoint " + blow + " was never reached"));
+        } else if (size == Plan.Size.STATEMENTS) {
+            counts.neverSucceeded()
+                    .stream()
+                    .filter(_ -> runs >= RUNS_FOR_ALL_STATEMENTS)
+                    .forEach(kind -> missed.add("no statement of the kind " + kind + " has succeeded"));
         } else if (runs >= RUNS_FOR_ALL_FAULTS && theme == null) {
             counts.never().forEach(kind -> missed.add("fault " + kind + " never happened"));
             KnownFailpoints.names()

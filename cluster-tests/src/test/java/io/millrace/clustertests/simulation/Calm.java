@@ -39,8 +39,13 @@ final class Calm {
     void start() {
         world.ambush().lift();
         world.nodes().forEach(node -> node.disk().empty());
-        deadlineNs = fibers.nowNs() + TIMEOUT_NS * (world.plan().hasJobs() ? 2 : 1);
+        deadlineNs = fibers.nowNs() + timeoutNs();
         look();
+    }
+
+    /** A shard that has been away tries an ON CLUSTER statement for five minutes before it gives up, and applies no DDL meanwhile. */
+    private long timeoutNs() {
+        return TIMEOUT_NS * (world.plan().hasStatements() ? 5 : world.plan().hasJobs() ? 2 : 1);
     }
 
     private void look() {
@@ -53,7 +58,7 @@ final class Calm {
         if (!open.isEmpty()) {
             settledLooks = 0;
             if (fibers.nowNs() > deadlineNs) {
-                world.report(new Violation(Kind.STUCK, TIMEOUT_NS / MS / 1000 + " s after the last fault: " + open));
+                world.report(new Violation(Kind.STUCK, timeoutNs() / MS / 1000 + " s after the last fault: " + open));
                 return;
             }
             fibers.after(LOOK_EVERY_NS, this::look);
@@ -89,7 +94,7 @@ final class Calm {
             if (!world.zooKeeper().children("/nodes").contains(node.name())) {
                 open.add(node + " is no member");
             }
-            for (Tables.Target target : Tables.TARGETS) {
+            for (Tables.Target target : world.plan().fixedTables()) {
                 TableModel model = world.auditor().table(target.path().path());
                 ReplicaSummary view = process.table(target).view();
                 if (view.phase() != ReplicaPhase.FOLLOWING || view.appliedIndex() < model.lastIndex()
@@ -108,11 +113,11 @@ final class Calm {
         open.addAll(world.recoveryWork().unfinished());
         open.addAll(world.shardWork().unfinished());
         open.addAll(world.coldWork().unfinished());
-        open.addAll(world.jobWork().unfinished());
+        open.addAll(world.unfinishedSql());
         KafkaSide kafka = world.kafka();
         if (!kafka.isTopicThere()) {
             open.add("the topic is away");
-        } else {
+        } else if (!world.plan().fixedTables().isEmpty()) {
             for (int partition = 0; partition < world.plan().partitions(); partition++) {
                 LedgerState ledger = ledger(partition);
                 // An old topic's ledger is no rest: a block of its messages may wait for its next try.
@@ -145,7 +150,7 @@ final class Calm {
             if (process == null) {
                 throw new Violation(Kind.STUCK, node + " is gone again");
             }
-            for (Tables.Target target : Tables.TARGETS) {
+            for (Tables.Target target : world.plan().fixedTables()) {
                 now.put(node + " " + target.path(), requireReplica(process, target));
             }
         }
@@ -154,7 +159,7 @@ final class Calm {
             fibers.after(LOOK_EVERY_NS * 4, this::look);
             return;
         }
-        for (Tables.Target target : Tables.TARGETS) {
+        for (Tables.Target target : world.plan().fixedTables()) {
             requireInserts(world.auditor().table(target.path().path()));
             requireHashes(target);
         }
@@ -274,7 +279,7 @@ final class Calm {
         long bound = 60 + 20L * world.nodes().size() + world.plan().partitions() + 2L * entries
                 + 2L * world.oracle().inserts().size() + sharded.entryCount() + 25L * sharded.logs().size()
                 + (world.coldWork().isOn() ? world.nodes().stream().mapToLong(SimulatedNode::starts).sum() : 0);
-        if (!world.plan().hasJobs() && world.zooKeeper().znodeCount() > bound) { // their logs have no model
+        if (!world.plan().hasSql() && world.zooKeeper().znodeCount() > bound) { // their logs have no model
             throw new Violation(Kind.UNBOUNDED,
                     world.zooKeeper().znodeCount() + " znodes, at most " + bound + " are expected");
         }

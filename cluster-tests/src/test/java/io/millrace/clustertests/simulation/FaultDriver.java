@@ -95,7 +95,11 @@ final class FaultDriver {
             }
             case ZK_OUTAGE -> {
                 fired(kind);
-                world.zooKeeperAway(dice.spread(20, 9_000) * MS);
+                if (plan.hasStatements() && dice.oneIn(2)) {
+                    anyNode().zooKeeperAway(dice.between(1_000, 15_000) * MS);
+                } else {
+                    world.zooKeeperAway(dice.spread(20, 9_000) * MS);
+                }
             }
             case ZK_STALE_SERVER -> {
                 SimulatedNode node = anyNode();
@@ -224,11 +228,14 @@ final class FaultDriver {
     }
 
     private void skip(FaultKind kind, int count) {
-        List<TablePath> logs = new ArrayList<>(Tables.TARGETS.stream().map(Tables.Target::path).toList());
+        List<TablePath> logs = new ArrayList<>(plan.fixedTables().stream().map(Tables.Target::path).toList());
         logs.addAll(world.shardWork().model().logs());
-        if (plan.hasJobs()) {
+        if (plan.hasSql()) {
             anyNode().ifUp(
                     process -> process.replicas().all().stream().map(TableReplica::path).sorted().forEach(logs::add));
+        }
+        if (logs.isEmpty()) {
+            return;
         }
         TablePath table = logs.get(dice.next31() % logs.size());
         world.zooKeeper().read(table.log()).ifPresent(znode -> {

@@ -82,11 +82,6 @@ final class JobWork {
         return settings;
     }
 
-    Map<String, String> macrosOf(String node) {
-        return isOn() ? Map.of("shard", "0" + (1 + Integer.parseInt(node.substring(1)) % 2), "replica", node)
-                : Map.of();
-    }
-
     long rowCount() {
         return worths.keySet().stream().mapToLong(target -> LongStream.of(stepsOf(target)).sum()).sum();
     }
@@ -128,7 +123,6 @@ final class JobWork {
         }
     }
 
-    /** Faults wait for the tables, so that their time is left for jobs. */
     boolean isSettingUp() {
         return isOn() && !isSetUp;
     }
@@ -137,7 +131,7 @@ final class JobWork {
         while (world.isChaos()) {
             for (int i = dice.between(1, 4); i > 0; i--) {
                 int key = dice.between(0, KEYS - 1);
-                world.kafka().append(new TopicPartition(TOPIC, key % partitionCount), key + "," + producedSteps[key]++);
+                var _ = world.kafka().append(new TopicPartition(TOPIC, key % partitionCount), key + "," + producedSteps[key]++);
             }
             fibers.delay(dice.spread(20, 800) * MS);
         }
@@ -250,7 +244,7 @@ final class JobWork {
         if (!failpoint.startsWith("job.3") || !world.isChaos() || world.plan().faults().isEmpty()) {
             return;
         }
-        String shard = macrosOf(node.name()).get("shard");
+        String shard = node.shard();
         if (failpoint.equals(JobFailpoints.AFTER_BATCH)) {
             if (!overtaken.getOrDefault(shard, node).equals(node)) {
                 overtaken.remove(shard);

@@ -4,6 +4,7 @@ import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.memory.BrokerCall;
 import io.millrace.ingest.memory.BrokerTransit;
 import io.millrace.ingest.memory.SimulatedKafka;
+import io.millrace.ingest.memory.SimulatedOutput;
 import io.millrace.ingest.memory.SimulatedRecordSources;
 import io.millrace.ingest.memory.SimulatedTiming;
 import java.time.Duration;
@@ -30,6 +31,7 @@ final class KafkaSide implements Auditor.KafkaTruth {
     private final SimulatedKafka kafka;
     private final Map<SimulatedProcess, List<SimulatedRecordSources>> sources = new HashMap<>();
     private final Map<SimulatedProcess, Link> links = new HashMap<>();
+    private final Map<String, SimulatedOutput> outputs = new HashMap<>();
     private final Set<String> topicIds = new HashSet<>();
     private String topicId = "";
     private long brokerAwayUntilNs;
@@ -120,8 +122,13 @@ final class KafkaSide implements Auditor.KafkaTruth {
         kafka.createTopic(name, partitionCount);
     }
 
-    void append(TopicPartition partition, String value) {
-        var _ = kafka.append(partition, value);
+    long append(TopicPartition partition, String value) {
+        return kafka.append(partition, value);
+    }
+
+    /** A topic that views write to. It exists as soon as somebody names it. */
+    SimulatedOutput output(String topic) {
+        return outputs.computeIfAbsent(topic, _ -> new SimulatedOutput());
     }
 
     void hole(int partition, int offsets) {
@@ -167,7 +174,7 @@ final class KafkaSide implements Auditor.KafkaTruth {
 
     /** The group removes someone; with a zombie that one does not hear of it for a while. */
     boolean evict(boolean isZombie) {
-        String group = world.plan().hasJobs() ? JobWork.GROUP : Tables.GROUP;
+        String group = world.plan().hasSql() ? JobWork.GROUP : Tables.GROUP;
         List<String> members = kafka.members(group);
         if (members.isEmpty()) {
             return false;

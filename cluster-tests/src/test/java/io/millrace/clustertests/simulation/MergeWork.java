@@ -184,7 +184,7 @@ final class MergeWork {
         if (!node.isUp() || node.running().process() != process || world.counts().hasFired(Plan.DAMAGE)) {
             return false;
         }
-        for (Tables.Target target : Tables.TARGETS) {
+        for (Tables.Target target : plan.fixedTables()) {
             TableModel model = world.auditor().table(target.path().path());
             TableReplica lost = node.running().table(target);
             Set<PartId> all = model.parts()
@@ -209,7 +209,7 @@ final class MergeWork {
         world.nodes().forEach(node -> node.ifUp(process -> {
             process.merges().history().running().forEach(merge -> open.add(node + " merges " + merge.resultName()));
             process.merges().history().recent().forEach(merge -> merge.failure().ifPresent(this::requireForeseen));
-            Tables.TARGETS.forEach(target -> process.table(target)
+            plan.fixedTables().forEach(target -> process.table(target)
                     .storage()
                     .index()
                     .mutations()

@@ -33,6 +33,7 @@ record Mutant(String name, String breaks, List<Edit> edits) {
     private static final String RECOVERY = "io.millrace.storage.partrepair.";
     private static final String QUORUM = "io.millrace.storage.quorum.";
     private static final String MEMORY = "io.millrace.storage.memory.";
+    private static final String DATABASE = "io.millrace.database.";
     private static final String CONSUME = "io.millrace.ingest.consume.";
 
     Mutant {
@@ -177,6 +178,16 @@ record Mutant(String name, String breaks, List<Edit> edits) {
                         edit("io.millrace.coordination.table.JobCursor", "isAtPlaceOf", MutantAdvice.AlwaysTrue.class)),
                 of("job-shadow-shown-early", "a replica answers from a rebuilt table before it has the parts",
                         edit(REPLICA + "FirstFill", "hide", MutantAdvice.Skip.class)),
+                of("statement-plan-not-proved", "a block commits although a statement has changed where its rows go",
+                        edit("io.millrace.catalog.definition.RowFlow", "isSameIn", MutantAdvice.AlwaysTrue.class)),
+                of("statement-away-shard-forgotten", "a job runs without the rows of a shard that has left and returns",
+                        edit(DATABASE + "table.distributed.AwayShards", "requireNoRowsOf", MutantAdvice.Skip.class)),
+                of("statement-letter-of-former-pipeline", "a dead letter is replayed although its message was read again",
+                        edit(DATABASE + "table.insert.LetterReplay", "sift", MutantAdvice.KeepsAll.class)),
+                of("statement-token-believed", "a block with other rows counts as a repeat, because it has a known token",
+                        edit(DATABASE + "table.insert.RepeatNotices", "hasOtherRows", MutantAdvice.Skip.class)),
+                of("statement-stale-without-notice", "a replica that is behind answers as if it were current",
+                        edit(DATABASE + "table.CurrentReplicas", "require", MutantAdvice.Skip.class)),
                 of("fetch-forgotten", "a fetch that failed is not tried again",
                         edit(REPLICA + "FetchQueue", "retryLater", MutantAdvice.Skip.class)));
     }
@@ -211,7 +222,7 @@ record Mutant(String name, String breaks, List<Edit> edits) {
             Method run = loader.loadClass(Batch.class.getName())
                     .getMethod("untilFirstViolation", long.class, long.class, String.class, int.class);
             String[] found = (String[]) run.invoke(null, fromSeed, seeds,
-                    (name.startsWith("job-") ? Plan.Size.JOBS : size).name(), threads);
+                    sizeFor(size).name(), threads);
             if (String.valueOf(found[4]).contains("Cannot assign")) {
                 throw new IllegalArgumentException("mutant " + name + " does not fit its target: " + found[4]);
             }
@@ -224,5 +235,10 @@ record Mutant(String name, String breaks, List<Edit> edits) {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("mutant " + name, e);
         }
+    }
+
+    /** Only worlds with SQL reach the code of jobs and of statements. */
+    private Plan.Size sizeFor(Plan.Size wanted) {
+        return name.startsWith("job-") ? Plan.Size.JOBS : name.startsWith("statement-") ? Plan.Size.STATEMENTS : wanted;
     }
 }

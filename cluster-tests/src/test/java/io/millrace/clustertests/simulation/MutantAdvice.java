@@ -29,6 +29,19 @@ final class MutantAdvice {
         }
     }
 
+    /** A method that chooses from a list does nothing, and returns the whole list. */
+    static final class KeepsAll {
+        @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+        static boolean enter() {
+            return true;
+        }
+
+        @Advice.OnMethodExit
+        static void exit(@Advice.Argument(0) List<?> all, @Advice.Return(readOnly = false) List<?> chosen) {
+            chosen = all;
+        }
+    }
+
     static final class AnyVersion {
         @Advice.OnMethodExit
         static void exit(@Advice.Return(readOnly = false) int version) {

@@ -230,9 +230,9 @@ final class NodeProcess {
         Ledgers ledgers = new Ledgers(znodes, threads, OPERATION_TIMEOUT, () -> world.uuid(dice).toString());
         inserter = new BlockInserter(context, VISIBLE_TIMEOUT);
         NodeInfo self = NodeInfo.of(node.name(), "installation-" + node, instance, "simulated", 0,
-                Map.of("transfer", node.name() + ":1"), world.jobWork().macrosOf(node.name()));
+                Map.of("transfer", node.name() + ":1"), node.macros());
         kept.push(untilDone(() -> members.register(self)));
-        for (Tables.Target target : Tables.TARGETS) {
+        for (Tables.Target target : world.plan().fixedTables()) {
             TableReplica replica = untilDone(() -> all
                     .open(new ReplicaSpec(target.id(), target.path(), node.name(), target.layout(), "simulated")));
             tables.put(target.path().path(), replica);
@@ -249,7 +249,7 @@ final class NodeProcess {
         if (world.shardWork().isOn()) {
             startSharded(calls);
         }
-        if (world.jobWork().isOn()) {
+        if (world.plan().hasSql()) {
             startSql(context, calls, ledgers);
         }
         if (world.coldWork().isOn()) {
@@ -257,17 +257,21 @@ final class NodeProcess {
         }
         kept.push(opened.pending()
                 .start(context.loops(), Duration.ofMillis(dice.between(0, 5_000))));
-        KafkaTableConsumer made2 = newConsumer(ledgers, instance);
-        consumer = made2;
-        made2.start();
+        if (!world.plan().fixedTables().isEmpty()) {
+            consumer = newConsumer(ledgers, instance);
+            consumer().start();
+        }
         MaintenanceLimits limits = new MaintenanceLimits(Duration.ofMillis(dice.between(700, 4_000)),
                 world.plan().keptEntries(),
                 world.plan().hashWindow());
         kept.push(
-                untilDone(() -> new LogMaintenance(all, context, new Leases(znodes, ephemerals), "", limits, () -> true,
-                        () -> {})));
-        // Each round checks all parts, as the judge expects after the calm. A tiny part counts as 64 KiB.
-        kept.push(new Scrub(all, context, new ScrubLimits(Duration.ofMillis(1_500), 1 << 28)));
+                untilDone(() -> sql == null
+                        ? new LogMaintenance(all, context, new Leases(znodes, ephemerals), "", limits, () -> true, () -> {})
+                        : sql().newMaintenance(limits)));
+        if (!world.plan().hasStatements()) { // no file is damaged there
+            // Each round checks all parts, as the judge expects after the calm. A tiny part counts as 64 KiB.
+            kept.push(new Scrub(all, context, new ScrubLimits(Duration.ofMillis(1_500), 1 << 28)));
+        }
         if (isStopping) {
             throw new Stopped();
         }
@@ -277,8 +281,9 @@ final class NodeProcess {
 
     private void startSql(ReplicaContext context, NodeCalls calls, Ledgers ledgers) {
         calls.addGate(_ -> sql == null ? Optional.of("is starting") : Optional.empty());
-        SimulatedRecordSources brokers = world.kafka().connect(JobWork.GROUP, node.name(), process, threads);
-        SqlProcess made = untilDone(() -> new SqlProcess(world, this, context, inserter, calls, ledgers, brokers));
+        SimulatedSetup brokers = new SimulatedSetup(world, node.name(), process, threads);
+        SqlProcess made = untilDone(
+                () -> new SqlProcess(world, this, node.macros(), context, inserter, calls, ledgers, brokers));
         kept.push(made);
         made.open(step -> untilDone(() -> {
             step.run();

@@ -2,6 +2,7 @@ package io.millrace.clustertests.simulation;
 
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
@@ -15,7 +16,7 @@ import java.util.Set;
 record Plan(long seed, int nodes, int partitions, int consumersPerNode, Duration chaos, int messages, int clients,
         int insertsPerClient, Duration flushInterval, int maxBlockRows, int oneInCalls, Duration faultEvery,
         Duration sessionTimeout, Duration pollInterval, int keptEntries, int hashWindow, boolean restartsInCalm,
-        Set<FaultKind> faults, boolean hasJobs) {
+        Set<FaultKind> faults, Size size) {
 
     /** Files are damaged, which somebody must find. */
     static final Set<FaultKind> DAMAGE = Set.of(FaultKind.DISK_FLIP, FaultKind.DISK_TRUNCATE,
@@ -29,7 +30,9 @@ record Plan(long seed, int nodes, int partitions, int consumersPerNode, Duration
     enum Size {
         ORDINARY, SMALL,
         /** Four nodes that run SQL and jobs. */
-        JOBS;
+        JOBS,
+        /** Nodes that run SQL, and users who send statements of all kinds. */
+        STATEMENTS;
 
         /** As an option of the command that runs such a world again. */
         String option() {
@@ -51,6 +54,9 @@ record Plan(long seed, int nodes, int partitions, int consumersPerNode, Duration
         if (size == Size.JOBS) {
             return withJobs(seed, faults, dice);
         }
+        if (size == Size.STATEMENTS) {
+            return withStatements(seed, faults, dice);
+        }
         Themes.choose(faults, new Dice(seed).split("theme"));
         if (dice.oneIn(30)) {
             faults.clear(); // now and then a healthy day
@@ -69,7 +75,7 @@ record Plan(long seed, int nodes, int partitions, int consumersPerNode, Duration
                 (int) dice.spread(15, 600), Duration.ofMillis(dice.spread(300, 6_000)),
                 Duration.ofMillis(dice.between(2_000, 6_000)), Duration.ofMillis(dice.between(3_000, 9_000)),
                 faults.contains(FaultKind.SHORT_LOG) ? dice.between(0, 4) : 1000,
-                dice.oneIn(3) ? dice.between(3, 12) : 10_000, dice.oneIn(3), faults, false);
+                dice.oneIn(3) ? dice.between(3, 12) : 10_000, dice.oneIn(3), faults, Size.ORDINARY);
     }
 
     /** Fewer of all, in a shorter time, and faults closer together. */
@@ -81,21 +87,51 @@ record Plan(long seed, int nodes, int partitions, int consumersPerNode, Duration
                 (int) dice.spread(8, 200), Duration.ofMillis(dice.spread(100, 1_500)),
                 Duration.ofMillis(dice.between(500, 1_500)), Duration.ofMillis(dice.between(800, 2_000)),
                 faults.contains(FaultKind.SHORT_LOG) ? dice.between(0, 3) : 1000,
-                dice.oneIn(3) ? dice.between(2, 6) : 10_000, dice.oneIn(4), faults, false);
+                dice.oneIn(3) ? dice.between(2, 6) : 10_000, dice.oneIn(4), faults, Size.SMALL);
     }
 
     /** No copy is destroyed and no message is lost, so each job must come to its end. The other tables have next to no rows. */
     private static Plan withJobs(long seed, Set<FaultKind> faults, Dice dice) {
-        faults.retainAll(EnumSet.range(FaultKind.KILL_ONE, FaultKind.KAFKA_CALL_FAILS));
-        faults.removeAll(DAMAGE);
-        faults.removeAll(
-                Set.of(FaultKind.TWIN, FaultKind.KAFKA_RETENTION, FaultKind.KAFKA_RECREATED, FaultKind.KAFKA_HANG));
+        keepAllData(faults);
         return new Plan(seed, 4, 1, 1, Duration.ofMillis(dice.between(8_000, 25_000)), 2, 0, 1, Duration.ofSeconds(1),
                 10,
                 (int) dice.spread(100, 3_000), Duration.ofMillis(dice.spread(1_000, 10_000)),
                 Duration.ofMillis(dice.between(2_000, 6_000)), Duration.ofMillis(dice.between(6_000, 12_000)), 1000,
                 10_000, false,
-                faults, true);
+                faults, Size.JOBS);
+    }
+
+    /** It begins with two or three nodes. More may join. */
+    private static Plan withStatements(long seed, Set<FaultKind> faults, Dice dice) {
+        keepAllData(faults);
+        return new Plan(seed, dice.oneIn(3) ? 3 : 2, 1, 1, Duration.ofMillis(dice.between(6_000, 16_000)), 0, 0, 1,
+                Duration.ofSeconds(1), 10, (int) dice.spread(200, 5_000), Duration.ofMillis(dice.spread(1_000, 10_000)),
+                Duration.ofMillis(dice.between(1_000, 3_000)), Duration.ofMillis(dice.between(4_000, 8_000)), 1000,
+                10_000, false, faults, Size.STATEMENTS);
+    }
+
+    private static void keepAllData(Set<FaultKind> faults) {
+        faults.retainAll(EnumSet.range(FaultKind.KILL_ONE, FaultKind.KAFKA_CALL_FAILS));
+        faults.removeAll(DAMAGE);
+        faults.removeAll(
+                Set.of(FaultKind.TWIN, FaultKind.KAFKA_RETENTION, FaultKind.KAFKA_RECREATED, FaultKind.KAFKA_HANG));
+    }
+
+    boolean hasJobs() {
+        return size == Size.JOBS;
+    }
+
+    boolean hasStatements() {
+        return size == Size.STATEMENTS;
+    }
+
+    boolean hasSql() {
+        return hasJobs() || hasStatements();
+    }
+
+    /** The tables that each node opens without SQL, and that a consumer without views fills. A world of statements has none. */
+    List<Tables.Target> fixedTables() {
+        return hasStatements() ? List.of() : Tables.TARGETS;
     }
 
     boolean hasMerges() {

@@ -35,6 +35,7 @@ public final class Simulate {
             switch (args[i]) {
                 case "--small" -> size = Plan.Size.SMALL;
                 case "--jobs" -> size = Plan.Size.JOBS;
+                case "--statements" -> size = Plan.Size.STATEMENTS;
                 case "--shards" -> theme = Optional.of(FaultKind.SHARDS);
                 case "--cold" -> theme = Optional.of(FaultKind.COLD);
                 case "--trace" -> isTraced = true;

@@ -10,6 +10,7 @@ import io.millrace.storage.memory.DiskStep;
 import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -48,6 +49,9 @@ final class SimulatedDisk {
     }
 
     Medium open() {
+        if (world.plan().hasStatements()) {
+            disk.lookForDetachedPartsIn(Path.of("target", "unused"));
+        }
         Medium opened = disk.open();
         medium = opened;
         return opened;

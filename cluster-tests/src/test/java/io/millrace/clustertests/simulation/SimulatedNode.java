@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ final class SimulatedNode {
     private final World world;
     private final Fibers fibers;
     private final String name;
+    private final String shard;
     private final Dice dice;
     private final SimulatedDisk disk;
     private final SteadyReader reader;
@@ -27,10 +29,11 @@ final class SimulatedNode {
     private boolean isRestartDue;
     private boolean isForked;
 
-    SimulatedNode(World world, String name) {
+    SimulatedNode(World world, String name, String shard) {
         this.world = world;
         this.fibers = world.fibers();
         this.name = name;
+        this.shard = shard;
         this.dice = world.dice("node " + name);
         this.disk = new SimulatedDisk(world, name);
         this.reader = new SteadyReader(world, this);
@@ -38,6 +41,14 @@ final class SimulatedNode {
 
     String name() {
         return name;
+    }
+
+    String shard() {
+        return shard;
+    }
+
+    Map<String, String> macros() {
+        return world.plan().hasSql() ? Map.of("shard", shard, "replica", name) : Map.of();
     }
 
     SteadyReader reader() {
@@ -90,7 +101,7 @@ final class SimulatedNode {
     /** Starts a process, unless one is running. */
     void start() {
         isRestartDue = false;
-        if (running != null) {
+        if (running != null || !world.nodes().contains(this)) {
             return;
         }
         SimulatedProcess process = world.newProcess(name + "#" + ++starts);

@@ -8,6 +8,7 @@ import io.millrace.coordination.time.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /** Threads, signals and time of one simulated process. */
@@ -53,6 +54,11 @@ final class SimulatedThreads implements Threads, Ticker {
     @Override
     public RandomGenerator random() {
         return dice;
+    }
+
+    @Override
+    public UUID newUuid() {
+        return new UUID(dice.nextLong(), dice.nextLong());
     }
 
     @Override

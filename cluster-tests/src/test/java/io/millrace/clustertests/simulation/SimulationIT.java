@@ -26,6 +26,8 @@ final class SimulationIT {
     private static final long ORDINARY_SEEDS = IS_LONG ? 20 : 6;
     private static final long SMALL_SEEDS = IS_LONG ? 100 : 30;
     private static final long JOB_SEEDS = IS_LONG ? 8 : 3;
+    private static final long STATEMENT_SEEDS = IS_LONG ? 40 : 12;
+    private static final long MAX_STATEMENT_SEEDS = 120;
     private static final Logger ROOT = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     private static Level level;
 
@@ -86,14 +88,39 @@ final class SimulationIT {
         assertThat(first.counts().failpoints()).containsKey(JobFailpoints.AFTER_CUTOVER);
     }
 
+    @Test
+    void theSameSeedGivesTheSameStatements() {
+        for (long seed = 1; seed <= (IS_LONG ? 10 : 2); seed++) {
+            long first = new World(seed, Plan.Size.STATEMENTS, false).run().traceHash();
+            assertThat(new World(seed, Plan.Size.STATEMENTS, false).run().traceHash()).as("seed %s", seed).isEqualTo(first);
+        }
+    }
+
+    /** Any change of the code gives these seeds other runs. So it runs further ones until each kind has succeeded. */
+    @Test
+    void noHistoryOfStatementsHasAnAnomalyAndEachKindSucceeds() throws InterruptedException {
+        FaultCounts counts = new FaultCounts();
+        long from = Long.getLong("simulation.seed", 1);
+        long seeds = Long.getLong("simulation.seeds", STATEMENT_SEEDS);
+        for (long done = 0; done < seeds || (done < MAX_STATEMENT_SEEDS && !counts.neverSucceeded().isEmpty()); done += 4) {
+            Batch batch = new Batch(from + done, 4, Plan.Size.STATEMENTS, () -> false, false, System.out::println);
+            batch.run(2);
+            assertThat(batch.failures()).as("seeds that broke an invariant").extracting(Batch::describe).isEmpty();
+            counts.add(batch.counts());
+        }
+        System.out.println("simulation: " + counts.statementSummary());
+        assertThat(counts.neverSucceeded()).as("kinds of statements that never succeeded").isEmpty();
+    }
+
     @ParameterizedTest
-    @EnumSource(Plan.Size.class)
+    @EnumSource(names = {"ORDINARY", "SMALL", "JOBS"})
     void noInvariantIsBrokenByAnyFault(Plan.Size size) throws InterruptedException {
         long from = Long.getLong("simulation.seed", 1);
         long seeds = Long.getLong("simulation.seeds", switch (size) {
             case ORDINARY -> ORDINARY_SEEDS;
             case SMALL -> SMALL_SEEDS;
             case JOBS -> JOB_SEEDS;
+            case STATEMENTS -> STATEMENT_SEEDS;
         });
         System.out.println("simulation: " + seeds + " seeds from " + from + ", " + size);
         Batch batch = new Batch(from, seeds, size, () -> false, false, System.out::println);

@@ -20,6 +20,8 @@ final class SqlClients {
     /** By fiber, for the report of a world that is stuck. */
     private final Map<String, String> lastFailures = new TreeMap<>();
 
+    private final Map<String, String> lastStatements = new TreeMap<>();
+
     SqlClients(World world) {
         this.world = world;
         this.dice = world.dice("sql clients");
@@ -31,14 +33,20 @@ final class SqlClients {
 
     /** Empty after a failure. The statement may then have had its effect. */
     Optional<List<List<Long>>> send(SimulatedNode node, String sql) {
+        world.fibers().delay(dice.spread(1, 20) * MS);
+        return Optional.of(ask(node, sql)).filter(SqlAnswer::isOk).map(SqlAnswer::rows);
+    }
+
+    /** Sends the statement at once. */
+    SqlAnswer ask(SimulatedNode node, String sql) {
         Fibers fibers = world.fibers();
-        fibers.delay(dice.spread(1, 20) * MS);
         if (!node.isUp()) {
-            return Optional.empty();
+            return SqlAnswer.NOT_CONNECTED;
         }
         NodeProcess process = node.running();
         Fibers.Fiber client = fibers.current();
-        CompletableFuture<Optional<List<List<Long>>>> answer = new CompletableFuture<>();
+        CompletableFuture<SqlAnswer> answer = new CompletableFuture<>();
+        lastStatements.put(client.name(), sql);
         process.spawn("statement", () -> {
             answer.complete(run(process, client.name(), sql));
             client.wake();
@@ -46,22 +54,24 @@ final class SqlClients {
         while (!answer.isDone() && !process.process().isDead()) {
             client.park(fibers.nowNs() + 200 * MS);
         }
-        return answer.getNow(Optional.empty());
+        return answer.getNow(SqlAnswer.LOST);
     }
 
-    private Optional<List<List<Long>>> run(NodeProcess process, String client, String sql) {
+    private SqlAnswer run(NodeProcess process, String client, String sql) {
         world.trace(process.process(), "runs " + sql);
         try {
-            List<List<Long>> rows = process.sql().run(sql);
-            world.trace(process.process(), "has answered " + sql + " with " + rows.size() + " rows");
-            return Optional.of(rows);
+            SqlAnswer answer = process.sql().run(sql);
+            world.trace(process.process(),
+                    "has answered " + sql + " with " + answer.rows().size() + " rows " + answer.notices());
+            return answer;
         } catch (RetriableException | UnknownOutcomeException | SupersededException | UserException e) {
             if (e instanceof UserException user && user.code() == ErrorCode.LOGICAL_ERROR) {
                 throw e;
             }
-            world.trace(process.process(), "fails " + sql + ": " + e.getMessage());
+            world.trace(process.process(), "fails " + sql + ": "
+                    + (e instanceof UserException user ? user.code() + " " : "") + e.getMessage());
             lastFailures.put(client, sql + ": " + e.getMessage());
-            return Optional.empty();
+            return e instanceof UserException user ? SqlAnswer.failed(user.code()) : SqlAnswer.LOST;
         }
     }
 
@@ -74,5 +84,9 @@ final class SqlClients {
 
     String lastFailureOf(String client) {
         return lastFailures.getOrDefault(client, "none");
+    }
+
+    String lastStatementOf(String client) {
+        return lastStatements.getOrDefault(client, "none");
     }
 }

@@ -29,7 +29,7 @@ final class SteadyReader {
 
     void look() {
         if (node.isUp()) {
-            for (Tables.Target target : Tables.TARGETS) {
+            for (Tables.Target target : world.plan().fixedTables()) {
                 look(target, node.running().table(target).storage());
             }
         }

@@ -13,6 +13,7 @@ final class Violation extends RuntimeException {
         TORN_BLOCK("V4", "torn-transaction"),
         STALE_OWNER("V5", "write-by-a-fenced-owner"),
         DIVERGED("V6", "diverged-replicas"),
+        STALE_READ("V1", "stale-read"),
         CORRUPT("V8", "corrupt-read"),
         ABORTED_READ("V9", "aborted-read"),
         DISHONEST_DEDUPLICATION("V9", "dishonest-deduplication"),

@@ -43,6 +43,7 @@ final class World {
     private final ShardWork shardWork;
     private final ColdWork coldWork;
     private final JobWork jobWork;
+    private final StatementWork statementWork;
     private final SimulatedCalls calls;
     private final @Nullable StringBuilder trace;
     private Phase phase = Phase.CHAOS;
@@ -50,6 +51,7 @@ final class World {
     private long violatedAtEvent;
     private long zooKeeperAwayUntilNs;
     private int processes;
+    private int nodeCount;
     private Duration serviceClockOffset = Duration.ZERO;
 
     World(long seed, Plan.Size size, boolean isTraced) {
@@ -58,7 +60,7 @@ final class World {
         this.plan = Plan.of(seed, size);
         this.root = new Dice(seed);
         this.fibers = new Fibers(root.split("fibers").nextLong());
-        fibers.limitEvents(MAX_EVENTS * (plan.hasJobs() ? 4 : 1));
+        fibers.limitEvents(MAX_EVENTS * (plan.hasSql() ? 4 : 1));
         this.trace = isTraced ? new StringBuilder() : null;
         fibers.onUncaught(u -> report(new Violation(Kind.BUG,
                 "thread " + u.fiber() + " of " + u.process() + " died: " + u.failure(), u.failure())));
@@ -83,8 +85,9 @@ final class World {
         this.recoveryWork = new RecoveryWork(this);
         this.coldWork = new ColdWork(this);
         this.jobWork = new JobWork(this);
+        this.statementWork = new StatementWork(this);
         for (int i = 0; i < plan.nodes(); i++) {
-            nodes.add(new SimulatedNode(this, "n" + i));
+            var _ = addNode(plan.hasStatements() ? statementWork.firstShardOf(i) : "0" + (1 + i % 2));
         }
     }
 
@@ -95,7 +98,11 @@ final class World {
     Outcome run() {
         try {
             nodes.forEach(node -> fibers.after(root.between(0, 500) * 1_000_000L, node::start));
-            new Workload(this).start();
+            if (plan.hasStatements()) {
+                statementWork.start();
+            } else {
+                new Workload(this).start();
+            }
             mergeWork.start();
             ttlWork.start();
             recoveryWork.start();
@@ -109,10 +116,10 @@ final class World {
                         recoveryWork.look();
                         coldWork.look();
                     }));
-            while (violation == null && jobWork.isSettingUp()) {
+            while (violation == null && isSettingUp()) {
                 runUntil(fibers.nowNs() + 100_000_000L);
                 if (fibers.nowNs() > START_NS + SETUP_NS) {
-                    report(new Violation(Kind.STUCK, "the tables are not created: " + jobWork.unfinished()));
+                    report(new Violation(Kind.STUCK, "the tables are not created: " + unfinishedSql()));
                 }
             }
             new FaultDriver(this).start();
@@ -136,7 +143,30 @@ final class World {
             counts.fired(FaultKind.SHORT_LOG);
         }
         return new Outcome(seed, size, fibers.eventCount(), fibers.nowNs() - START_NS, fibers.traceHash(),
-                oracle.messageCount(), auditor.rowCount() + jobWork.rowCount(), violation, counts);
+                oracle.messageCount() + statementWork.messageCount(),
+                auditor.rowCount() + jobWork.rowCount() + statementWork.rowCount(), violation, counts);
+    }
+
+    /** Faults wait for the first tables of a world with SQL, so that their time is left for statements. */
+    private boolean isSettingUp() {
+        return jobWork.isSettingUp() || statementWork.isSettingUp();
+    }
+
+    /** What the users of SQL still wait for. */
+    List<String> unfinishedSql() {
+        return plan.hasStatements() ? statementWork.unfinished() : jobWork.unfinished();
+    }
+
+    /** The node is not started yet. Its shard counts only in a world with SQL. */
+    SimulatedNode addNode(String shard) {
+        SimulatedNode node = new SimulatedNode(this, "n" + nodeCount++, shard);
+        nodes.add(node);
+        return node;
+    }
+
+    /** The time that traces show. */
+    long elapsedNs() {
+        return fibers.nowNs() - START_NS;
     }
 
     private void runUntil(long endNs) {
@@ -180,7 +210,7 @@ final class World {
 
     /** Whether a fault of a single call happens here and now; it is counted. */
     boolean strikes(FaultKind kind, Dice dice) {
-        boolean isStruck = phase == Phase.CHAOS && !jobWork.isSettingUp() && plan.has(kind)
+        boolean isStruck = phase == Phase.CHAOS && !isSettingUp() && plan.has(kind)
                 && dice.oneIn(plan.oneInCalls());
         if (isStruck) {
             fired(kind);
@@ -275,6 +305,10 @@ final class World {
         return jobWork;
     }
 
+    StatementWork statementWork() {
+        return statementWork;
+    }
+
     SimulatedCalls calls() {
         return calls;
     }
@@ -295,6 +329,7 @@ final class World {
         return ambush;
     }
 
+    /** Those that are to run now. A node that an operator has stopped is not among them. */
     List<SimulatedNode> nodes() {
         return nodes;
     }
@@ -327,6 +362,7 @@ final class World {
             ttlWork.reached(name);
             coldWork.reached(name);
             jobWork.reached(node, process, name);
+            statementWork.reached(node, name);
             ambush.reached(node, process, name);
         };
     }

@@ -1,5 +1,6 @@
 package io.millrace.coordination.thread;
 
+import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -24,6 +25,11 @@ public interface Threads {
     /** For the calling thread only. */
     default RandomGenerator random() {
         return ThreadLocalRandom.current();
+    }
+
+    /** A random UUID. Use it for an id whose order can decide what happens next, so that a simulated run repeats. */
+    default UUID newUuid() {
+        return UUID.randomUUID();
     }
 
     /** Starts a virtual thread, which costs little while it waits. It is not preempted, so long work belongs in {@link #callHeavy}. */

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Writes to the topic of one Kafka table. For any thread: INSERTs share one client, which is made at the first of them, and another
  * one for large messages, made at the first of these.
  */
-public final class KafkaTableProducer implements AutoCloseable {
+public final class KafkaTableProducer implements TransactionalTopic, AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RULES_LIFETIME = Duration.ofMinutes(1);
     /** More than it takes to narrow the timestamps down to the present. */
@@ -176,6 +176,7 @@ public final class KafkaTableProducer implements AutoCloseable {
      *
      * @throws UserException with the reason
      */
+    @Override
     public void requireSendable(Block packed, Ticker ticker) {
         KnownRules known = rules;
         if (known == null || known.expiry().isPassed()
@@ -193,6 +194,7 @@ public final class KafkaTableProducer implements AutoCloseable {
      *
      * @throws UserException the topic cannot be written to at all now, so nothing is known
      */
+    @Override
     public Optional<String> probeTransactions(String id) {
         String topic = topic();
         if (!ProducerProperties.isIdempotent(ProducerProperties.of(config, clientId))) {
@@ -216,6 +218,7 @@ public final class KafkaTableProducer implements AutoCloseable {
     }
 
     /** A new client for messages up to this size. The caller closes it. */
+    @Override
     public TopicTransactions openTransactions(String id, int largestBytes) {
         return KafkaTransactions.open(config, clientId, topic(), id, largestBytes, timestamps, brokers());
     }

@@ -1,6 +1,7 @@
 package io.millrace.ingest.memory;
 
 import io.millrace.coordination.thread.Threads;
+import io.millrace.ingest.source.LogProbe;
 import io.millrace.ingest.source.OutsideView;
 import io.millrace.ingest.source.RecordSources;
 import io.millrace.ingest.source.TopicIds;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -59,6 +61,19 @@ public final class SimulatedRecordSources implements RecordSources, TopicIds {
     /** A client that reads this topic outside the group. */
     public Consumer<ByteBuffer, ByteBuffer> newReader(String topic) {
         return new SimulatedReader(kafka, this, transit, topic);
+    }
+
+    /** Looks at topic partitions outside the group, as a seek does. It knows no timestamps. */
+    public LogProbe newSeekProbe() {
+        return new SimulatedProbe(kafka, this);
+    }
+
+    <T> T askCoordinator(BrokerCall call, Duration timeout, Supplier<T> effect) {
+        transit.request(call);
+        requireCoordinator(timeout);
+        T answer = effect.get();
+        transit.reply(call);
+        return answer;
     }
 
     void closed(SimulatedRecordSource source) {

@@ -72,13 +72,14 @@ public final class DdlService {
     private final TableHost host;
     private final DdlApplier applier;
     private final Ticker ticker;
+    private final Supplier<UUID> newTableIds;
     private final FaultHandler faults;
     private final Failpoints failpoints;
 
     public DdlService(String node, DdlLog log, Members members, ClusterLevel level, CatalogHolder holder,
             TableHost host,
             DdlApplier applier,
-            Ticker ticker, FaultHandler faults, Failpoints failpoints) {
+            Ticker ticker, Supplier<UUID> newTableIds, FaultHandler faults, Failpoints failpoints) {
         this.node = node;
         this.log = log;
         this.members = members;
@@ -87,6 +88,7 @@ public final class DdlService {
         this.host = host;
         this.applier = applier;
         this.ticker = ticker;
+        this.newTableIds = newTableIds;
         this.faults = faults;
         this.failpoints = failpoints;
     }
@@ -138,7 +140,7 @@ public final class DdlService {
             Function<Query, List<DdlStatement.ColumnDefinition>> columnsOf, DdlGuard guard) {
         Catalog catalog = holder.catalog();
         CatalogStep step = CatalogMachine.propose(catalog,
-                new Completion(catalog, database, UUID::randomUUID, types(columnsOf)).complete(statement));
+                new Completion(catalog, database, newTableIds, types(columnsOf)).complete(statement));
         guard.check().accept(catalog, step);
         host.check(catalog, step);
     }
@@ -147,7 +149,7 @@ public final class DdlService {
             Function<Query, List<DdlStatement.ColumnDefinition>> columnsOf, DdlGuard guard) {
         Catalog catalog = holder.catalog();
         // step 1
-        DdlStatement complete = new Completion(catalog, database, UUID::randomUUID, types(columnsOf))
+        DdlStatement complete = new Completion(catalog, database, newTableIds, types(columnsOf))
                 .complete(statement);
         CatalogStep step = CatalogMachine.propose(catalog, complete);
         guard.check().accept(catalog, step);

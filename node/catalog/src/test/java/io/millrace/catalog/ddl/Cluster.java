@@ -198,7 +198,7 @@ final class Cluster implements Ticker {
                     (where, failure) -> faults.add(failure), Failpoints.NONE);
             truncation = new DdlTruncation(znodes, fence, keptStatements);
             service = new DdlService(name, log, members, new ClusterLevel(znodes), holder, tables, applier,
-                    Cluster.this,
+                    Cluster.this, UUID::randomUUID,
                     (where, failure) -> faults.add(failure), Failpoints.NONE);
             staging = new StagingLog(service, log, fence, members, holder);
         }

@@ -278,7 +278,7 @@ final class TableWiring {
         DdlApplier applier = new DdlApplier(config.nodeName(), log, progress, catalog, cluster.stored, lifecycle,
                 position, hooks, Threads.PLATFORM, start.end(), start.failpoints());
         DdlService ddl = new DdlService(config.nodeName(), log, cluster.members, new ClusterLevel(cluster.znodes),
-                catalog, lifecycle, applier, Ticker.SYSTEM, start.end(), start.failpoints());
+                catalog, lifecycle, applier, Ticker.SYSTEM, UUID::randomUUID, start.end(), start.failpoints());
         staging.complete(new StagingLog(ddl, log, cluster.fence, cluster.members, catalog));
         cluster.rescue.whenEntered(applier::configurationChanged); // stops the consumers
         cluster.znodes.addSessionListener(applier::sessionChanged);

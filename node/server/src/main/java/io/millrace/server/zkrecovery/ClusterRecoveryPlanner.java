@@ -287,7 +287,7 @@ record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
 
     /** An outbox's schema text is its sender id. The plan has the former one, if a disk has recorded it. */
     private static TableSchema schema(TableEntry table) {
-        return table.kind().has(TableKind.Feature.OUTBOX) ? new TableSchema(0, Outbox.newSenderId())
+        return table.kind().has(TableKind.Feature.OUTBOX) ? new TableSchema(0, Outbox.newSenderId(UUID.randomUUID()))
                 : new TableSchema(table.schemaVersion(), SqlText.format(table.create()));
     }
 

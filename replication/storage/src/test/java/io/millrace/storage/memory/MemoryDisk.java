@@ -7,6 +7,7 @@ import io.millrace.storage.medium.PartDirectory;
 import io.millrace.storage.medium.RecordChange;
 import io.millrace.storage.rocks.StoreFailures;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -60,6 +62,9 @@ public final class MemoryDisk {
     private boolean isFull;
     private boolean readsFail;
     private boolean writesFail;
+
+    /** Where partition commands look for detached parts. Empty unless a test needs them to look. */
+    Optional<Path> looseDirectory = Optional.empty();
 
     public MemoryDisk() {
         this("memory", DiskHook.NONE);
@@ -331,5 +336,10 @@ public final class MemoryDisk {
             usedBytes -= before == null ? 0 : change.key().length + before.length;
             usedBytes += value == null ? 0 : change.key().length + value.length;
         }
+    }
+
+    /** Lets MOVE and REPLACE PARTITION run. They only list this directory, so it need not exist. No part can be detached into it. */
+    public synchronized void lookForDetachedPartsIn(Path directory) {
+        looseDirectory = Optional.of(directory);
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.storage.memory;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.DirectReader;
 import io.millrace.storage.medium.IncomingFile;
+import io.millrace.storage.medium.LooseFiles;
 import io.millrace.storage.medium.Medium;
 import io.millrace.storage.medium.PartDirectory;
 import io.millrace.storage.medium.PartFile;
@@ -52,6 +53,15 @@ final class MemoryMedium implements Medium {
     @Override
     public long freeBytes() {
         return disk.freeBytes();
+    }
+
+    @Override
+    public Optional<LooseFiles> looseFiles() {
+        synchronized (disk) {
+            return disk.looseDirectory.map(directory -> new LooseFiles(directory, file -> {
+                throw new UnsupportedOperationException("a disk in memory cannot read " + file);
+            }));
+        }
     }
 
     // ---- records

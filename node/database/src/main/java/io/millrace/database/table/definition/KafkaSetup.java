@@ -5,7 +5,10 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.ingest.budget.CommitBudget;
 import io.millrace.ingest.budget.IngestBudget;
+import io.millrace.ingest.produce.KafkaTableProducer;
+import io.millrace.ingest.produce.TransactionalTopic;
 import io.millrace.ingest.settings.KafkaSection;
+import io.millrace.ingest.settings.KafkaTableSettings;
 import java.util.Map;
 import java.util.Optional;
 
@@ -47,6 +50,11 @@ public interface KafkaSetup {
 
     default ReadingClients clients() {
         return ReadingClients.KAFKA;
+    }
+
+    /** The topic that a table's outbox sends to. The simulation has its own brokers. */
+    default TransactionalTopic topicOf(KafkaTableSettings settings, KafkaTableProducer producer) {
+        return producer;
     }
 
     default boolean hasViews(TableEntry table) {

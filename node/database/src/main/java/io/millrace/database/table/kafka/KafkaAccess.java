@@ -7,6 +7,7 @@ import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.database.system.OutboxStatus;
 import io.millrace.database.table.definition.KafkaServices;
+import io.millrace.database.table.definition.ReadingClients;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.outbox.OutboxDestination;
 import io.millrace.database.table.outbox.OutboxKind;
@@ -19,6 +20,7 @@ import io.millrace.ingest.consume.KafkaTableReader;
 import io.millrace.ingest.produce.KafkaInsert;
 import io.millrace.ingest.produce.KafkaTableProducer;
 import io.millrace.ingest.produce.Restamped;
+import io.millrace.ingest.produce.TransactionalTopic;
 import io.millrace.ingest.seek.SeekCommand;
 import io.millrace.ingest.seek.TableSeek;
 import io.millrace.ingest.settings.KafkaClientConfig;
@@ -26,7 +28,6 @@ import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.TopicPattern;
 import io.millrace.ingest.settings.ViewDelivery;
 import io.millrace.ingest.source.KafkaConnection;
-import io.millrace.ingest.source.LogProbe;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.GrantTarget;
@@ -44,7 +45,6 @@ import io.millrace.values.type.Schema;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  * client is made at the first INSERT. Any thread; closed with the table.
  */
 public final class KafkaAccess implements OutboxDestination, AutoCloseable {
-    public static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
+    public static final Duration ANSWER_TIMEOUT = ReadingClients.ANSWER_TIMEOUT;
 
     private final TableEntry entry;
     private final String table;
@@ -152,17 +152,17 @@ public final class KafkaAccess implements OutboxDestination, AutoCloseable {
 
     @Override
     public void requireSendable(Block packed) {
-        producer.requireSendable(packed, node.ticker());
+        topic().requireSendable(packed, node.ticker());
     }
 
     @Override
     public Optional<String> probe(String senderId) {
-        return producer.probeTransactions(senderId);
+        return topic().probeTransactions(senderId);
     }
 
     @Override
     public OutboxSender newSender(OutboxQueue queue, String senderId) {
-        return new TopicSender(queue, table, largestBytes -> producer.openTransactions(senderId, largestBytes),
+        return new TopicSender(queue, table, largestBytes -> topic().openTransactions(senderId, largestBytes),
                 node.ticker(), node.failpoints());
     }
 
@@ -219,12 +219,11 @@ public final class KafkaAccess implements OutboxDestination, AutoCloseable {
 
     /** Moves the group's positions, whichever node consumes them. */
     public List<TableSeek.Moved> seek(SeekCommand order) {
-        String client = "millrace-seek-" + table;
-        try (KafkaConnection own = new KafkaConnection(config, settings.group(), client, client, 1, 1,
-                ANSWER_TIMEOUT); LogProbe probe = own.newProbe().orElseThrow()) {
-            return new TableSeek(kafka.ledgers(), settings.group(), own, probe, InstantSource.system())
-                    .run(settings.topics(), order);
-        }
+        return kafka.setup().clients().seek(settings, config, "millrace-seek-" + table, kafka.ledgers(), order);
+    }
+
+    private TransactionalTopic topic() {
+        return kafka.setup().topicOf(settings, producer);
     }
 
     private <T> T askZooKeeper(Supplier<T> question) {

@@ -37,6 +37,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -46,7 +48,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Carries one table's rows to its destination, on this node. It holds nothing until it is started, and lives on through ALTERs. Any thread;
- * the monitor orders only starting and stopping.
+ * the lock orders only starting and stopping.
  */
 public final class Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
@@ -58,6 +60,8 @@ public final class Outbox {
 
     private final UUID id;
     private final StorageServices storage;
+    /** It is held while the replica is opened. A monitor would block the scheduler of the simulation meanwhile. */
+    private final Lock lifecycle = new ReentrantLock();
     private final AtomicInteger waitingDrops = new AtomicInteger();
     private volatile OutboxDestination destination;
     private volatile @Nullable OutboxWorker worker;
@@ -85,8 +89,8 @@ public final class Outbox {
     }
 
     /** For the schema of a new log. */
-    public static String newSenderId() {
-        return OutboxTable.ID_PREFIX + UUID.randomUUID();
+    public static String newSenderId(UUID random) {
+        return OutboxTable.ID_PREFIX + random;
     }
 
     /** Lists the outboxes that this node has a replica of. */
@@ -148,9 +152,14 @@ public final class Outbox {
     }
 
     /** The table has a new definition or configuration. */
-    public synchronized void use(OutboxDestination next) {
-        destination = next;
-        table().ifPresent(open -> open.replica().updateLayout(next.layout()));
+    public void use(OutboxDestination next) {
+        lifecycle.lock();
+        try {
+            destination = next;
+            table().ifPresent(open -> open.replica().updateLayout(next.layout()));
+        } finally {
+            lifecycle.unlock();
+        }
     }
 
     /** Starts if this node had a replica before: it may have parts, even if no view is left. */
@@ -165,24 +174,34 @@ public final class Outbox {
         var _ = worker();
     }
 
-    private synchronized OutboxWorker worker() {
-        OutboxWorker running = worker;
-        if (running == null) {
-            requireOpen();
-            running = new OutboxWorker(this, destination.table().toString(), storage);
-            worker = running;
-            running.start();
+    private OutboxWorker worker() {
+        lifecycle.lock();
+        try {
+            OutboxWorker running = worker;
+            if (running == null) {
+                requireOpen();
+                running = new OutboxWorker(this, destination.table().toString(), storage);
+                worker = running;
+                running.start();
+            }
+            return running;
+        } finally {
+            lifecycle.unlock();
         }
-        return running;
     }
 
-    synchronized void open() {
-        requireOpen();
-        if (table == null) {
-            mark(id, storage);
-            Signal changes = worker().changes();
-            table = new OutboxTable(id, path(), destination, storage, changes::raise);
-            changes.raise();
+    void open() {
+        lifecycle.lock();
+        try {
+            requireOpen();
+            if (table == null) {
+                mark(id, storage);
+                Signal changes = worker().changes();
+                table = new OutboxTable(id, path(), destination, storage, changes::raise);
+                changes.raise();
+            }
+        } finally {
+            lifecycle.unlock();
         }
     }
 
@@ -452,8 +471,11 @@ public final class Outbox {
     /** Stops, unless a newer definition has taken the outbox over. */
     public void release(OutboxDestination user) {
         if (user.equals(destination)) {
-            synchronized (this) {
+            lifecycle.lock();
+            try {
                 isClosed = true;
+            } finally {
+                lifecycle.unlock();
             }
             Optional.ofNullable(worker).ifPresent(OutboxWorker::stop);
             table().ifPresent(OutboxTable::close);

@@ -65,7 +65,7 @@ final class OutboxTable implements OutboxQueue {
                 // Only the sender id of the first replica is stored.
                 TableReplica replica = storage.replicas()
                         .open(new ReplicaSpec(id, path, storage.macros().replica(), layout,
-                                Outbox.newSenderId()));
+                                Outbox.newSenderId(storage.context().threads().newUuid())));
                 var _ = storage.merging().merges().register(replica, () -> new NoMerges(replica)); // for drops and part repair
                 return replica;
             });
