@@ -54,7 +54,7 @@ final class BackupRig implements SeriesRig, AutoCloseable {
         this.cluster = cluster;
         configureShards();
         cluster.startAll();
-        awaitShards();
+        awaitShards(cluster);
         Topics.create(cluster.bootstrap(), ChangeProducer.TOPIC, ChangeHistory.PARTITIONS);
         first().sql().run("CREATE DATABASE " + Shop.NAME);
         Shop.create(first().sql(Shop.NAME), cluster.setup());
@@ -124,7 +124,7 @@ final class BackupRig implements SeriesRig, AutoCloseable {
         configureShards();
         configureNewRoot();
         cluster.startNodes();
-        awaitShards();
+        awaitShards(cluster);
         fired();
     }
 
@@ -148,8 +148,12 @@ final class BackupRig implements SeriesRig, AutoCloseable {
 
     private void configureShards() throws IOException {
         for (int i = 0; i < shards.size(); i++) {
-            configure(nodes().get(i), "shard: \"\\d+\"", "shard: \"" + shards.get(i) + "\"");
+            configureShard(nodes().get(i), shards.get(i));
         }
+    }
+
+    static void configureShard(Node node, String shard) throws IOException {
+        configure(node, "shard: \"\\d+\"", "shard: \"" + shard + "\"");
     }
 
     /** Returns what it has replaced. */
@@ -160,10 +164,10 @@ final class BackupRig implements SeriesRig, AutoCloseable {
         return Pattern.compile(pattern).matcher(config).results().findFirst().orElseThrow().group();
     }
 
-    private void awaitShards() throws InterruptedException {
-        for (Node node : nodes()) {
+    static void awaitShards(Cluster cluster) throws InterruptedException {
+        for (Node node : cluster.nodes()) {
             Await.until(node + " knows all nodes", TIMEOUT,
-                    () -> node.sql().number("SELECT count() FROM system.clusters") == shards.size());
+                    () -> node.sql().number("SELECT count() FROM system.clusters") == cluster.nodes().size());
         }
     }
 

@@ -4,6 +4,7 @@ import io.millrace.clustertests.process.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -108,6 +109,14 @@ public final class Topics {
         read(Map.of(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap, ConsumerConfig.ISOLATION_LEVEL_CONFIG,
                 "read_committed"), topic, record -> rows.writeBytes(record.value()));
         return TableComparison.of(new ByteArrayInputStream(rows.toByteArray()), true, registry);
+    }
+
+    /** The committed messages of a topic with one partition. */
+    public static List<String> committedValues(String bootstrap, String topic) {
+        List<String> values = new ArrayList<>();
+        read(Map.of(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap, ConsumerConfig.ISOLATION_LEVEL_CONFIG,
+                "read_committed"), topic, record -> values.add(new String(record.value(), StandardCharsets.UTF_8)));
+        return values;
     }
 
     private static void read(Map<String, Object> settings, String topic,
