@@ -253,19 +253,24 @@ public final class TableStorage implements AutoCloseable {
         StoreBatch batch = new StoreBatch();
         for (PartId part : parts) {
             Prepared found = prepared.get(part);
-            if (found != null) {
+            // The table may be closed while the batch is written, and then gives up its own hold on the file without deleting it.
+            if (found != null && found.stored().tryRetain()) {
                 batch.removePart(tableId, part);
                 gone.put(part, found);
             }
         }
-        if (!gone.isEmpty()) {
-            store.commit(batch);
+        try {
+            if (!gone.isEmpty()) {
+                store.commit(batch);
+            }
             gone.forEach((part, each) -> {
+                each.stored().doom();
                 if (prepared.remove(part) != null) { // unless another thread has removed it meanwhile
-                    each.stored().doom();
                     each.stored().release();
                 }
             });
+        } finally {
+            gone.values().forEach(each -> each.stored().release());
         }
     }
 
