@@ -200,7 +200,7 @@ final class OffsetDecisionTest {
                         "NOTICE|7 messages that waited in its outbox"),
                 row("dead letters", plain().now(FIRST, new LedgerState("id", 130, 4, "n1", 7,
                         new Counters(130, 127, 0, 0, 3, 0), List.of(), "token")).restore("t"), REWOUND,
-                        "NOTICE|3 messages|system.dead_letter_queue|before a replay"),
+                        "NOTICE|3 messages|system.dead_letter_queue|A replay leaves out"),
                 row("replayed letters",
                         plain().now(new LedgerKey(".dead-letters", "01.default.queue", 0), at(0)).restore("t"), REWOUND,
                         "NOTICE|lack their rows|system.dead_letter_replays"),

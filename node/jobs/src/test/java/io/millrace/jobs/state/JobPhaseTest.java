@@ -40,7 +40,8 @@ final class JobPhaseTest {
                 List.of(REBUILD, rebuilt, swapped(rebuilt), closed(swapped(rebuilt))),
                 List.of(REBUILD, rebuilt, swapped(rebuilt), rolledBack, closed(rolledBack)),
                 List.of(REPROCESS, reprocessed, replacing, sealed(replacing), done(replacing)),
-                List.of(replacing, ended(replacing, Job.Outcome.CANCELLED))));
+                List.of(replacing, ended(replacing, Job.Outcome.CANCELLED)),
+                List.of(replacing, ended(replacing, Job.Outcome.FAILED))));
         for (Job running : List.of(POPULATE, held, rebuilt)) {
             lives.add(List.of(running, ended(running, Job.Outcome.FAILED)));
             lives.add(List.of(running, ended(running, Job.Outcome.CANCELLED)));
@@ -73,11 +74,12 @@ final class JobPhaseTest {
     }
 
     @Test
-    void aJobCannotSkipItsComparisonOrFailWhileItReplacesRows() {
+    void aJobCannotSkipItsComparisonOrFailAfterItsSwap() {
         assertThatThrownBy(() -> JobZnodes.replacement(new Versioned<>(REBUILD, 1), swapped(REBUILD)))
                 .hasMessageContaining("from READING to KEEPING_FORMER_TABLE");
-        assertThatThrownBy(() -> JobZnodes.replacement(new Versioned<>(sealed(REPROCESS), 1),
-                ended(REPROCESS, Job.Outcome.FAILED))).hasMessageContaining("from REPLACING to FAILED");
+        assertThatThrownBy(
+                () -> JobZnodes.replacement(new Versioned<>(swapped(REBUILD), 1), ended(REBUILD, Job.Outcome.FAILED)))
+                .hasMessageContaining("from KEEPING_FORMER_TABLE to FAILED");
     }
 
     @Test
