@@ -29,6 +29,14 @@ public interface CommitGuard {
      */
     default void failed(String path) {}
 
+    /**
+     * Tells the guard before an attempt that a target has had the block, and is left out.
+     *
+     * @param target the position of the target in the commit
+     * @throws RetriableException to end the commit without applying it to the other targets
+     */
+    default void skips(int target, TargetResult.AlreadyThere earlier) {}
+
     default CommitGuard and(CommitGuard second) {
         CommitGuard first = this;
         return new CommitGuard() {
@@ -43,6 +51,12 @@ public interface CommitGuard {
             public void failed(String path) {
                 first.failed(path);
                 second.failed(path);
+            }
+
+            @Override
+            public void skips(int target, TargetResult.AlreadyThere earlier) {
+                first.skips(target, earlier);
+                second.skips(target, earlier);
             }
         };
     }

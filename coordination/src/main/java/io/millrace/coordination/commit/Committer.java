@@ -268,6 +268,11 @@ public final class Committer {
         private CommitOutcome commitOnce() {
             while (true) {
                 lookAtOtherShards();
+                for (int target = 0; target < results.size(); target++) {
+                    if (results.get(target) instanceof TargetResult.AlreadyThere earlier) {
+                        commit.guard().skips(target, earlier);
+                    }
+                }
                 if (commit.ledgers().isEmpty() && !results.contains(null)) {
                     return committed(List.of());
                 }

@@ -33,12 +33,18 @@ final class RepeatNotices {
     }
 
     /**
-     * Whether a table has dropped a block for its deduplication token, although the earlier block is known to have had other rows.
+     * Whether the earlier block with the same deduplication token is known to have had other rows.
      *
      * @param contentEnding the result of {@link #contentEndingOf} for the block, or empty if the block has no deduplication token
      */
-    static boolean hasOtherRows(CommitOutcome outcome, String contentEnding) {
-        return repeatsOf(outcome).anyMatch(there -> hasOtherContent(there.existingToken(), contentEnding));
+    static boolean hasOtherRows(TargetResult.AlreadyThere earlier, String contentEnding) {
+        return hasOtherContent(earlier.existingToken(), contentEnding);
+    }
+
+    static UserException otherRowsInView(String table, String token) {
+        return new UserException(ErrorCode.INCORRECT_DATA, "The target of a view of " + table + " has had the token "
+                + SqlText.string(token) + " with other rows, and would drop this block. Nothing of it was inserted."
+                + " Use another token");
     }
 
     static String otherRows(String table) {

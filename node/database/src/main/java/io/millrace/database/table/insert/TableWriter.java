@@ -332,6 +332,10 @@ public final class TableWriter implements InsertWriter {
         try (PreparedWrites insert = prepare(shards.storage().context().newUuid() + tokenEnding + contentEnding, routed,
                 hashes,
                 optimize)) {
+            // If views do not deduplicate, their targets are meant to take a block that the table drops.
+            if (!contentEnding.isEmpty() && (options.deduplicateInViews() || isStrict)) {
+                insert.alsoGuardBy(new OtherRowsGuard(contentEnding));
+            }
             CommitOutcome outcome = commit(insert);
             isCommitted = true;
             hasMetOtherRows = outcome.targets()
@@ -356,6 +360,13 @@ public final class TableWriter implements InsertWriter {
                             hashes, optimize));
             insert.awaitSent(outcome);
             return Optional.empty();
+        } catch (OtherRowsGuard.OtherRowsException e) {
+            if (!e.isOfFirstTable) {
+                throw RepeatNotices.otherRowsInView(definition.fullName(), options.token());
+            }
+            wasRepeated = true;
+            noteOtherRows();
+            return Optional.empty();
         } catch (StaleBlockException e) {
             if (isCommitted) {
                 throw e; // a new try would repeat the rows of tables without deduplication
@@ -379,16 +390,22 @@ public final class TableWriter implements InsertWriter {
      * A token names blocks only by their numbers. If a repeat has its rows in another order, the blocks that it drops and those that it
      * stores do not add up to all rows once, so it must not do both.
      */
-    private void judgeRepeat(CommitOutcome outcome) {
-        boolean hasOtherRows = RepeatNotices.hasOtherRows(outcome, contentEnding);
-        if (hasOtherRows && hasStoredBlock) {
+    private void noteOtherRows() {
+        if (hasStoredBlock) {
             throw RepeatNotices.mixedBlocks(definition.fullName(), options.token());
         }
-        hasDroppedOtherRows |= hasOtherRows;
-        hasStoredBlock |= outcome.targets().stream().noneMatch(TargetResult.AlreadyThere.class::isInstance);
-        if (hasOtherRows) {
-            allowWeaker(RepeatNotices.otherRows(definition.fullName()));
+        hasDroppedOtherRows = true;
+        allowWeaker(RepeatNotices.otherRows(definition.fullName()));
+    }
+
+    private void judgeRepeat(CommitOutcome outcome) {
+        if (outcome.targets()
+                .stream()
+                .anyMatch(result -> result instanceof TargetResult.AlreadyThere earlier
+                        && RepeatNotices.hasOtherRows(earlier, contentEnding))) {
+            noteOtherRows();
         }
+        hasStoredBlock |= outcome.targets().stream().noneMatch(TargetResult.AlreadyThere.class::isInstance);
         RepeatNotices.requireNoneLost(outcome, definition.fullName());
         RepeatNotices.ofFormerKey(outcome, definition.fullName()).ifPresent(this::allowWeaker);
     }
@@ -535,7 +552,7 @@ public final class TableWriter implements InsertWriter {
                 }
                 awaitCopies(insert);
                 return outcome;
-            } catch (HashTakenException | StaleBlockException e) {
+            } catch (HashTakenException | StaleBlockException | OtherRowsGuard.OtherRowsException e) {
                 throw e; // the same parts would fail again
             } catch (RetriableException | UserException e) {
                 asStalePlan(e).ifPresent(stale -> {

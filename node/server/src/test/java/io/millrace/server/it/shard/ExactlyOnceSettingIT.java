@@ -123,6 +123,20 @@ final class ExactlyOnceSettingIT {
     }
 
     @Test
+    void aTokenWithOtherRowsReachesNoTarget() throws Exception {
+        String insert = "INSERT INTO torn SETTINGS insert_deduplication_token = 't' VALUES ";
+        writer.run("CREATE TABLE torn (n UInt8) ORDER BY n", insert + "(1)",
+                "CREATE MATERIALIZED VIEW of_torn ORDER BY n AS SELECT n FROM torn");
+
+        assertThat(noticesOf(writer, "", insert + "(2)")).singleElement().asString().contains("other rows");
+        assertThat(writer.ask("SELECT count() FROM of_torn")).isEqualTo("0");
+
+        writer.run(insert + "(1)", "TRUNCATE TABLE torn");
+        assertThat(writer.ask(insert + "(3)")).contains("Code: 117", "another token");
+        assertThat(writer.ask("SELECT count() FROM torn")).isEqualTo("0");
+    }
+
+    @Test
     void anInsertAcrossARollbackWrapsNoNumber() throws Exception {
         writer.run("CREATE TABLE narrow (k UInt8, n UInt32) ORDER BY k", "INSERT INTO narrow VALUES (1, 1)",
                 "REBUILD TABLE narrow MODIFY COLUMN n UInt64");
