@@ -48,7 +48,8 @@ final class HistoryIT {
         Call backup = load.run("BACKUP DATABASE " + RecordedLoad.DATABASE + " TO File('history')");
         load.awaitWork();
         load.restore(backup,
-                "RESTORE DATABASE " + RecordedLoad.DATABASE + " FROM File('history') SETTINGS replace_existing_tables = 1");
+                "RESTORE DATABASE " + RecordedLoad.DATABASE
+                        + " FROM File('history') SETTINGS replace_existing_tables = 1");
         load.awaitWork();
         LostZooKeeper.empty(cluster);
         LostZooKeeper.recover(cluster);

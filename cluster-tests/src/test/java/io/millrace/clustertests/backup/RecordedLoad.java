@@ -178,7 +178,8 @@ final class RecordedLoad implements AutoCloseable {
         Map<String, List<Row>> rows = new HashMap<>();
         TABLES.forEach(table -> rows.put(table, new ArrayList<>()));
         answer.rows()
-                .forEach(row -> rows.get(row.get(0)).add(new Row(Long.parseLong(row.get(1)), Long.parseLong(row.get(2)))));
+                .forEach(row -> rows.get(row.get(0))
+                        .add(new Row(Long.parseLong(row.get(1)), Long.parseLong(row.get(2)))));
         return new Read(scope, isStrict, node.name(), BackupRig.TWO_SHARDS.get(cluster.nodes().indexOf(node)), startNs,
                 endNs, rows, answer.notices());
     }

@@ -83,8 +83,9 @@ public final class HistoryChecker {
                 .toList();
         int most = possible.stream().mapToInt(List::size).max().orElse(0);
         if (same.size() > most) {
-            return Optional.of(anomaly(most == 0 ? Anomaly.Kind.UNEXPECTED_ROW : Anomaly.Kind.DUPLICATE, read, table, id,
-                    "has row " + id + " " + same.size() + " times, and may have it " + most + " times"));
+            return Optional
+                    .of(anomaly(most == 0 ? Anomaly.Kind.UNEXPECTED_ROW : Anomaly.Kind.DUPLICATE, read, table, id,
+                            "has row " + id + " " + same.size() + " times, and may have it " + most + " times"));
         }
         return same.stream()
                 .filter(row -> possible.stream()
@@ -119,7 +120,8 @@ public final class HistoryChecker {
         }
         long oldNs = isFinal || read.isStrict() ? read.startNs() : read.startNs() - MAX_LAG_NS;
         return isInShardOf(read, table, id)
-                && owedCount(read, table, id, isKnownToNode(read, table, id) ? read.startNs() : oldNs, oldNs) > shownCount;
+                && owedCount(read, table, id, isKnownToNode(read, table, id) ? read.startNs() : oldNs,
+                        oldNs) > shownCount;
     }
 
     /** The fewest copies that the table has throughout the read, of those that were committed before a time. */
@@ -167,7 +169,8 @@ public final class HistoryChecker {
 
     private Anomaly anomaly(Anomaly.Kind kind, Read read, String table, long id, String finding) {
         return new Anomaly(kind, "in " + table + ", " + read + " " + finding + ". Row " + id + " is "
-                + (history.messages.containsKey(id) ? "a message" : history.inserts.containsKey(id) ? "inserted" : "unknown")
+                + (history.messages.containsKey(id) ? "a message"
+                        : history.inserts.containsKey(id) ? "inserted" : "unknown")
                 + ", and the model has " + model.generations(table, id) + ". Notices: " + read.notices());
     }
 }

@@ -285,7 +285,8 @@ final class HistoryCheckerTest {
     void aStrictReadHasNoLagAndNoExcuse() {
         insert(ok(1, 2), 1);
         assertThat(meanwhile(
-                new Read(Read.Scope.OWN_SHARD, true, "n2", "01", at(3), at(4), Map.of("source", rows(0)), List.of(NOTICE))))
+                new Read(Read.Scope.OWN_SHARD, true, "n2", "01", at(3), at(4), Map.of("source", rows(0)),
+                        List.of(NOTICE))))
                 .containsExactly(SHORT_ANSWER);
     }
 
@@ -293,7 +294,8 @@ final class HistoryCheckerTest {
     void oneQueryMayShowOnlyANewBlockInSomeOfItsTargets() {
         var _ = history.addView("source", "target", ok(0, 1));
         insert(ok(2, 5), 1);
-        IntFunction<Read> partly = second -> new Read(Read.Scope.ALL_SHARDS, false, "n1", "01", at(second), at(second + 1),
+        IntFunction<Read> partly = second -> new Read(Read.Scope.ALL_SHARDS, false, "n1", "01", at(second),
+                at(second + 1),
                 Map.of("source", rows(0, 1), "target", rows(1)), List.of());
         assertThat(meanwhile(partly.apply(6))).containsExactly(SHORT_ANSWER);
         history.read(partly.apply(3));

@@ -114,7 +114,8 @@ final class RowModel {
         List<Generation> later = new ArrayList<>();
         for (RecordedView view : history.views) {
             if (view.target.equals(table)) {
-                arrived.addAll(view.populates ? filled(view, view.creation, view.creation.certainNs(), id) : passedOn(view, id));
+                arrived.addAll(view.populates ? filled(view, view.creation, view.creation.certainNs(), id)
+                        : passedOn(view, id));
                 view.reprocessings.stream()
                         .filter(each -> each.ids().test(id) && !each.job().hasFailed())
                         .forEach(each -> later.add(new Generation(each.job(), filled(view, each.job(), 0, id))));
@@ -122,7 +123,8 @@ final class RowModel {
         }
         // Rows that were moved away come back beside those of a repeat.
         List<Copy> first = new ArrayList<>(
-                withRepeats(arrived, repeatsAfter(history.detachments, table, id) + repeatsOfLostOutboxes(table, id)).toList());
+                withRepeats(arrived, repeatsAfter(history.detachments, table, id) + repeatsOfLostOutboxes(table, id))
+                        .toList());
         // A row that the view may have got is there for certain once it was seen.
         long seenNs = firstSeenNs(table, id);
         if (first.size() == 1 && later.stream().allMatch(each -> seenNs < each.start().earliestNs())) {
@@ -149,7 +151,8 @@ final class RowModel {
     /** Only the outbox of a shard that was given up knew that it had sent the block, so a repeat is sent again. */
     private long repeatsOfLostOutboxes(String table, long id) {
         return history.outputTopics.contains(table) ? repeatsAfter(
-                history.lostShards.stream().map(lost -> new History.RowChange(table, _ -> true, lost.call())).toList(), table,
+                history.lostShards.stream().map(lost -> new History.RowChange(table, _ -> true, lost.call())).toList(),
+                table,
                 id) : 0;
     }
 
@@ -189,7 +192,8 @@ final class RowModel {
                     Call arrival = copy.arrival();
                     long earliestNs = Math.max(arrival.earliestNs(), job.earliestNs());
                     long certainNs = Math.max(arrival.certainNs(), completeNs);
-                    if (history.kafkaTables.containsKey(view.source) && seeksOf(view.source, id).findAny().isPresent()) {
+                    if (history.kafkaTables.containsKey(view.source)
+                            && seeksOf(view.source, id).findAny().isPresent()) {
                         // The job stops at the ledger, which a seek may have put before the message.
                         certainNs = Math.max(certainNs, isSkippable(view.source, id) ? Call.NEVER : endNs);
                     }
@@ -277,9 +281,11 @@ final class RowModel {
         Call arrival = copy.arrival();
         return changesOf(history.deletions, table, id)
                 .anyMatch(call -> call.isOk() && arrival.latestNs() < call.earliestNs() && !mayBeUndone(call))
-                || (history.inserts.containsKey(id) && !history.outputTopics.contains(table) && history.restores.stream()
-                        .anyMatch(restore -> restore.call().isOk() && restore.backup().latestNs() < arrival.earliestNs()
-                                && arrival.latestNs() < restore.call().earliestNs()));
+                || (history.inserts.containsKey(id) && !history.outputTopics.contains(table)
+                        && history.restores.stream()
+                                .anyMatch(restore -> restore.call().isOk()
+                                        && restore.backup().latestNs() < arrival.earliestNs()
+                                        && arrival.latestNs() < restore.call().earliestNs()));
     }
 
     /** A shard that was removed does not run the statement, and a restore brings the rows of its backup back. */

@@ -14,10 +14,12 @@ final class Sightings {
     private final Map<String, Map<Long, List<Read>>> reads = new HashMap<>();
 
     Sightings(List<Read> all) {
-        all.stream().sorted(Comparator.comparingLong(Read::endNs)).forEach(read -> read.rows().forEach((table, rows) -> {
-            Map<Long, List<Read>> ofTable = reads.computeIfAbsent(table, _ -> new HashMap<>());
-            rows.forEach(row -> ofTable.computeIfAbsent(row.id(), _ -> new ArrayList<>()).add(read));
-        }));
+        all.stream()
+                .sorted(Comparator.comparingLong(Read::endNs))
+                .forEach(read -> read.rows().forEach((table, rows) -> {
+                    Map<Long, List<Read>> ofTable = reads.computeIfAbsent(table, _ -> new HashMap<>());
+                    rows.forEach(row -> ofTable.computeIfAbsent(row.id(), _ -> new ArrayList<>()).add(read));
+                }));
     }
 
     Set<String> tables() {

@@ -25,18 +25,20 @@ record DefinitionStatements(World world, StatementClient client, WorldTables tab
     }
 
     void populate() {
-        tables.any(source -> source.takesViews && !source.isReprocessed).filter(_ -> !tables.isFull()).ifPresent(source -> {
-            source.feedsJob = true;
-            WorldTable table = tables.addMergeTree(source, "");
-            Call job = client.runJob(StatementKind.POPULATE, table.viewName,
-                    tables.createViewTo(table) + " POPULATE AS " + table.query(1), "");
-            table.view = tables.history.addPopulatedView(source.name, table.name, job);
-            if (job.isOk()) {
-                tables.release(table);
-            } else {
-                tables.drop(table);
-            }
-        });
+        tables.any(source -> source.takesViews && !source.isReprocessed)
+                .filter(_ -> !tables.isFull())
+                .ifPresent(source -> {
+                    source.feedsJob = true;
+                    WorldTable table = tables.addMergeTree(source, "");
+                    Call job = client.runJob(StatementKind.POPULATE, table.viewName,
+                            tables.createViewTo(table) + " POPULATE AS " + table.query(1), "");
+                    table.view = tables.history.addPopulatedView(source.name, table.name, job);
+                    if (job.isOk()) {
+                        tables.release(table);
+                    } else {
+                        tables.drop(table);
+                    }
+                });
     }
 
     void modifyQuery(WorldTable table) {
@@ -149,7 +151,7 @@ record DefinitionStatements(World world, StatementClient client, WorldTables tab
                 .map(TableEntry::uuid)
                 .reduce((_, later) -> later);
         return kept.map(uuid -> client.until(kind, "UNDROP TABLE " + name + " UUID '" + uuid + "'",
-                        catalog -> StatementClient.entry(catalog, name).isPresent()));
+                catalog -> StatementClient.entry(catalog, name).isPresent()));
     }
 
     /** Renames it, and gives it its name back. */
@@ -190,7 +192,8 @@ record DefinitionStatements(World world, StatementClient client, WorldTables tab
     void addColumn(WorldTable table) {
         String column = tables.newName("c");
         String alter = "ALTER TABLE " + table.name + tables.onCluster();
-        if (client.once(StatementKind.ADD_COLUMN, client.anyNode(), alter + " ADD COLUMN " + column + " UInt8 DEFAULT 1")
+        if (client
+                .once(StatementKind.ADD_COLUMN, client.anyNode(), alter + " ADD COLUMN " + column + " UInt8 DEFAULT 1")
                 .isOk() && dice.oneIn(2)) {
             client.pause(10, 1_500);
             var _ = client.once(StatementKind.DROP_COLUMN, client.anyNode(), alter + " DROP COLUMN " + column);

@@ -131,7 +131,8 @@ final class JobWork {
         while (world.isChaos()) {
             for (int i = dice.between(1, 4); i > 0; i--) {
                 int key = dice.between(0, KEYS - 1);
-                var _ = world.kafka().append(new TopicPartition(TOPIC, key % partitionCount), key + "," + producedSteps[key]++);
+                var _ = world.kafka()
+                        .append(new TopicPartition(TOPIC, key % partitionCount), key + "," + producedSteps[key]++);
             }
             fibers.delay(dice.spread(20, 800) * MS);
         }

@@ -209,12 +209,13 @@ final class MergeWork {
         world.nodes().forEach(node -> node.ifUp(process -> {
             process.merges().history().running().forEach(merge -> open.add(node + " merges " + merge.resultName()));
             process.merges().history().recent().forEach(merge -> merge.failure().ifPresent(this::requireForeseen));
-            plan.fixedTables().forEach(target -> process.table(target)
-                    .storage()
-                    .index()
-                    .mutations()
-                    .unfinished()
-                    .forEach(mutation -> open.add(node + " waits for " + mutation)));
+            plan.fixedTables()
+                    .forEach(target -> process.table(target)
+                            .storage()
+                            .index()
+                            .mutations()
+                            .unfinished()
+                            .forEach(mutation -> open.add(node + " waits for " + mutation)));
         }));
         for (TableModel model : world.auditor().tables()) {
             long partitionCount = model.parts()

@@ -152,7 +152,8 @@ final class NodeChanges {
             for (int tries = 0; tries < 5 && !isRemoved; tries++) { // the first tries may come before its session has ended
                 client.pause(500, 1_500);
                 isRemoved = client
-                        .once(StatementKind.DROP_SHARD_THAT_RETURNS, client.anyNode(), "SYSTEM DROP REPLICA '" + node + "'")
+                        .once(StatementKind.DROP_SHARD_THAT_RETURNS, client.anyNode(),
+                                "SYSTEM DROP REPLICA '" + node + "'")
                         .isOk();
             }
             if (isRemoved) {
@@ -207,7 +208,8 @@ final class NodeChanges {
         while (true) {
             client.pause(500, 1_500);
             SqlAnswer answer = client.clients()
-                    .ask(client.anyNode(), "SELECT countIf(state = 'RUNNING'), sum(length(removed_shards)) FROM system.rebalance");
+                    .ask(client.anyNode(),
+                            "SELECT countIf(state = 'RUNNING'), sum(length(removed_shards)) FROM system.rebalance");
             if (answer.isOk() && answer.rows().stream().allMatch(row -> row.getFirst() == 0)) {
                 return answer.rows().stream().anyMatch(row -> row.getLast() > 0);
             }

@@ -266,7 +266,8 @@ final class NodeProcess {
                 world.plan().hashWindow());
         kept.push(
                 untilDone(() -> sql == null
-                        ? new LogMaintenance(all, context, new Leases(znodes, ephemerals), "", limits, () -> true, () -> {})
+                        ? new LogMaintenance(all, context, new Leases(znodes, ephemerals), "", limits, () -> true,
+                                () -> {})
                         : sql().newMaintenance(limits)));
         if (!world.plan().hasStatements()) { // no file is damaged there
             // Each round checks all parts, as the judge expects after the calm. A tiny part counts as 64 KiB.

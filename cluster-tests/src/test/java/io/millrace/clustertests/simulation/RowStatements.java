@@ -60,11 +60,13 @@ record RowStatements(World world, StatementClient client, WorldTables tables, Di
 
     /** It rewrites parts, and changes no value. */
     void update(WorldTable table) {
-        var _ = send(StatementKind.ALTER_UPDATE, table, named -> "ALTER TABLE " + named + " UPDATE n = n WHERE id % 2 = 0");
+        var _ = send(StatementKind.ALTER_UPDATE, table,
+                named -> "ALTER TABLE " + named + " UPDATE n = n WHERE id % 2 = 0");
     }
 
     void optimize(WorldTable table) {
-        var _ = send(StatementKind.OPTIMIZE, table, named -> "OPTIMIZE TABLE " + named + (dice.oneIn(2) ? " FINAL" : ""));
+        var _ = send(StatementKind.OPTIMIZE, table,
+                named -> "OPTIMIZE TABLE " + named + (dice.oneIn(2) ? " FINAL" : ""));
     }
 
     /** The rows that it names have expired long ago. */

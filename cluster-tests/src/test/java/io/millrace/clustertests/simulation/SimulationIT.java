@@ -92,7 +92,8 @@ final class SimulationIT {
     void theSameSeedGivesTheSameStatements() {
         for (long seed = 1; seed <= (IS_LONG ? 10 : 2); seed++) {
             long first = new World(seed, Plan.Size.STATEMENTS, false).run().traceHash();
-            assertThat(new World(seed, Plan.Size.STATEMENTS, false).run().traceHash()).as("seed %s", seed).isEqualTo(first);
+            assertThat(new World(seed, Plan.Size.STATEMENTS, false).run().traceHash()).as("seed %s", seed)
+                    .isEqualTo(first);
         }
     }
 
@@ -102,7 +103,8 @@ final class SimulationIT {
         FaultCounts counts = new FaultCounts();
         long from = Long.getLong("simulation.seed", 1);
         long seeds = Long.getLong("simulation.seeds", STATEMENT_SEEDS);
-        for (long done = 0; done < seeds || (done < MAX_STATEMENT_SEEDS && !counts.neverSucceeded().isEmpty()); done += 4) {
+        for (long done = 0; done < seeds
+                || (done < MAX_STATEMENT_SEEDS && !counts.neverSucceeded().isEmpty()); done += 4) {
             Batch batch = new Batch(from + done, 4, Plan.Size.STATEMENTS, () -> false, false, System.out::println);
             batch.run(2);
             assertThat(batch.failures()).as("seeds that broke an invariant").extracting(Batch::describe).isEmpty();

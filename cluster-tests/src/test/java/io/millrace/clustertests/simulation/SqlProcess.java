@@ -182,7 +182,8 @@ final class SqlProcess implements AutoCloseable {
                 FirstCatalog.load(stored, log, new DdlSnapshots(node.znodes(), node.fence()), progress));
         this.position = new DdlPosition(catalog.catalog().ddlIndex());
         process.replicas()
-                .findLaterTablesBy(new ReusedUuids(node.znodes(), log, () -> catalog.catalog().ddlIndex())::isOfLaterTable);
+                .findLaterTablesBy(
+                        new ReusedUuids(node.znodes(), log, () -> catalog.catalog().ddlIndex())::isOfLaterTable);
         this.topologies = new Topologies(node.znodes(), node.ticker(),
                 new OwnNode(process.node(), node.fence().installationId(), macros.shard(), OptionalInt.empty()),
                 new ReplicaSearch(node.znodes(), macros, catalog::catalog));
@@ -206,7 +207,8 @@ final class SqlProcess implements AutoCloseable {
                 node.threads(), node.loops(), node.failpoints(), node.faults());
         this.tables = new LiveTables(services, new LiveTables.Additions(principals, systemTables, Optional::empty,
                 () -> features.provided(InsertCopies.class),
-                TableEngines.BUILT_IN, new Consumption.DdlState(() -> position.hasCaughtUp() && orders.backlog().isEmpty(),
+                TableEngines.BUILT_IN,
+                new Consumption.DdlState(() -> position.hasCaughtUp() && orders.backlog().isEmpty(),
                         position::appliedIndex)));
         this.resources = new QueryResources(memory, new QueryThreads(CpuShare.ofMachine(Meters.NONE)),
                 new TemporaryDisk(Path.of("target", "unused"), 0, 0));

@@ -80,7 +80,8 @@ final class StatementLoad {
         StatementKind kind = kinds.get(dice.between(0, kinds.size() - 1));
         boolean isDistributed = table.hasDistributed && !dice.oneIn(5);
         String target = isDistributed ? table.distributedName() : table.name;
-        String token = "insert_deduplication_token = 'block-" + rows.getFirst().id() + "', insert_quorum_timeout = 3000";
+        String token = "insert_deduplication_token = 'block-" + rows.getFirst().id()
+                + "', insert_quorum_timeout = 3000";
         String sql = insertOf(target, kind == StatementKind.INSERT ? "insert_deduplicate = 0"
                 : kind == StatementKind.QUORUM_INSERT ? token + ", insert_quorum = 2"
                         : kind == StatementKind.STRICT_INSERT ? token + ", " + STRICT : token,
@@ -99,7 +100,8 @@ final class StatementLoad {
         if (kind != StatementKind.INSERT && call.isOk() && dice.oneIn(5)) {
             // By mistake, other rows get the same token. A strict INSERT must store them or fail.
             List<Row> others = newRows(value);
-            Call mistake = client.insert(StatementKind.STRICT_INSERT, first, insertOf(target, token + ", " + STRICT, others));
+            Call mistake = client.insert(StatementKind.STRICT_INSERT, first,
+                    insertOf(target, token + ", " + STRICT, others));
             history.inserted(table.name, others, first.name(), mistake);
             if (mistake.hasFailed()) {
                 world.counts().succeeded(StatementKind.REFUSED_TOKEN);
@@ -114,7 +116,8 @@ final class StatementLoad {
     private static String insertOf(String table, String settings, List<Row> rows) {
         return rows.stream()
                 .map(row -> "(" + row.id() + ", " + row.value() + ")")
-                .collect(Collectors.joining(", ", "INSERT INTO " + table + " (id, n) SETTINGS " + settings + " VALUES ", ""));
+                .collect(Collectors.joining(", ", "INSERT INTO " + table + " (id, n) SETTINGS " + settings + " VALUES ",
+                        ""));
     }
 
     private void read() {
@@ -151,16 +154,19 @@ final class StatementLoad {
                 : read.size() > 1 ? StatementKind.READ_SEVERAL_TARGETS
                         : scope == Read.Scope.OWN_SHARD ? StatementKind.READ_OWN_SHARD : StatementKind.READ_ALL_SHARDS;
         long startNs = world.elapsedNs();
-        SqlAnswer answer = client.ask(kind, node, isStrict ? "SELECT * FROM (" + query + ") SETTINGS " + STRICT : query);
+        SqlAnswer answer = client.ask(kind, node,
+                isStrict ? "SELECT * FROM (" + query + ") SETTINGS " + STRICT : query);
         if (!answer.isOk()) {
             return Optional.empty();
         }
         Map<String, List<Row>> rows = new TreeMap<>();
         read.forEach(table -> rows.put(table.name, new ArrayList<>()));
         answer.rows()
-                .forEach(row -> rows.get(read.get(Math.toIntExact(row.get(0))).name).add(new Row(row.get(1), row.get(2))));
+                .forEach(row -> rows.get(read.get(Math.toIntExact(row.get(0))).name)
+                        .add(new Row(row.get(1), row.get(2))));
         return Optional.of(
-                new Read(scope, isStrict, node.name(), node.shard(), startNs, world.elapsedNs(), rows, answer.notices()));
+                new Read(scope, isStrict, node.name(), node.shard(), startNs, world.elapsedNs(), rows,
+                        answer.notices()));
     }
 
     private String from(WorldTable table, Read.Scope scope) {

@@ -172,7 +172,8 @@ final class StatementWork {
             case GIVE_UP_SHARD -> () -> nodes.exclusively(nodes::giveUpShard);
             case REBALANCE -> () -> nodes.exclusively(nodes::rebalance);
             case REBALANCE_REMOVE_SHARD -> () -> nodes.exclusively(nodes::removeShard);
-            case INSERT, INSERT_WITH_TOKEN, REPEATED_INSERT, QUORUM_INSERT, STRICT_INSERT, REFUSED_TOKEN, READ_OWN_SHARD, READ_ALL_SHARDS,
+            case INSERT, INSERT_WITH_TOKEN, REPEATED_INSERT, QUORUM_INSERT, STRICT_INSERT, REFUSED_TOKEN,
+                    READ_OWN_SHARD, READ_ALL_SHARDS,
                     READ_SEVERAL_TARGETS, STRICT_READ, CREATE_TABLE, ATTACH_VIEW, ATTACH_TABLE,
                     DROP_COLUMN, ROLLBACK, COMMIT, CANCEL_JOB, ON_CLUSTER, STOP_REBALANCE ->
                 throw new IllegalArgumentException(kind + " is not drawn");

@@ -102,7 +102,8 @@ final class WorldTables {
     WorldTable addMergeTree(@Nullable WorldTable source, String uuidClause) {
         String name = newName("t");
         WorldTable table = add(name, name, WorldTable.Kind.MERGE_TREE, source);
-        create(table, uuidClause, source == null ? "UInt32" : "UInt64", source != null && hasShardingKeys && dice.oneIn(2));
+        create(table, uuidClause, source == null ? "UInt32" : "UInt64",
+                source != null && hasShardingKeys && dice.oneIn(2));
         return table;
     }
 

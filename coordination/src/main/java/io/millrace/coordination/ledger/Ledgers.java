@@ -137,7 +137,9 @@ public final class Ledgers {
     public List<LastReading> lastReadingsOf(String table, Predicate<String> isWantedTopic) {
         List<LedgerKey> keys = Stream
                 .concat(namesBelow(LedgerKey.ROOT),
-                        znodes.children(LedgerKey.CLUSTERS).stream().flatMap(cluster -> namesBelow(LedgerKey.CLUSTERS + "/" + cluster)))
+                        znodes.children(LedgerKey.CLUSTERS)
+                                .stream()
+                                .flatMap(cluster -> namesBelow(LedgerKey.CLUSTERS + "/" + cluster)))
                 .distinct()
                 .flatMap(group -> keysOf(group, isWantedTopic).stream())
                 .toList();

@@ -3,12 +3,12 @@ package io.millrace.ingest.memory;
 import io.millrace.ingest.fetch.LogBounds;
 import io.millrace.ingest.source.LogProbe;
 import java.time.Instant;
-import org.apache.kafka.common.TopicPartition;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 
 /** The questions that a seek to an offset or to an end of a topic asks. */
 record SimulatedProbe(SimulatedKafka kafka, SimulatedRecordSources process) implements LogProbe {

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * @param readings those of a table of this name in all groups, since it may have had another group in between
  */
 record LetterJudge(String group, Map<LedgerKey, LedgerState> ledgers, ToLongFunction<LedgerKey> letterCounts,
- List<Ledgers.LastReading> readings) {
+        List<Ledgers.LastReading> readings) {
     /** A letter without an origin is ordered among the gaps by the clocks of two nodes. */
     private static final Duration CLOCK_DIFFERENCE = Duration.ofMinutes(1);
     /** Stands for the start of a reading that does not count, or whose start is not known. */
