@@ -32,7 +32,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class CurrentReplicas {
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
-    /** This is enough for a replica that was just opened, or whose process has stood still, to read its log. */
+    /** This is enough for a replica that was just opened, or whose process has stood still, to read its log and fetch a small part. */
     private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(1);
 
     private final StorageServices storage;
@@ -91,11 +91,14 @@ public final class CurrentReplicas {
     /** Returns the middle of a sentence between the node's name and the table's; empty if the replica has kept up. */
     private Optional<String> lagOf(TableReplica replica, QueryContext context) {
         ReplicaLag lag = replica.lag();
-        if (!lag.knowsLog()) {
-            var _ = await(LOOK_TIMEOUT, lag::hasKeptUp, context);
+        if (!lag.knowsLog() || (lag.hasKeptUp() && !lag.showsRepeatedBlocks())) {
+            var _ = await(LOOK_TIMEOUT, () -> lag.hasKeptUp() && lag.showsRepeatedBlocks(), context);
         }
-        return lag.hasKeptUp() ? Optional.empty()
-                : Optional.of("is more than " + lag.limit().toSeconds() + " s behind in");
+        if (!lag.hasKeptUp()) {
+            return Optional.of("is more than " + lag.limit().toSeconds() + " s behind in");
+        }
+        return lag.showsRepeatedBlocks() ? Optional.empty()
+                : Optional.of("has acknowledged a repeated INSERT, and has not fetched all parts of");
     }
 
     private Optional<String> catchUp(TableReplica replica, QueryContext context) {

@@ -2,6 +2,8 @@ package io.millrace.storage.replica;
 
 import io.millrace.coordination.time.Ticker;
 import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,8 @@ public final class ReplicaLag {
     private volatile @Nullable Read whole;
     /** The read whose parts are awaited. It stays while newer reads come, or a replica that always fetches would never be whole. */
     private @Nullable Read awaited;
+    /** When this node last acknowledged a repeat of a block, by the ticker; empty if never. */
+    private final AtomicReference<OptionalLong> repeatNs = new AtomicReference<>(OptionalLong.empty());
 
     /** @param beganNs every block that was committed before this time has at most the log index {@code endIndex} */
     private record Read(long beganNs, long endIndex) {}
@@ -45,6 +49,17 @@ public final class ReplicaLag {
             whole = awaited == null ? whole : awaited;
             awaited = newest;
         }
+    }
+
+    void repeatFound() {
+        repeatNs.updateAndGet(_ -> OptionalLong.of(ticker.nanoTime()));
+    }
+
+    /** Whether the replica shows all blocks whose repeats this node has acknowledged. Another node may have written those. */
+    public boolean showsRepeatedBlocks() {
+        OptionalLong foundNs = repeatNs.get();
+        Read read = whole;
+        return foundNs.isEmpty() || (read != null && read.beganNs() - foundNs.getAsLong() >= 0);
     }
 
     /** How old a block may be that the replica does not show yet. */

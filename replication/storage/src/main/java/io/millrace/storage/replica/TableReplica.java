@@ -270,6 +270,12 @@ public final class TableReplica {
         wake();
     }
 
+    /** Call it before a repeat of a block is acknowledged. Queries on this node then owe their readers the rows of the first insert. */
+    public void repeatFound() {
+        lag.repeatFound();
+        lookSoon();
+    }
+
     public ReplicaLag lag() {
         return lag;
     }

@@ -347,6 +347,9 @@ public final class TableWriter implements InsertWriter {
                 return Optional.empty();
             }
             judgeRepeat(outcome);
+            if (outcome.targets().stream().anyMatch(TargetResult.AlreadyThere.class::isInstance)) {
+                announceRepeat();
+            }
             // These come first, so that the next two steps find their rows stored, and never store them without their messages.
             insert.partlyDroppedSources(outcome)
                     .forEach(source -> commitWithMessages(source, routed, hashes, optimize));
@@ -408,6 +411,18 @@ public final class TableWriter implements InsertWriter {
         hasStoredBlock |= outcome.targets().stream().noneMatch(TargetResult.AlreadyThere.class::isInstance);
         RepeatNotices.requireNoneLost(outcome, definition.fullName());
         RepeatNotices.ofFormerKey(outcome, definition.fullName()).ifPresent(this::allowWeaker);
+    }
+
+    /**
+     * Another node may have written the first block, so this node may lack its parts. All tables of the plan are told, because the first
+     * block may have gone to this shard although the repeat was routed to another.
+     */
+    private void announceRepeat() {
+        plan.tables().forEach(table -> {
+            if (table.rows() instanceof MergeTreeSource source) {
+                source.replica().repeatFound();
+            }
+        });
     }
 
     private void allowWeaker(String risk) {

@@ -74,6 +74,22 @@ final class ExactlyOnceSettingIT {
     }
 
     @Test
+    void aNodeThatAcknowledgesARepeatShowsItsRowsOrSaysSo() throws Exception {
+        String insert = "INSERT INTO repeated SETTINGS insert_deduplication_token = 't' VALUES (1)";
+        writer.run("CREATE TABLE repeated (k UInt8) ORDER BY k");
+        pause("s1r2", ReplicaFailpoints.BEFORE_FETCH);
+        try {
+            writer.run(insert);
+            reader.run(insert);
+            assertThat(noticesOf(reader, "", "SELECT k FROM repeated")).singleElement().asString().contains(INCOMPLETE);
+        } finally {
+            resume("s1r2", ReplicaFailpoints.BEFORE_FETCH);
+        }
+        reader.await("SELECT count() FROM repeated", "1");
+        assertThat(noticesOf(reader, "", "SELECT k FROM repeated")).isEmpty();
+    }
+
+    @Test
     void aStrictInsertIsAcknowledgedOnlyWithAMajority() throws Exception {
         writer.run("CREATE TABLE copied (k UInt8) ORDER BY k");
         pause("s1r2", ReplicaFailpoints.BEFORE_FETCH);
