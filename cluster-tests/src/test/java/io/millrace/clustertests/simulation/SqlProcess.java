@@ -190,21 +190,21 @@ final class SqlProcess implements AutoCloseable {
         CurrentCatalog current = new CurrentCatalog(log, node.fence(), catalog::catalog);
         this.retention = new Retention(node, process.merges(), current);
         SystemTables systemTables = new SystemTables();
+        this.orders = new ClusterQueueRunner(new ClusterQueue(node.znodes(), node.fence()), macros.shard(), topologies,
+                node.threads(), node.loops(), node.failpoints(), node.faults());
         TableServices services = new TableServices(
                 new ServerDefaults(this::newContext, ZoneOffset.UTC, FormatSettings.defaults(ZoneOffset.UTC),
                         Path.of("target", "unused")),
                 new StorageServices(process.replicas(), inserter,
                         MergeServices.of(process.merges(), world.mergeWork().limits(), Meters.NONE), retention, macros,
                         calls,
-                        topologies, position::hasCaughtUp),
+                        topologies, position::hasCaughtUp, orders::newBacklogGuard),
                 new KafkaServices(brokers, KafkaTableSettings.SessionDefaults.CLICKHOUSE, 100,
                         ledgers,
                         Meters.NONE));
         Principals principals = new Principals(() -> catalog.catalog().directory(), () -> AccessConfig.NONE,
                 position::knowsAllItCan, node.ticker(), node.clock());
         this.features = new FeatureRegistry(systemTables, kept::push, _ -> {});
-        this.orders = new ClusterQueueRunner(new ClusterQueue(node.znodes(), node.fence()), macros.shard(), topologies,
-                node.threads(), node.loops(), node.failpoints(), node.faults());
         this.tables = new LiveTables(services, new LiveTables.Additions(principals, systemTables, Optional::empty,
                 () -> features.provided(InsertCopies.class),
                 TableEngines.BUILT_IN,

@@ -8,6 +8,7 @@ import io.millrace.coordination.fence.FencedWrite;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeName;
 import io.millrace.coordination.znode.ZnodeOp;
@@ -97,6 +98,14 @@ public record ClusterQueue(Znodes znodes, WriterFence fence) {
             }
             return found.filter(logged -> logged.order().token().equals(order.token())).map(Logged::number);
         }
+    }
+
+    /** Returns the number of the newest statement, or 0. It creates the znode whose version that is, so that a commit can check it. */
+    int newestNumber() {
+        return znodes.read(QueueEntry.HEAD).map(Znode::version).orElseGet(() -> {
+            znodes.ensurePath(QueueEntry.HEAD);
+            return newest();
+        });
     }
 
     private int newest() {

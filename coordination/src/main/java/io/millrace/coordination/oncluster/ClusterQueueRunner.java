@@ -1,5 +1,6 @@
 package io.millrace.coordination.oncluster;
 
+import io.millrace.coordination.commit.CommitGuard;
 import io.millrace.coordination.ddl.DdlResult;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.ConflictException;
@@ -14,11 +15,15 @@ import io.millrace.coordination.loop.OnFailure;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.shard.Topologies;
+import io.millrace.coordination.table.LogHead;
+import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Watch;
+import io.millrace.coordination.znode.ZnodeOp;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -56,6 +61,10 @@ public final class ClusterQueueRunner implements AutoCloseable {
     /** Five minutes for a statement that the shard has missed: its tables are still opening, and no client is waiting to resend it. */
     private static final int MAX_BACKLOG_TRIES = 300;
     private static final int MAX_MESSAGE_CHARS = 2000;
+    private static final String NOT_LOOKED = "was stopped or cut off from ZooKeeper, and has not looked for ON CLUSTER"
+            + " statements since";
+    /** No znode has this version, and it is not the one that matches all. */
+    private static final int NEVER_SETTLED = -2;
 
     private final ClusterQueue orders;
     private final String shard;
@@ -74,6 +83,10 @@ public final class ClusterQueueRunner implements AutoCloseable {
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
     /** The value of {@link #absences} up to which the backlog has been run. */
     private volatile long absencesMadeUp = -1;
+    /** The ZooKeeper session in which the backlog was last found to be run. */
+    private volatile long sessionMadeUp;
+    /** This shard had made the changes of all statements when this was the number of the newest. */
+    private volatile int settledNumber = NEVER_SETTLED;
     private volatile long backlogEnd;
     private volatile OptionalLong firstDue = OptionalLong.empty();
     private volatile @Nullable ClusterWork work;
@@ -82,6 +95,7 @@ public final class ClusterQueueRunner implements AutoCloseable {
     private final Map<Long, String> lanes = new HashMap<>();
     private final Retry retries = Retry.doubling(BUSY, IDLE);
     private long absencesSeen = -1;
+    private long sessionSeen;
     private Runnable afterChanges = () -> {};
 
     public ClusterQueueRunner(ClusterQueue orders, String shard, Topologies topologies, Threads threads,
@@ -129,7 +143,7 @@ public final class ClusterQueueRunner implements AutoCloseable {
         }
         return Optional.of(first.isPresent()
                 ? "first runs the ON CLUSTER statements that its shard has missed (see system.distributed_ddl_queue)"
-                : "was stopped or cut off from ZooKeeper, and has not looked for ON CLUSTER statements since");
+                : NOT_LOOKED);
     }
 
     /**
@@ -145,6 +159,42 @@ public final class ClusterQueueRunner implements AutoCloseable {
             why = backlog();
         }
         return why;
+    }
+
+    /**
+     * Returns a guard that keeps one block out of this shard until the shard has run the statements that it has missed, because those would
+     * change the block's rows too. Asking {@link #backlog} beforehand is not enough: a process that has stood still learns only later that
+     * its session has ended. While no statement is pending, the guard costs no round trip.
+     */
+    public CommitGuard newBacklogGuard() {
+        return new BacklogGuard();
+    }
+
+    /** Owned by the committing thread. */
+    private final class BacklogGuard implements CommitGuard {
+        /** Whether ZooKeeper's leader has answered that a statement may be pending. By then this node knows which session it has. */
+        private boolean mayBePending;
+
+        @Override
+        public List<ZnodeOp> ops(Map<TablePath, Versioned<LogHead>> heads) {
+            if (firstDue.isEmpty() && isOneShard()) {
+                return List.of();
+            }
+            if (!mayBePending) {
+                return List.of(new ZnodeOp.Check(QueueEntry.HEAD, settledNumber));
+            }
+            // The initiator of a statement that is no backlog still waits for this shard, so the block may count as having come first.
+            Optional<String> why = sessionMadeUp == orders.znodes().sessionId() ? backlog() : Optional.of(NOT_LOOKED);
+            if (why.isPresent()) {
+                throw new RetriableException("this node " + why.get());
+            }
+            return List.of();
+        }
+
+        @Override
+        public void failed(String path) {
+            mayBePending |= path.equals(QueueEntry.HEAD);
+        }
     }
 
     /**
@@ -184,8 +234,11 @@ public final class ClusterQueueRunner implements AutoCloseable {
     /** Does what is due, and returns how long to wait. */
     Duration step() {
         long absencesBefore = absences.get();
-        // Once this node is listed as live, initiators wait for its shard, so what they log later is not backlog.
-        boolean isListed = isLive(orders.fence().instanceId());
+        long session = orders.znodes().sessionId();
+        // Once this node is listed as live, initiators wait for its shard, so what they log later is not backlog. Without a connection, the
+        // list is the last one known.
+        boolean isListed = orders.znodes().sessionState().isConnected() && isLive(orders.fence().instanceId());
+        int newest = isOneShard() ? NEVER_SETTLED : orders.newestNumber();
         List<QueueEntry> queue = orders.queue(shard);
         List<QueueEntry> due = queue.stream().filter(QueueEntry::isDue).toList();
         OptionalLong first = due.stream().mapToLong(QueueEntry::number).findFirst();
@@ -193,12 +246,20 @@ public final class ClusterQueueRunner implements AutoCloseable {
             firstDue = first;
             afterChanges.run();
         }
-        if (absencesSeen != absencesBefore && isListed) {
+        if (due.isEmpty()) {
+            settledNumber = newest;
+        }
+        if (!isListed) {
+            absencesSeen = -1; // the entry of an earlier session may have been taken for this one's
+            absencesMadeUp = -1;
+        } else if (absencesSeen != absencesBefore || sessionSeen != session) {
             absencesSeen = absencesBefore;
+            sessionSeen = session;
             backlogEnd = due.isEmpty() ? 0 : due.getLast().number();
         }
         if (first.orElse(Long.MAX_VALUE) > backlogEnd) {
             absencesMadeUp = absencesSeen;
+            sessionMadeUp = sessionSeen;
         }
         startRests(queue.stream().filter(entry -> !entry.isDue()).toList());
         if (!due.isEmpty()) {

@@ -3,6 +3,7 @@ package io.millrace.coordination.oncluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.coordination.commit.CommitGuard;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.DdlResult;
 import io.millrace.coordination.ddl.LoggedStatement;
@@ -316,6 +317,40 @@ final class ClusterQueueRunnerTest {
         node.znodes.disconnect();
         node.znodes.reconnect();
         assertThat(node.runner.backlog()).isPresent();
+    }
+
+    @Test
+    void aBlockWaitsForAnOrderThatWasLoggedWhileItsNodeHadNoSession() {
+        Node node = new Node("b1", "b");
+        node.runAll();
+        CommitGuard guard = node.runner.newBacklogGuard();
+        List<ZnodeOp> check = guard.ops(Map.of());
+        node.znodes.multi(check);
+
+        node.znodes.expire();
+        log("x");
+        assertThatThrownBy(() -> node.znodes.multi(check)).isInstanceOf(ConflictException.class);
+        guard.failed(QueueEntry.HEAD);
+        assertThatThrownBy(() -> guard.ops(Map.of())).isInstanceOf(RetriableException.class);
+
+        node.ephemerals.round();
+        node.runAll();
+        assertThat(effects()).containsExactly("x");
+        assertThat(guard.ops(Map.of())).isEmpty();
+        node.znodes.multi(node.runner.newBacklogGuard().ops(Map.of()));
+    }
+
+    @Test
+    void aBlockDoesNotWaitForAnOrderWhoseInitiatorWaitsForTheShard() {
+        Node node = new Node("b1", "b");
+        node.runAll();
+        log("x", 5, false, "");
+        node.runAll();
+
+        CommitGuard guard = node.runner.newBacklogGuard();
+        guard.failed(QueueEntry.HEAD);
+        assertThat(guard.ops(Map.of())).isEmpty();
+        assertThat(effects()).isEmpty();
     }
 
     @Test

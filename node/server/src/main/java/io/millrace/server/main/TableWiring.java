@@ -250,7 +250,8 @@ final class TableWiring {
                         FormatSettings.defaults(config.zone()).withSchemas(schemas), files,
                         () -> start.inForce().get().allowedHosts(), () -> start.inForce().get().backups().s3()),
                 new StorageServices(storage.replicas(), new BlockInserter(storage.context(), VISIBLE_TIMEOUT), merging,
-                        retention, macros, storage.calls(), topologies, position::hasCaughtUp),
+                        retention, macros, storage.calls(), topologies, position::hasCaughtUp,
+                        orders::newBacklogGuard),
                 new KafkaServices(
                         new NodeKafkaSetup(start.inForce(), catalog::catalog, storage.ingestMemory(),
                                 new CommitBudget(config.machine().commitsPerSecond())),

@@ -2,6 +2,7 @@ package io.millrace.database.table.definition;
 
 import io.millrace.catalog.ddl.CurrentCatalog;
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.coordination.commit.CommitGuard;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.oncluster.ClusterQueue;
 import io.millrace.coordination.shard.Placements;
@@ -28,10 +29,18 @@ import java.util.function.Supplier;
  *
  * @param macros name the shard and the replica that this node is
  * @param hasAllDefinitions false until the tables have the statements that this node missed while it was stopped or cut off
+ * @param backlogGuards gives each block a guard that holds it back until the shard has run the ON CLUSTER statements that it has missed
  */
 public record StorageServices(Replicas replicas, BlockInserter inserter, MergeServices merging,
         TableRetention retention, Macros macros, PeerCalls calls, Topologies topologies,
-        BooleanSupplier hasAllDefinitions) {
+        BooleanSupplier hasAllDefinitions, Supplier<CommitGuard> backlogGuards) {
+    /** For a node that runs no ON CLUSTER statements. */
+    public StorageServices(Replicas replicas, BlockInserter inserter, MergeServices merging, TableRetention retention,
+            Macros macros, PeerCalls calls, Topologies topologies, BooleanSupplier hasAllDefinitions) {
+        this(replicas, inserter, merging, retention, macros, calls, topologies, hasAllDefinitions,
+                () -> CommitGuard.NONE);
+    }
+
 
     public ReplicaContext context() {
         return inserter.context();

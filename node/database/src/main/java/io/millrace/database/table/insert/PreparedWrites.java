@@ -372,7 +372,8 @@ final class PreparedWrites implements PreparedInsert {
 
     /**
      * Makes the commit fail with a {@link StaleViewsException} if a statement has changed where the rows of the plan go. Jobs and refreshes
-     * do without this, because they begin with a catalog that has the whole DDL log. Returns this object.
+     * do without this, because they begin with a catalog that has the whole DDL log. The commit also waits for the ON CLUSTER statements
+     * that this shard has missed. Returns this object.
      *
      * @param isQueued whether the rows are of asynchronous inserts. The thread {@code ddl} waits for those before it changes the tables, so
      *     they cannot get a newer plan
@@ -382,7 +383,7 @@ final class PreparedWrites implements PreparedInsert {
         // Rows that were sent before the commit would be sent again with a new plan. But an outbox must take no rows after its DROP.
         PlanGuard current = new PlanGuard(shards.logged(), plan.flow(),
                 () -> isQueued || (hasSentRows && outboxes.targets().isEmpty()));
-        guard = guard.and(current);
+        guard = guard.and(current).and(shards.storage().backlogGuards().get());
         parts.guardBy(guard);
         confirmation = () -> {
             try {
