@@ -239,7 +239,7 @@ final class ClusterSite implements RebalanceSite {
                 .stream()
                 .filter(heir -> heir.state() == ShardState.ACTIVE && !heir.name().equals(name))
                 .findFirst()
-                .ifPresent(remains::giveBlockHashesTo);
+                .ifPresent(heir -> remains.giveBlockHashesTo(heir, storage.context()::newUuid));
         storage.topologies().remove(name, conditions);
         return new RemovedShard(name, shard.nodes().stream().map(ShardNode::name).toList());
     }

@@ -47,6 +47,7 @@ record ShardDeparture(StorageServices storage, Catalog catalog, boolean isForced
             }
             if (!isForced) {
                 leaveLogs(shard.name(), node, remains);
+                remains.giveOutboxHashesTo(heirs.getFirst(), storage.context()::newUuid);
                 return;
             }
             if (hasShadowsAtWork()) {

@@ -11,6 +11,7 @@ import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Placements;
 import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.table.TableSchema;
 import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Znodes;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -117,13 +119,32 @@ public final class ShardRemains {
     }
 
     /** For a shard whose rows have moved away. A repeat of one of its INSERTs is recognized as long as any shard has the block's hash. */
-    public void giveBlockHashesTo(Shard heir) {
+    public void giveBlockHashesTo(Shard heir, Supplier<UUID> uuids) {
         for (Log log : logs) {
             if (log.table().kind() == TableKind.MERGE_TREE) {
-                new BlockWindow(znodes, paths.pathIn(log.table(), heir), log.id().toString(),
-                        BlockWindow.DEFAULT_MAX_HASHES).inheritFrom(log.path());
+                copyBlockHashes(log, paths.pathIn(log.table(), heir));
             }
         }
+        giveOutboxHashesTo(heir, uuids);
+    }
+
+    /**
+     * An INSERT puts its messages into the outbox of the node that runs it, whichever shards get its rows. Only that outbox's hash keeps a
+     * repeat from sending them again. A shard has no outbox until it writes a message, so the heir may get its own here.
+     */
+    public void giveOutboxHashesTo(Shard heir, Supplier<UUID> uuids) {
+        for (Log log : logs) {
+            if (log.table().kind().has(TableKind.Feature.OUTBOX) && !znodes.children(log.path().blocks()).isEmpty()) {
+                TablePath outbox = TablePath.of(log.id(), heir.name());
+                var _ = new Tables(znodes).create(outbox, log.id().toString(),
+                        new TableSchema(0, Outbox.newSenderId(uuids.get())));
+                copyBlockHashes(log, outbox);
+            }
+        }
+    }
+
+    private void copyBlockHashes(Log log, TablePath heir) {
+        new BlockWindow(znodes, heir, log.id().toString(), BlockWindow.DEFAULT_MAX_HASHES).inheritFrom(log.path());
     }
 
     /** No other shard has rows of these slots, so a placement that was enforced stays so. */

@@ -241,6 +241,24 @@ final class OutboxIT {
     }
 
     @Test
+    void aRepeatSendsNothingAfterTheShardOfItsFirstNodeWasRemoved() throws Exception {
+        try (ShardedCluster shards = ShardedCluster.of(dir.resolve(database), keys(), 1, 1)) {
+            TestNode staying = shards.node(NODE);
+            String insert = "INSERT INTO t_all SETTINGS insert_deduplication_token = 'once' VALUES (2)";
+            shards.node("s2r1")
+                    .run(kafkaTable("out", database), "CREATE TABLE t (k UInt32) ORDER BY k",
+                            "CREATE TABLE t_all AS t ENGINE = Distributed(default, default, t, k)",
+                            "CREATE MATERIALIZED VIEW forward TO out AS SELECT k FROM t", insert);
+            staying.run("SYSTEM START SHARD REBALANCE REMOVE SHARD '02'");
+            staying.await("SELECT state, length(removed_shards) FROM system.rebalance", "DONE\t1");
+
+            staying.run(insert, "INSERT INTO t_all VALUES (3)");
+        }
+        awaitTopic("max(k)", "3");
+        awaitTopic("groupArray(k)", "[2,3]");
+    }
+
+    @Test
     void aRestoreSendsNoRowAgainUnlessThatIsAllowed() throws Exception {
         run(lake(database), "CREATE TABLE t (k UInt32) ORDER BY k");
         consume("t");
