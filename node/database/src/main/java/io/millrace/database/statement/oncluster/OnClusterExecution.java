@@ -25,6 +25,7 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.storage.shardcommit.ShardAwayException;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -234,6 +235,9 @@ public final class OnClusterExecution implements ClusterWork {
 
     @Override
     public boolean mayPass(Throwable failure) {
+        if (failure instanceof UserException && failure.getCause() instanceof ShardAwayException) {
+            return false; // a leaving shard goes on refusing rows, and its removal waits for this statement to end
+        }
         return failure instanceof RetriableException || failure instanceof UnknownOutcomeException
                 || failure instanceof ConflictException
                 || (failure instanceof UserException error && PASSING.contains(error.code()));

@@ -22,6 +22,7 @@ import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.storage.shardcommit.ShardAwayException;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
@@ -97,7 +98,8 @@ public record TablePlacements(StorageServices storage, Catalog catalog) {
         if (storage.topologies().known().filter(now -> now.own().state() != ShardState.ACTIVE).isPresent()) {
             throw new UserException(ErrorCode.TABLE_IS_READ_ONLY,
                     "Shard " + shard
-                            + " is being removed from the cluster, or was removed, and takes no rows of its own");
+                            + " is being removed from the cluster, or was removed, and takes no rows of its own",
+                    new ShardAwayException(shard, "it is being removed from the cluster"));
         }
         runAgainst(table, placement -> !placement.slots().stream().allMatch(shard::equals), change);
         if (storage.topologies().known().filter(Topology::isOwnEmptied).isPresent()) {

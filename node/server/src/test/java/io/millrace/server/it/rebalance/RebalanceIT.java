@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.catalog.ddl.DdlFailpoints;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Placements;
+import io.millrace.coordination.shard.ShardState;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.server.main.AdminRun;
@@ -67,6 +68,21 @@ final class RebalanceIT {
 
             staying.run(insert);
             assertThat(staying.ask("SELECT count() FROM t_all")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void aLeavingShardThatReturnsRefusesAMissedStatementAtOnce() throws Exception {
+        try (ShardedCluster started = ShardedCluster.of(directory, "", 1, 1)) {
+            TestNode staying = started.node("s1r1");
+            staying.run("CREATE TABLE t (n UInt64) ORDER BY n", "CREATE TABLE other AS t");
+            staying.inside().storage().topologies().setState("02", ShardState.LEAVING); // as a stopped rebalance leaves it
+            started.stop("s2r1");
+            assertThat(staying.ask("ALTER TABLE t ON CLUSTER default REPLACE PARTITION tuple() FROM other"
+                    + " SETTINGS allow_replace_partition_from_empty_source = 1")).contains("Shard 02 is stopped");
+
+            started.start("s2r1");
+            staying.await("SELECT shard FROM system.distributed_ddl_queue WHERE exception_code = 242", "02");
         }
     }
 
