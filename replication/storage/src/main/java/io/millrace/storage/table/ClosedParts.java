@@ -25,6 +25,8 @@ public final class ClosedParts {
                     batch.removePart(tableId, record.partId());
                     if (record.state().hasBytes()) {
                         store.retain(record.partId()).or(() -> store.openPart(record)).ifPresent(held::add);
+                    } else {
+                        store.imports().discard(record.partId()); // a table that is closed keeps its partial downloads
                     }
                 }
             }
