@@ -252,12 +252,20 @@ final class RowModel {
         return changesOf(history.deletions, table, id).anyMatch(call -> call.overlaps(arrivedNs, toNs))
                 || changesOf(history.detachments, table, id).anyMatch(call -> call.overlaps(fromNs, toNs))
                 || history.lostShards.stream()
-                        .anyMatch(lost -> lost.call().overlaps(arrivedNs, toNs) && !hasSurvived(table, id, lost))
+                        .anyMatch(lost -> lost.call().overlaps(arrivedNs, toNs) && !hasSurvived(table, id, lost, fromNs))
                 || history.restores.stream().anyMatch(restore -> mayTakeBack(restore, table, id, copy, fromNs, toNs));
     }
 
-    private boolean hasSurvived(String table, long id, History.LostShard lost) {
+    /**
+     * Whether another shard has the row from a time on. A repeat of an INSERT rightly stores the rows again that were given up, so a read
+     * that may have shown those of a repeat proves nothing about earlier times.
+     */
+    private boolean hasSurvived(String table, long id, History.LostShard lost, long fromNs) {
+        History.Insert insert = history.inserts.get(id);
+        boolean mayBeStoredAgain = insert != null && insert.tryCount() > 1
+                && insert.call().latestNs() >= Math.max(lost.call().earliestNs(), fromNs);
         return hasOneCopy(table, id) && sightings.inOwnShard(table, id)
+                .filter(read -> !mayBeStoredAgain || read.endNs() < Math.max(lost.call().earliestNs(), fromNs))
                 .anyMatch(read -> !read.shard().equals(lost.shard())
                         && staysInItsShard(table, id, read, lost.call().earliestNs(), lost.call().latestNs()));
     }
