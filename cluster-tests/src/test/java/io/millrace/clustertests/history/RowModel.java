@@ -252,7 +252,8 @@ final class RowModel {
         return changesOf(history.deletions, table, id).anyMatch(call -> call.overlaps(arrivedNs, toNs))
                 || changesOf(history.detachments, table, id).anyMatch(call -> call.overlaps(fromNs, toNs))
                 || history.lostShards.stream()
-                        .anyMatch(lost -> lost.call().overlaps(arrivedNs, toNs) && !hasSurvived(table, id, lost, fromNs))
+                        .anyMatch(
+                                lost -> lost.call().overlaps(arrivedNs, toNs) && !hasSurvived(table, id, lost, fromNs))
                 || history.restores.stream().anyMatch(restore -> mayTakeBack(restore, table, id, copy, fromNs, toNs));
     }
 

@@ -13,7 +13,6 @@ import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.system.ShardWarning;
-import io.millrace.database.table.deduplication.DeduplicatingSink;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.KeyedTables;
 import io.millrace.database.table.engine.KafkaEngine;

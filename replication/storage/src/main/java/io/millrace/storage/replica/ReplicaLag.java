@@ -3,7 +3,6 @@ package io.millrace.storage.replica;
 import io.millrace.coordination.time.Ticker;
 import java.time.Duration;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +21,7 @@ public final class ReplicaLag {
     /** The read whose parts are awaited. It stays while newer reads come, or a replica that always fetches would never be whole. */
     private @Nullable Read awaited;
     /** When this node last acknowledged a repeat of a block, by the ticker; empty if never. */
-    private final AtomicReference<OptionalLong> repeatNs = new AtomicReference<>(OptionalLong.empty());
+    private volatile OptionalLong repeatNs = OptionalLong.empty();
 
     /** @param beganNs every block that was committed before this time has at most the log index {@code endIndex} */
     private record Read(long beganNs, long endIndex) {}
@@ -51,13 +50,14 @@ public final class ReplicaLag {
         }
     }
 
-    void repeatFound() {
-        repeatNs.updateAndGet(_ -> OptionalLong.of(ticker.nanoTime()));
+    /** The lock keeps a slow thread from putting an earlier time in the place of a later one. */
+    synchronized void repeatFound() {
+        repeatNs = OptionalLong.of(ticker.nanoTime());
     }
 
     /** Whether the replica shows all blocks whose repeats this node has acknowledged. Another node may have written those. */
     public boolean showsRepeatedBlocks() {
-        OptionalLong foundNs = repeatNs.get();
+        OptionalLong foundNs = repeatNs;
         Read read = whole;
         return foundNs.isEmpty() || (read != null && read.beganNs() - foundNs.getAsLong() >= 0);
     }

@@ -41,7 +41,6 @@ public record StorageServices(Replicas replicas, BlockInserter inserter, MergeSe
                 () -> CommitGuard.NONE);
     }
 
-
     public ReplicaContext context() {
         return inserter.context();
     }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.consume.EmbeddedBroker;
+import io.millrace.jobs.runner.JobFailpoints;
 import io.millrace.mock.MockRegistry;
+import io.millrace.server.main.AdminRun;
 import io.millrace.server.main.RedisProcess;
 import io.millrace.server.main.TestNode;
 import java.io.IOException;
@@ -57,6 +59,7 @@ final class KafkaPipelinesIT {
     private static String keys(String format) throws IOException {
         return """
                 format_schema_path: %s
+                test: {failpoints: true}
                 profiles: {default: {stream_flush_interval_ms: 50, stream_poll_timeout_ms: 20}}
                 named_collections:
                   local:
@@ -466,8 +469,13 @@ final class KafkaPipelinesIT {
                 .contains("NOT OVERRIDABLE");
         assertThat(answer("SELECT s FROM q" + DIRECT)).isEqualTo("x");
         node.configure(keys("TSV"));
-        assertThat(answer("SYSTEM RELOAD CONFIG")).isEqualTo("named_collections.local.kafka_format\tnow");
-        await("SELECT s FROM q" + DIRECT, "\"x\"");
+        try {
+            assertThat(answer("SYSTEM RELOAD CONFIG")).isEqualTo("named_collections.local.kafka_format\tnow");
+            await("SELECT s FROM q" + DIRECT, "\"x\"");
+        } finally {
+            node.configure(keys("CSV")); // the other tests share this node
+            assertThat(answer("SYSTEM RELOAD CONFIG")).contains("kafka_format");
+        }
     }
 
     @Test
@@ -691,14 +699,14 @@ final class KafkaPipelinesIT {
 
     @Test
     void aViewThatAJobHasFilledGetsNoLetterOfTheViewThatItHasReplaced() throws Exception {
-        broker.createTopic("replaced", 1);
+        broker.createTopic("filled.again", 1);
         String view = "CREATE OR REPLACE MATERIALIZED VIEW v ENGINE = MergeTree ORDER BY n ";
-        run(queueOf("replaced", "first"), view
+        run(queueOf("filled.again", "first"), view
                 + "AS SELECT toUInt8(s) AS n FROM q SETTINGS materialized_view_error_mode = 'dead_letter_queue'");
-        send("replaced", "\t1", "\t2", "\t3");
+        send("filled.again", "\t1", "\t2", "\t3");
         await("SELECT count() FROM v", "3");
         run(view + "POPULATE AS SELECT toUInt8OrZero(s) AS n FROM q SETTINGS wait_for_job = 0, max_job_rows_per_second = 1");
-        send("replaced", "\ta");
+        send("filled.again", "\ta");
         await("SELECT count() FROM system.dead_letter_queue WHERE database = currentDatabase()", "1");
         await("SELECT count() FROM v", "4");
 
@@ -714,9 +722,13 @@ final class KafkaPipelinesIT {
                 "CREATE MATERIALIZED VIEW live ENGINE = MergeTree ORDER BY n AS SELECT n FROM q");
         send("parsed.late", "\t1", "\t2", "\t3", "\t4", "\t5,5");
         await("SELECT count() FROM system.dead_letter_queue WHERE database = currentDatabase()", "1");
-        run("CREATE MATERIALIZED VIEW v ENGINE = MergeTree ORDER BY n POPULATE AS SELECT n FROM q"
-                + " SETTINGS wait_for_job = 0, max_job_rows_per_second = 1",
-                "ALTER TABLE q MODIFY SETTING input_format_csv_allow_variable_number_of_columns = 1");
+        AdminRun.of(node, "failpoint", "arm", JobFailpoints.BEFORE_BATCH + "=pause:120000").expect(0);
+        try {
+            run("CREATE MATERIALIZED VIEW v ENGINE = MergeTree ORDER BY n POPULATE AS SELECT n FROM q SETTINGS wait_for_job = 0",
+                    "ALTER TABLE q MODIFY SETTING input_format_csv_allow_variable_number_of_columns = 1");
+        } finally {
+            AdminRun.of(node, "failpoint", "disarm", JobFailpoints.BEFORE_BATCH).expect(0);
+        }
 
         String ofJob = " FROM system.jobs WHERE database = currentDatabase()";
         await("SELECT status != 'running'" + ofJob, "1");

@@ -1,13 +1,12 @@
-package io.millrace.database.statement.insert;
+package io.millrace.database.statement.define;
 
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
-import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.table.QueryContext;
 
-/** What a feature provides to run POPULATE without missing or repeating a row. Without it, every POPULATE is a plain {@link Population}. */
+/** What a feature provides to run POPULATE without missing or repeating a row. Without it, every POPULATE is the plain INSERT … SELECT. */
 @FunctionalInterface
 public interface ExactPopulation {
     /** Takes no statement, and leaves all that it is given to the inexact task. */

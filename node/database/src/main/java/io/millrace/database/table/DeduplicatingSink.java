@@ -1,6 +1,7 @@
-package io.millrace.database.table.deduplication;
+package io.millrace.database.table;
 
 import io.millrace.coordination.log.SourceRange;
+import io.millrace.database.table.deduplication.Deduplicator;
 import io.millrace.database.table.insert.InsertPlan;
 import io.millrace.database.table.insert.ViewSink;
 import io.millrace.ingest.block.ForwardingInsert;
@@ -22,9 +23,9 @@ import java.util.function.Supplier;
  *
  * @param current gives the deduplication as the table is defined now; empty for a table without {@code kafka_deduplicate_by}
  */
-public record DeduplicatingSink(ViewSink views, Supplier<Optional<Deduplication>> current) implements ForwardingSink {
+record DeduplicatingSink(ViewSink views, Supplier<Optional<Deduplication>> current) implements ForwardingSink {
     /** What finds the duplicate rows of a Kafka table, and the plan for inserting into the table that stores the keys seen so far. */
-    public record Deduplication(Deduplicator rows, InsertPlan keyPlan) {}
+    record Deduplication(Deduplicator rows, InsertPlan keyPlan) {}
 
     private record WithRepeats(PreparedInsert insert, Map<SourceRange, Long> repeats) implements ForwardingInsert {}
 
