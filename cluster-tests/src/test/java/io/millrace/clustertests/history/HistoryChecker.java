@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * Compares each read of a history with what reads promise. Pure.
  *
  * <ol>
- * <li>No read has a row twice, or one that was not committed, with or without a notice.
+ * <li>No read has a row that was not committed. None has a row twice, unless its notice says that rows may just have moved.
  * <li>A query of all shards has every block that was acknowledged or shown before it began, unless it has a notice.
  * <li>A query of a node's own table has what that node has acknowledged or shown before, and every block of its shard that was committed
  * more than {@link #MAX_LAG_NS} before it began, unless it has a notice.
@@ -82,7 +82,9 @@ public final class HistoryChecker {
                         .toList())
                 .toList();
         int most = possible.stream().mapToInt(List::size).max().orElse(0);
-        if (same.size() > most) {
+        boolean mayBeInSeveralShards = read.admitsMovedRows()
+                && history.rebalances.stream().anyMatch(call -> call.overlaps(0, read.endNs()));
+        if (same.size() > most * (mayBeInSeveralShards ? history.shards.size() : 1)) {
             return Optional
                     .of(anomaly(most == 0 ? Anomaly.Kind.UNEXPECTED_ROW : Anomaly.Kind.DUPLICATE, read, table, id,
                             "has row " + id + " " + same.size() + " times, and may have it " + most + " times"));

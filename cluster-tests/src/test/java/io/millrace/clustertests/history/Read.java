@@ -39,6 +39,11 @@ public record Read(Scope scope, boolean isStrict, String node, String shard, lon
         return !isStrict && notices.stream().anyMatch(notice -> notice.startsWith(INCOMPLETE));
     }
 
+    /** Whether the answer has told its client that a stale replica may still have rows that another shard has now. */
+    boolean admitsMovedRows() {
+        return admitsMissingRows() && notices.stream().anyMatch(notice -> notice.contains("just moved to another shard"));
+    }
+
     @Override
     public String toString() {
         return (isStrict ? "the strict read of " : "the read of ") + scope + " by " + node + " from "

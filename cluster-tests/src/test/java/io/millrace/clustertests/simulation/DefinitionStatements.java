@@ -175,6 +175,8 @@ record DefinitionStatements(World world, StatementClient client, WorldTables tab
         String name = tables.newName("t");
         WorldTable other = tables.add(name, name, WorldTable.Kind.MERGE_TREE, null);
         var _ = tables.createTable(name, " AS " + table.name);
+        other.expiring = table.expiring;
+        tables.history.deleted(name, other.expiring, Call.unknown(0, Call.NEVER));
         UUID own = StatementClient.entry(client.currentCatalog(client::anyNode), table.name).orElseThrow().uuid();
         Function<String, Call> exchangeInto = place -> client.until(StatementKind.EXCHANGE_TABLES,
                 "EXCHANGE TABLES " + table.name + " AND " + name,

@@ -43,6 +43,14 @@ final class JobOperator {
         this.worths = worths;
     }
 
+    /** What ZooKeeper has of the jobs that have not ended, which includes what they wait for. */
+    static List<String> openJobTexts(World world) {
+        return jobs(world).stream()
+                .filter(Stored::isOpen)
+                .map(job -> world.zooKeeper().read(JOBS + "/" + job.id()).orElseThrow().text())
+                .toList();
+    }
+
     static List<Stored> jobs(World world) {
         return world.zooKeeper().read(JOBS).stream().flatMap(_ -> world.zooKeeper().children(JOBS).stream()).map(id -> {
             try {

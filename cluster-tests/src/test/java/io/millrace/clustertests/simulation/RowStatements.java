@@ -50,7 +50,9 @@ record RowStatements(World world, StatementClient client, WorldTables tables, Di
         if (call.hasFailed() || !world.statementWork().hasHadSeveralShards()) {
             return call;
         }
-        if (isOnCluster && call.isOk()) {
+        // A shard that is leaving when it returns refuses a missed REPLACE PARTITION, as system.distributed_ddl_queue then shows.
+        boolean mayBeRefused = kind == StatementKind.REPLACE_PARTITION && !client.lastAnswer().notices().isEmpty();
+        if (isOnCluster && call.isOk() && !mayBeRefused) {
             world.counts().succeeded(StatementKind.ON_CLUSTER);
             return call;
         }
@@ -72,7 +74,8 @@ record RowStatements(World world, StatementClient client, WorldTables tables, Di
     /** The rows that it names have expired long ago. */
     void modifyTtl(WorldTable table) {
         long remainder = dice.between(0, 6);
-        tables.history.deleted(table.name, id -> id % 7 == remainder, Call.unknown(world.elapsedNs(), Call.NEVER));
+        table.expiring = table.expiring.or(id -> id % 7 == remainder);
+        tables.history.deleted(table.name, table.expiring, Call.unknown(world.elapsedNs(), Call.NEVER));
         var _ = client.once(StatementKind.MODIFY_TTL, client.anyNode(),
                 "ALTER TABLE " + table.name + " MODIFY TTL toDate(id % 2 + 1) DELETE WHERE id % 7 = " + remainder);
     }

@@ -5,12 +5,14 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.clustertests.history.Call;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.values.error.ErrorCode;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the statements of a world, and tells for the history when each can have taken effect. One thread. */
 final class StatementClient {
@@ -21,6 +23,7 @@ final class StatementClient {
     private final Dice dice;
     /** A request that a killed or disconnected process has sent reaches ZooKeeper within this time, or never. */
     private final long lateWriteNs;
+    private @Nullable SqlAnswer lastAnswer;
 
     StatementClient(World world) {
         this.world = world;
@@ -46,7 +49,13 @@ final class StatementClient {
         if (answer.isOk()) {
             world.counts().succeeded(kind);
         }
+        lastAnswer = answer;
         return answer;
+    }
+
+    /** The answer to the caller's own statement, as long as its fiber has not waited since. */
+    SqlAnswer lastAnswer() {
+        return Objects.requireNonNull(lastAnswer);
     }
 
     /** Any error but {@code UNKNOWN_STATUS_OF_INSERT} says that nothing was inserted. */

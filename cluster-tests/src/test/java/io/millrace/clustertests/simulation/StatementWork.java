@@ -205,6 +205,9 @@ final class StatementWork {
         users.forEach(user -> open.add(user.name() + " is not done; its last statement: "
                 + client.clients().lastStatementOf(user.name()) + "; its last failure: "
                 + client.clients().lastFailureOf(user.name())));
+        if (!open.isEmpty()) {
+            open.addAll(JobOperator.openJobTexts(world));
+        }
         if (open.isEmpty() && !isJudged) {
             isJudged = true;
             world.nodes().forEach(node -> node.ifUp(process -> process.sql().freeDroppedTables()));

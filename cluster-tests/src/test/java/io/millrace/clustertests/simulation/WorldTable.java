@@ -1,6 +1,7 @@
 package io.millrace.clustertests.simulation;
 
 import io.millrace.clustertests.history.RecordedView;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** What the operators of a world know about one of its tables, and about the view that feeds it. One thread. */
@@ -32,6 +33,8 @@ final class WorldTable {
     /** Whether new views may read it. */
     boolean takesViews;
     boolean isDropped;
+    /** The ids that a TTL of the table may delete. A table that copies its definition gets that TTL too. */
+    LongPredicate expiring = _ -> false;
     /** The checker needs these two to exclude each other. */
     boolean feedsJob;
     boolean isReprocessed;

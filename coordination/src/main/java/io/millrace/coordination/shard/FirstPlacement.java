@@ -23,6 +23,7 @@ import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -45,7 +46,8 @@ import org.slf4j.LoggerFactory;
  * <li>Raise the head of each log. A writer that knew of no placement fails on that, and looks again. A log that is created later is
  * created after the placement, so its writers see that.
  * <li>Look which shards have rows. None can be added now.
- * <li>Write the placement, expecting the version of step 1. It goes through the fence, so that the disk remembers it before any row does.
+ * <li>Write the placement, expecting the version of step 1 and the shards of step 3: the removal of a shard gives away only the slots that it
+ * finds. It goes through the fence, so that the disk remembers it before any row does.
  * </ol>
  * After a crash the frozen placement is thawed by the next writer. It has no key, so the steps are done again.
  */
@@ -93,6 +95,7 @@ public record FirstPlacement(Znodes znodes, Ticker ticker, WriterFence fence, Pl
             long session = znodes.sessionId();
             Map<TablePath, String> all = logs.get();
             all.keySet().forEach(this::raiseHead); // step 2
+            List<ZnodeOp> ops = new ArrayList<>(topologies.checkOfShards());
             Topology topology = topologies.fresh();
             List<String> withRows = shardsWithRows(topology, all); // step 3
             if (znodes.sessionId() != session) {
@@ -100,7 +103,8 @@ public record FirstPlacement(Znodes znodes, Ticker ticker, WriterFence fence, Pl
             }
             require.accept(withRows);
             Placement made = layout(key, topology, withRows).withMoves(frozen.moves());
-            fence.writeOnce(List.of(Placements.write(table, made, version))); // step 4
+            ops.add(Placements.write(table, made, version));
+            fence.writeOnce(ops); // step 4
             LOG.info("Table {} has a placement now: {}", table, made);
         } catch (RuntimeException e) {
             var _ = placements.thaw(table, new Versioned<>(frozen, version));

@@ -146,7 +146,7 @@ public final class Topologies {
         return freshLook().topology();
     }
 
-    /** A check that fails once a shard is added. Take it before {@link #fresh}. */
+    /** A check that fails once a shard is added or removed. Take it before {@link #fresh}. */
     public List<ZnodeOp> checkOfShards() {
         return znodes.read(ShardRoster.PATH)
                 .<ZnodeOp> map(roster -> new ZnodeOp.Check(ShardRoster.PATH, roster.version()))

@@ -209,8 +209,9 @@ final class SimulatedGroup {
         knownPartitions = partitions();
         SortedMap<String, Set<String>> topics = new TreeMap<>();
         Map<String, Set<TopicPartition>> claims = new HashMap<>();
+        boolean hasReader = members.values().stream().anyMatch(member -> !member.source().hasAskedForNothing());
         members.forEach((name, member) -> {
-            topics.put(name, member.source().topics());
+            topics.put(name, hasReader && member.source().hasAskedForNothing() ? Set.of() : member.source().topics());
             claims.put(name, member.claims());
         });
         Map<String, Set<TopicPartition>> assigned = CooperativeAssignor.assign(topics, claims, knownPartitions);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
@@ -38,6 +39,9 @@ public final class SimulatedRecordSource implements RecordSource {
     private final String instanceId;
     private final Signal signal;
     private final BrokerTransit transit;
+    private final BooleanSupplier takesNothing;
+    /** What {@link #takesNothing} said when the client last asked to join. */
+    private volatile boolean hasAskedForNothing;
     private volatile boolean isWoken;
     // Guarded by the lock of the brokers:
     private final SimulatedFetcher fetcher;
@@ -50,7 +54,8 @@ public final class SimulatedRecordSource implements RecordSource {
     private long closedNs;
 
     SimulatedRecordSource(SimulatedKafka kafka, SimulatedRecordSources process, String group, String instanceId,
-            Signal signal, BrokerTransit transit) {
+            Signal signal, BrokerTransit transit, BooleanSupplier takesNothing) {
+        this.takesNothing = takesNothing;
         this.kafka = kafka;
         this.process = process;
         this.group = group;
@@ -69,6 +74,10 @@ public final class SimulatedRecordSource implements RecordSource {
 
     Set<String> topics() {
         return topics;
+    }
+
+    boolean hasAskedForNothing() {
+        return hasAskedForNothing;
     }
 
     Set<TopicPartition> owned() {
@@ -137,6 +146,7 @@ public final class SimulatedRecordSource implements RecordSource {
     @Override
     public void subscribe(Collection<String> newTopics, ConsumerRebalanceListener newListener) {
         requireOpen();
+        hasAskedForNothing = takesNothing.getAsBoolean();
         synchronized (kafka) {
             topics = Set.copyOf(newTopics);
             listener = newListener;
@@ -333,6 +343,7 @@ public final class SimulatedRecordSource implements RecordSource {
     @Override
     public void rejoin() {
         requireOpen();
+        hasAskedForNothing = takesNothing.getAsBoolean();
         synchronized (kafka) {
             SimulatedMember own = member;
             if (own != null && process.reachesCoordinator()) {

@@ -1,6 +1,7 @@
 package io.millrace.ingest.memory;
 
 import io.millrace.coordination.thread.Threads;
+import io.millrace.ingest.pin.Pins;
 import io.millrace.ingest.source.LogProbe;
 import io.millrace.ingest.source.OutsideView;
 import io.millrace.ingest.source.RecordSources;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.errors.InterruptException;
@@ -50,9 +52,19 @@ public final class SimulatedRecordSources implements RecordSources, TopicIds {
 
     @Override
     public SimulatedRecordSource open(int consumerIndex) {
+        return open(consumerIndex, () -> false);
+    }
+
+    /** Of a member's terms, the simulated coordinator knows only whether its shard takes no rows. */
+    @Override
+    public SimulatedRecordSource openForShards(int consumerIndex, Pins pins) {
+        return open(consumerIndex, () -> pins.rule().terms().isClosed());
+    }
+
+    private SimulatedRecordSource open(int consumerIndex, BooleanSupplier takesNothing) {
         transit.request(BrokerCall.OPEN);
         SimulatedRecordSource source = new SimulatedRecordSource(kafka, this, group, instanceId(consumerIndex),
-                threads.newSignal(), transit);
+                threads.newSignal(), transit, takesNothing);
         open.add(source);
         transit.reply(BrokerCall.OPEN);
         return source;

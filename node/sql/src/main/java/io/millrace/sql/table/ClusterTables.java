@@ -5,10 +5,18 @@ import java.util.UUID;
 
 /** The tables of other nodes, for table functions. Thread-safe. */
 public interface ClusterTables {
-    /** Whether this node has all rows that the call means. */
-    boolean isLocal(ClusterCall call);
+    /** Where the rows of a call are. */
+    enum Locality {
+        /** Other nodes have some of them. */
+        SPREAD,
+        /** This node has all of them. */
+        LOCAL,
+        /** This node has all of them only as long as the cluster has one shard. */
+        ONLY_SHARD
+    }
 
-    boolean isOneShard();
+    /** Ask once for each call, because a shard may join between two questions. */
+    Locality localityOf(ClusterCall call);
 
     /** The {@linkplain TableSource#snapshotCheck check} of a query that reads one shard as the whole cluster. */
     void requireUnmoved(UUID table);

@@ -6,6 +6,7 @@ import io.millrace.database.table.distributed.ForwardedSource;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.ClusterCall;
+import io.millrace.sql.table.ClusterTables;
 import io.millrace.sql.table.LookupTable;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
@@ -37,7 +38,7 @@ record WholeTables(TableResolver tables, StorageServices storage,
                     Optional.empty());
             // joinGet and IN need the index of the own shard's table.
             boolean isSearched = table instanceof LookupTable && !source.equals(Optional.of(name));
-            return !isOfShard(table) || isSearched || cluster("cluster").isLocal(call) ? table
+            return !isOfShard(table) || isSearched || cluster("cluster").localityOf(call) != ClusterTables.Locality.SPREAD ? table
                     : cluster("cluster").open(call, table.definition(), table.supportsFinal());
         });
     }

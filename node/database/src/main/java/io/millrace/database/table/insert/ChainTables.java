@@ -90,13 +90,8 @@ record ChainTables(TableResolver tables, List<List<InsertPlan.Routed>> passed, R
      */
     private record Shards(ChainTables chain, ClusterTables shards) implements ClusterTables {
         @Override
-        public boolean isLocal(ClusterCall call) {
-            return shards.isLocal(call);
-        }
-
-        @Override
-        public boolean isOneShard() {
-            return shards.isOneShard();
+        public Locality localityOf(ClusterCall call) {
+            return shards.localityOf(call);
         }
 
         @Override

@@ -136,22 +136,18 @@ public final class ShardReads implements ClusterTables {
     }
 
     @Override
-    public boolean isLocal(ClusterCall call) {
+    public Locality localityOf(ClusterCall call) {
         return switch (call.reach()) {
-            case SHARDS -> topology().isOneShard() || call.table().filter(this::isWhole).isPresent();
-            case ALL_NODES -> nodesOf(topology()).size() == 1;
-            case ADDRESSES, SECURE_ADDRESSES -> false;
+            case SHARDS -> topology().isOneShard() ? Locality.ONLY_SHARD
+                    : call.table().filter(this::isWhole).isPresent() ? Locality.LOCAL : Locality.SPREAD;
+            case ALL_NODES -> nodesOf(topology()).size() == 1 ? Locality.LOCAL : Locality.SPREAD;
+            case ADDRESSES, SECURE_ADDRESSES -> Locality.SPREAD;
         };
     }
 
     @Override
     public void requireFilled(QualifiedName table) {
         new UnfilledLookup(storage, catalog.get()).refuse(table);
-    }
-
-    @Override
-    public boolean isOneShard() {
-        return topology().isOneShard();
     }
 
     /** Whether the table has the rows of all shards, on any node. */

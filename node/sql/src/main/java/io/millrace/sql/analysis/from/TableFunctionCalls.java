@@ -89,8 +89,9 @@ record TableFunctionCalls(SelectScope scope, ExpressionBinder binder, FromAnalyz
         ClusterTables cluster = scope.analyzer().resolver().cluster(f.call().name());
         ClusterFunction function = new ClusterFunction(f, binder);
         scope.analyzer().context().usage().addClusterFunction();
-        if (cluster.isLocal(function.call())) {
-            if (function.call().reach() == ClusterCall.Reach.SHARDS && cluster.isOneShard()) {
+        ClusterTables.Locality locality = cluster.localityOf(function.call());
+        if (locality != ClusterTables.Locality.SPREAD) {
+            if (locality == ClusterTables.Locality.ONLY_SHARD) {
                 scope.analyzer().context().usage().checkSnapshots(cluster::requireUnmoved);
             }
             FromClause local = from.analyze(function.source());
