@@ -5,6 +5,7 @@ import io.millrace.coordination.znode.Versioned;
 import io.millrace.jobs.state.Job;
 import io.millrace.jobs.state.JobPhase;
 import io.millrace.jobs.state.TopicShare;
+import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Map;
@@ -24,9 +25,11 @@ public record TopicDecision(Job job, String ownShard, List<String> shards,
      * Returns what this node does next for the POPULATE: copy messages, look for new ones, pause the consumers or let them go on, make the
      * view go live, or wait.
      *
-     * @throws UserException INCORRECT_DATA (117) if a topic was deleted and created again
+     * @throws UserException INCORRECT_DATA (117) if a topic was deleted and created again, and UNFINISHED (341) if a shard was given up in
+     *     which the job reads topic partitions
      */
     public JobStep next() {
+        requireReadingShards();
         TopicShare share = job.shareOf(ownShard);
         if (!share.isBetweenRounds()) {
             return new JobStep.CopyMessages();
@@ -42,12 +45,25 @@ public record TopicDecision(Job job, String ownShard, List<String> shards,
             }
             // After a seek backwards, a consumer's offset is below the job's. Pausing that consumer would keep the two from ever meeting.
             if (!isHeld && lags(ledgers).allMatch(lag -> lag >= 0)
-                    && job.progress().shares().values().stream().allMatch(TopicShare::isNearEnd)) {
+                    && shards.stream().map(job::shareOf).allMatch(TopicShare::isNearEnd)) {
                 return new JobStep.Hold();
             }
         }
         boolean waitsForOthers = !isHeld && (share.isNearEnd() || !share.isComplete());
         return waitsForOthers && !timeouts.isRoundDue() ? new JobStep.Wait() : new JobStep.OpenTopicRound();
+    }
+
+    /**
+     * No other shard can go on with those topic partitions. The rows that the job has written for them may be lost with the shard, or may
+     * have gone to other shards through a Distributed table.
+     */
+    private void requireReadingShards() {
+        job.progress().shares().forEach((shard, share) -> {
+            if (!shards.contains(shard) && !share.cursors().isEmpty()) {
+                throw new UserException(ErrorCode.UNFINISHED, "Shard " + shard
+                        + " was given up while the job read topic partitions there. Send the statement again");
+            }
+        });
     }
 
     /**

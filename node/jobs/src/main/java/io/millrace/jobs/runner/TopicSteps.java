@@ -3,6 +3,7 @@ package io.millrace.jobs.runner;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.ledger.Ledgers;
+import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.table.JobMarks;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.Versioned;
@@ -66,7 +67,12 @@ final class TopicSteps {
      * step from them.
      */
     TopicDecision look(Job job) {
-        return new TopicDecision(job, services.ownShard(), services.storage().topologies().current().names(),
+        Topologies topologies = services.storage().topologies();
+        List<String> shards = topologies.current().names();
+        if (!shards.containsAll(job.progress().shares().keySet())) {
+            shards = topologies.fresh().names(); // a new shard must not be taken for one that is gone
+        }
+        return new TopicDecision(job, services.ownShard(), shards,
                 () -> topics.ledgersOf(job.progress().shares().values().stream()),
                 timers.timeouts(job.progress().hold()));
     }

@@ -271,6 +271,9 @@ final class DecisionsTest {
                 .hasMessageContaining("shard was added");
         assertThatThrownBy(reprocessing(beforeRemoval, bounded, FAR, FAR)::get).hasMessageContaining("or removed");
         assertThatThrownBy(inTopics(ofOldTopic, ofOldTopic, "", 5, IN_TIME)::get).hasMessageContaining("created again");
+        Job withLostShard = POPULATE.withShare("03", share(1, 0, 0));
+        assertThatThrownBy(new TopicDecision(withLostShard, "01", SHARDS, () -> fail("read"), IN_TIME)::next)
+                .hasMessageContaining("Shard 03 was given up");
     }
 
     @Test
