@@ -32,11 +32,11 @@ public record Pins(ShardRules rules, Ledgers ledgers, String group, Ticker ticke
      * @throws OtherShardException this node may not read it
      */
     public LedgerState admit(int topicPartition, LedgerState found) {
-        ShardRule rule = rule();
-        if (rule.hasOtherShards() && !rules.isCatalogCurrent()) {
-            // Taking the ledger would replace its owner, which may be the only record of its home shard.
+        if (!rules.isCatalogCurrent()) {
+            // Taking the ledger would replace its owner, which may be the only record of its home shard, or of the table that has read it.
             throw new RetriableException("this node has not reached the end of the DDL log");
         }
+        ShardRule rule = rule();
         if (rule.isPinned() && rule.isStrange(found)) {
             rule = rules.fresh();
         }
