@@ -147,8 +147,16 @@ public final class HistoryChecker {
 
     private boolean isInShardOf(Read read, String table, long id) {
         return history.shards.size() <= 1 || (model.hasOneCopy(table, id) && sightings.inOwnShard(table, id)
-                .anyMatch(shown -> shown.shard().equals(read.shard())
+                .anyMatch(shown -> shown.shard().equals(read.shard()) && !mayShowLaterRepeat(shown, id, read)
                         && model.staysInItsShard(table, id, shown, read.startNs(), read.endNs())));
+    }
+
+    /** The repeat of an INSERT rightly stores a row again, in another shard, after the shard that had it was given up. */
+    private boolean mayShowLaterRepeat(Read shown, long id, Read read) {
+        History.Insert insert = history.inserts.get(id);
+        return insert != null && insert.tryCount() > 1 && history.lostShards.stream()
+                .anyMatch(lost -> lost.call().earliestNs() <= shown.endNs()
+                        && Math.max(lost.call().earliestNs(), read.startNs() - MAX_LAG_NS) <= insert.call().latestNs());
     }
 
     private boolean isKnownToNode(Read read, String table, long id) {

@@ -41,7 +41,8 @@ public record Read(Scope scope, boolean isStrict, String node, String shard, lon
 
     /** Whether the answer has told its client that a stale replica may still have rows that another shard has now. */
     boolean admitsMovedRows() {
-        return admitsMissingRows() && notices.stream().anyMatch(notice -> notice.contains("just moved to another shard"));
+        return admitsMissingRows()
+                && notices.stream().anyMatch(notice -> notice.contains("just moved to another shard"));
     }
 
     @Override

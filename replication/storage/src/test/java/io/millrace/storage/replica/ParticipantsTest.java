@@ -364,13 +364,17 @@ final class ParticipantsTest {
     }
 
     private Versioned<Placement> place(Node node) {
+        return place(node, _ -> {});
+    }
+
+    private Versioned<Placement> place(Node node, Consumer<List<String>> require) {
         Stream.of(a, b)
                 .map(each -> Topologies.of(each.rig.znodes, each.rig.ticker, each.rig.fence, each.shard))
                 .forEach(Topologies::enter);
         return new FirstPlacement(node.rig.znodes, node.rig.ticker, node.rig.fence, node.rig.replicas.placements(),
                 Topologies.of(node.rig.znodes, node.rig.ticker, node.rig.fence, node.shard))
                 .ensure(ReplicaRig.TABLE, "a", () -> Map.of(a.rig.table.path(), "01", b.rig.table.path(), "02"),
-                        _ -> {});
+                        require);
     }
 
     private static void insertDirectly(Node node, Optional<Placement> assumed, boolean hasStrays) {
@@ -380,6 +384,18 @@ final class ParticipantsTest {
             parts.guardBy(guard);
             var _ = parts.commit(List.of());
         }
+    }
+
+    @Test
+    void theFirstPlacementGivesNoSlotToAShardThatIsRemovedMeanwhile() {
+        AtomicInteger looks = new AtomicInteger();
+        Placement made = place(a, _ -> {
+            if (looks.incrementAndGet() == 2) { // after the shards were read for the placement
+                Topologies.of(a.rig.znodes, a.rig.ticker, a.rig.fence, a.shard).remove("02");
+            }
+        }).value();
+
+        assertThat(made.slots()).containsOnly("01");
     }
 
     @Test
