@@ -7,8 +7,10 @@ import io.millrace.coordination.ddl.DdlTruncatedException;
 import io.millrace.coordination.ddl.IndexedStatement;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.member.Members;
+import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.values.error.UserException;
@@ -70,6 +72,24 @@ public final class LoggedCatalog {
         }
         last = end;
         return end;
+    }
+
+    /**
+     * Returns a catalog with every statement that was logged before this call. That takes one request through ZooKeeper's leader while the
+     * log has not grown, so later reads of the session also see all that was written before this call.
+     *
+     * @throws RetriableException the log cannot be read now
+     */
+    public End confirmed(Catalog applied) {
+        End end = known(applied);
+        try {
+            znodes.multi(List.of(end.check()));
+            return end;
+        } catch (ZnodeConflictException hasGrown) {
+            return read(applied);
+        } catch (UnknownOutcomeException e) {
+            throw new RetriableException("ZooKeeper's leader did not answer", e);
+        }
     }
 
     /**

@@ -145,7 +145,8 @@ public final class StatementRunner implements QueryService {
         showAnsweredInserts(statement, context);
         context.usage().waitForKafkaWith(tables.kafkaWaits().of(context)::await);
         context.usage()
-                .checkReplicasWith(new CurrentReplicas(tables.services().storage(), context.principal())::require);
+                .checkReplicasWith(new CurrentReplicas(tables.services().storage(), tables.reads().currentNames(),
+                        context.principal())::require);
         return Invoker.during(context.principal(), () -> tasks.run(statement, call));
     }
 

@@ -4,8 +4,8 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
-import io.millrace.coordination.znode.ConfirmedRead;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.remote.CurrentNames;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.ExactlyOnce;
 import io.millrace.sql.settings.QuerySettings;
@@ -35,14 +35,18 @@ public final class CurrentReplicas {
     /** This is enough for a replica that was just opened, or whose process has stood still, to read its log and fetch a small part. */
     private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(1);
 
+    private static final String REPLACED = "has not applied the statement that replaces";
+
     private final StorageServices storage;
+    private final CurrentNames names;
     private final Principal reader;
     /** For each table that was checked, whether that check has caught up with the log. */
     private final Map<UUID, Boolean> checked = new ConcurrentHashMap<>();
-    private volatile boolean hasPassedLeader;
+    private volatile boolean hasCheckedShards;
 
     /** @param reader who gets the answer, and is not told the names of tables that only a view's definer may see */
-    public CurrentReplicas(StorageServices storage, Principal reader) {
+    public CurrentReplicas(StorageServices storage, CurrentNames names, Principal reader) {
+        this.names = names;
         this.storage = storage;
         this.reader = reader;
     }
@@ -57,9 +61,7 @@ public final class CurrentReplicas {
         if (replica == null || (earlier != null && (earlier || !catchesUp))) {
             return;
         }
-        Optional<String> lack = isCutOff()
-                ? Optional.of("has no connection to ZooKeeper, so it may lack the latest rows of")
-                : catchesUp ? catchUp(replica, context) : lagOf(replica, context);
+        Optional<String> lack = lackOf(table, replica, catchesUp, context);
         if (lack.isPresent()) {
             String text = "node " + storage.nodeName() + " " + lack.get() + " "
                     + (reader.maySee(table.database(), table.name()) ? table.fullName()
@@ -84,44 +86,54 @@ public final class CurrentReplicas {
         return context.settings().get(fallback) ? Optional.empty() : Optional.of(fallback + " is 0");
     }
 
-    private boolean isCutOff() {
-        return storage.rescue().isOn() || !storage.context().znodes().sessionState().isConnected();
+    /** Returns the middle of a sentence between the node's name and the table's; empty if the replica is current enough. */
+    private Optional<String> lackOf(TableDefinition table, TableReplica replica, boolean catchesUp,
+            QueryContext context) {
+        if (storage.rescue().isOn() || !storage.context().znodes().sessionState().isConnected()) {
+            return Optional.of("has no connection to ZooKeeper, so it may lack the latest rows of");
+        }
+        try {
+            return catchesUp ? catchUp(table, replica, context) : lagOf(table, replica, context);
+        } catch (RetriableException | TableGoneException e) {
+            return Optional.of("cannot read the log (" + e.getMessage() + ") of");
+        }
     }
 
-    /** Returns the middle of a sentence between the node's name and the table's; empty if the replica has kept up. */
-    private Optional<String> lagOf(TableReplica replica, QueryContext context) {
+    private Optional<String> lagOf(TableDefinition table, TableReplica replica, QueryContext context) {
         ReplicaLag lag = replica.lag();
+        boolean mayHaveMissedStatements = !lag.knowsLog() || !storage.hasAllDefinitions().getAsBoolean();
         if (!lag.knowsLog() || (lag.hasKeptUp() && !lag.showsRepeatedBlocks())) {
             var _ = await(LOOK_TIMEOUT, () -> lag.hasKeptUp() && lag.showsRepeatedBlocks(), context);
         }
         if (!lag.hasKeptUp()) {
             return Optional.of("is more than " + lag.limit().toSeconds() + " s behind in");
         }
+        if (mayHaveMissedStatements && names.isReplaced(table)) {
+            return Optional.of(REPLACED);
+        }
         return lag.showsRepeatedBlocks() ? Optional.empty()
                 : Optional.of("has acknowledged a repeated INSERT, and has not fetched all parts of");
     }
 
-    private Optional<String> catchUp(TableReplica replica, QueryContext context) {
-        try {
-            if (!hasPassedLeader) {
-                ConfirmedRead.passThroughLeader(storage.context().znodes()); // this node's ZooKeeper server may lag
-                if (context.usage().readsOwnShardAsCluster() && !storage.topologies().fresh().isOneShard()) {
-                    throw new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE,
-                            "The query began on a cluster of one shard, and the cluster has more now. Repeat the query");
-                }
-                hasPassedLeader = true;
-            }
-            long applied = replica.view().appliedIndex();
-            long end = replica.log().hasNothingAbove(applied) ? applied : replica.changes().endOfLog();
-            // A part that has been missing for long is not waited for, or each query would wait for a node that is dead.
-            boolean isStuck = replica.lag().knowsLog() && !replica.lag().hasKeptUp();
-            return await(isStuck ? Duration.ZERO : CATCH_UP_TIMEOUT,
-                    () -> replica.awaitApplied(end, replica.deadline(Duration.ZERO)) && replica.showsUpTo(end), context)
-                            ? Optional.empty()
-                            : Optional.of("has not fetched all parts of");
-        } catch (RetriableException | TableGoneException e) {
-            return Optional.of("cannot read the log (" + e.getMessage() + ") of");
+    private Optional<String> catchUp(TableDefinition table, TableReplica replica, QueryContext context) {
+        if (names.isReplaced(table)) {
+            return Optional.of(REPLACED);
         }
+        if (!hasCheckedShards) {
+            if (context.usage().readsOwnShardAsCluster() && !storage.topologies().fresh().isOneShard()) {
+                throw new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE,
+                        "The query began on a cluster of one shard, and the cluster has more now. Repeat the query");
+            }
+            hasCheckedShards = true;
+        }
+        long applied = replica.view().appliedIndex();
+        long end = replica.log().hasNothingAbove(applied) ? applied : replica.changes().endOfLog();
+        // A part that has been missing for long is not waited for, or each query would wait for a node that is dead.
+        boolean isStuck = replica.lag().knowsLog() && !replica.lag().hasKeptUp();
+        return await(isStuck ? Duration.ZERO : CATCH_UP_TIMEOUT,
+                () -> replica.awaitApplied(end, replica.deadline(Duration.ZERO)) && replica.showsUpTo(end), context)
+                        ? Optional.empty()
+                        : Optional.of("has not fetched all parts of");
     }
 
     private boolean await(Duration timeout, BooleanSupplier condition, QueryContext context) {

@@ -1,5 +1,6 @@
 package io.millrace.database.table;
 
+import io.millrace.catalog.ddl.LoggedCatalog;
 import io.millrace.catalog.definer.Definers;
 import io.millrace.catalog.definer.ViewErrors;
 import io.millrace.catalog.definition.Catalog;
@@ -75,10 +76,10 @@ public final class InsertPlans {
      */
     private record Planned(InsertPlan plan, Map<String, Principal> definers) {}
 
-    InsertPlans(LiveTables tables, TableServices services) {
+    InsertPlans(LiveTables tables, TableServices services, LoggedCatalog logged) {
         this.tables = tables;
         this.services = services;
-        this.shards = new ShardWrites(services.storage(), services.contexts());
+        this.shards = new ShardWrites(services.storage(), services.contexts(), logged);
         this.keyIndexes = new StreamIndexes(services.kafka().setup().keyIndexBytes(), services.kafka().meters(),
                 services.storage().ticker());
         Meters meters = services.kafka().meters();

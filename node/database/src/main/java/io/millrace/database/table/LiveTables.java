@@ -1,6 +1,7 @@
 package io.millrace.database.table;
 
 import io.millrace.catalog.access.Principals;
+import io.millrace.catalog.ddl.LoggedCatalog;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.namedcollection.NamedCollection;
@@ -74,8 +75,10 @@ public final class LiveTables implements TableResolver {
                 services.server().withDictionaries(this).withDefiners(name -> principals().definer(name)),
                 services.storage(),
                 services.kafka());
-        this.reads = new ShardReads(services.storage(), this.services.server(), this, () -> catalog);
-        this.inserts = new InsertPlans(this, this.services);
+        LoggedCatalog logged = new LoggedCatalog(services.storage().context().znodes(),
+                services.storage().context().fence());
+        this.reads = new ShardReads(services.storage(), this.services.server(), this, () -> catalog, logged);
+        this.inserts = new InsertPlans(this, this.services, logged);
         this.consumption = new Consumption(this.services, inserts, this, this::catalog,
                 new NewFields(this.services, this::catalog, entry -> newEngine(entry, this.services, this)),
                 this.additions.ddl());

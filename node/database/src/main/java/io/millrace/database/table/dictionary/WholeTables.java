@@ -38,8 +38,9 @@ record WholeTables(TableResolver tables, StorageServices storage,
                     Optional.empty());
             // joinGet and IN need the index of the own shard's table.
             boolean isSearched = table instanceof LookupTable && !source.equals(Optional.of(name));
-            return !isOfShard(table) || isSearched || cluster("cluster").localityOf(call) != ClusterTables.Locality.SPREAD ? table
-                    : cluster("cluster").open(call, table.definition(), table.supportsFinal());
+            return !isOfShard(table) || isSearched
+                    || cluster("cluster").localityOf(call) != ClusterTables.Locality.SPREAD ? table
+                            : cluster("cluster").open(call, table.definition(), table.supportsFinal());
         });
     }
 

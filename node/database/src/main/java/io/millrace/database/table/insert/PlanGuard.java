@@ -5,13 +5,10 @@ import io.millrace.catalog.definition.RowFlow;
 import io.millrace.coordination.commit.CommitGuard;
 import io.millrace.coordination.commit.StaleViewsException;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.Versioned;
-import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeOp;
-import io.millrace.coordination.znode.Znodes;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -46,10 +43,7 @@ final class PlanGuard implements CommitGuard {
     public List<ZnodeOp> ops(Map<TablePath, Versioned<LogHead>> heads) {
         LoggedCatalog.End end = hasLogGrown ? logged.read(flow.catalog()) : logged.known(flow.catalog());
         hasLogGrown = false;
-        if (!flow.isSameIn(end.catalog())
-                && !(isHardToRepeat.getAsBoolean() && logged.wasAwaitedAfter(flow.catalog()))) {
-            throw new StaleViewsException("a statement has changed where the rows of " + flow.start().name() + " go");
-        }
+        requireSameFlow(end);
         check = end.check();
         return List.of(check);
     }
@@ -65,15 +59,14 @@ final class PlanGuard implements CommitGuard {
      * @throws StaleViewsException the block must be planned again
      * @throws RetriableException ZooKeeper does not answer
      */
-    void confirm(Znodes znodes) {
-        try {
-            znodes.multi(ops(Map.of()));
-        } catch (ZnodeConflictException e) {
-            // The refusal came from ZooKeeper's leader, so this read has every statement that was logged before the block began.
-            hasLogGrown = true;
-            var _ = ops(Map.of());
-        } catch (UnknownOutcomeException e) {
-            throw new RetriableException("ZooKeeper's leader did not answer", e);
+    void confirm() {
+        requireSameFlow(logged.confirmed(flow.catalog()));
+    }
+
+    private void requireSameFlow(LoggedCatalog.End end) {
+        if (!flow.isSameIn(end.catalog())
+                && !(isHardToRepeat.getAsBoolean() && logged.wasAwaitedAfter(flow.catalog()))) {
+            throw new StaleViewsException("a statement has changed where the rows of " + flow.start().name() + " go");
         }
     }
 }

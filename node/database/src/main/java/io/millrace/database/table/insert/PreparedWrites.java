@@ -387,7 +387,7 @@ final class PreparedWrites implements PreparedInsert {
         parts.guardBy(guard);
         confirmation = () -> {
             try {
-                current.confirm(shards.storage().context().znodes());
+                current.confirm();
             } catch (StaleBlockException e) {
                 throw e;
             } catch (RetriableException e) {

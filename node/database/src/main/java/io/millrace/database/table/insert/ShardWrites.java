@@ -34,11 +34,11 @@ public final class ShardWrites {
 
     private record PlacedTable(UUID table, int schemaVersion, String key) {}
 
-    public ShardWrites(StorageServices storage, Supplier<QueryContext> contexts) {
+    public ShardWrites(StorageServices storage, Supplier<QueryContext> contexts, LoggedCatalog logged) {
         this.storage = storage;
         this.contexts = contexts;
         this.router = new ShardRouter(storage);
-        this.logged = new LoggedCatalog(storage.context().znodes(), storage.context().fence());
+        this.logged = logged;
     }
 
     public LoggedCatalog logged() {

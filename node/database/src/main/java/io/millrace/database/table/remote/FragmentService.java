@@ -136,7 +136,7 @@ public final class FragmentService {
             PeerCall call) {
         Signal ended = storage.context().threads().newSignal();
         var _ = storage.context().threads().startLight("fragment-progress", () -> report(context, call, ended));
-        try (WholeSnapshots snapshots = new WholeSnapshots(storage, reads::catalog, backlog, request, context)) {
+        try (WholeSnapshots snapshots = new WholeSnapshots(reads, backlog, request, context)) {
             TableResolver tables = new FragmentTables(reads.tables(), reads,
                     request.work().readsAsItIs() ? UnaryOperator.identity() : snapshots::of);
             try (Fragments.Batches batches = Fragments.run(request.work().fragment(), request.shardNumber(), context,

@@ -1,5 +1,6 @@
 package io.millrace.database.table.remote;
 
+import io.millrace.catalog.ddl.LoggedCatalog;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.CatalogColumn;
 import io.millrace.catalog.definition.TableEntry;
@@ -50,11 +51,14 @@ public final class ShardReads implements ClusterTables {
     private final ServerDefaults server;
     private final TableResolver tables;
     private final Supplier<Catalog> catalog;
+    private final LoggedCatalog logged;
     private final FragmentCaller initiator;
     private final AtomicLong turns = new AtomicLong();
     private volatile @Nullable Activity activity;
 
-    public ShardReads(StorageServices storage, ServerDefaults server, TableResolver tables, Supplier<Catalog> catalog) {
+    public ShardReads(StorageServices storage, ServerDefaults server, TableResolver tables, Supplier<Catalog> catalog,
+            LoggedCatalog logged) {
+        this.logged = logged;
         this.storage = storage;
         this.server = server;
         this.tables = tables;
@@ -63,6 +67,11 @@ public final class ShardReads implements ClusterTables {
                 storage.context().fence().instanceId(), "", 0, Map.of(), Map.of());
         this.initiator = new FragmentCaller(self, storage.calls(), storage.context().threads(), storage.ticker(),
                 new ReplicaHealth(storage.ticker()));
+    }
+
+    /** Call it before the query looks its tables up. */
+    public CurrentNames currentNames() {
+        return new CurrentNames(logged, catalog.get());
     }
 
     public ReplicaHealth health() {

@@ -9,7 +9,7 @@ import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
-import io.millrace.coordination.znode.ConfirmedRead;
+
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.ReplicaCatchUp;
 import io.millrace.database.table.mergetree.MergeTreeSource;
@@ -48,13 +48,14 @@ final class WholeSnapshots implements AutoCloseable {
     private final Deadline deadline;
     private final Map<UUID, MergeTreeSource> taken = new HashMap<>();
     private final Map<UUID, PlacementMark> marks = new HashMap<>();
-    private boolean hasPassedLeader;
+    private final CurrentNames names;
 
-    WholeSnapshots(StorageServices storage, Supplier<Catalog> catalog, Supplier<Optional<String>> backlog,
+    WholeSnapshots(ShardReads reads, Supplier<Optional<String>> backlog,
             FragmentRequest request, QueryContext context) {
-        this.catalog = catalog;
+        this.catalog = reads::catalog;
+        this.names = reads.currentNames();
         this.backlog = backlog;
-        this.storage = storage;
+        this.storage = reads.storage();
         this.request = request;
         this.context = context;
         this.deadline = Deadline.after(storage.ticker(), request.maxWait());
@@ -96,9 +97,9 @@ final class WholeSnapshots implements AutoCloseable {
 
     private MergeTreeSource takeBetweenMoves(MergeTreeSource table) {
         TableReplica replica = table.replica();
-        if (!hasPassedLeader) {
-            ConfirmedRead.passThroughLeader(storage.context().znodes()); // this node's ZooKeeper server may lag
-            hasPassedLeader = true;
+        if (names.isReplaced(table.definition())) {
+            return withoutEndOfLog("has not applied the statement that replaces " + table.definition().fullName(),
+                    table);
         }
         while (true) {
             context.checkRunning();

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Statements reach a node that has not applied the last DDL statement. */
 final class MissedDdlIT {
@@ -52,6 +54,26 @@ final class MissedDdlIT {
             catchUp();
             late.run("INSERT INTO t VALUES (7)");
             assertThat(late.ask("SELECT k FROM copy")).isEqualTo("7");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"01", "02"})
+    void aQueryProvesThatItsTableIsNotReplaced(String otherShard) throws Exception {
+        try (TestNode other = start("other", otherShard)) {
+            other.run("CREATE TABLE t (k UInt8) ORDER BY k", "CREATE TABLE successor AS t",
+                    "CREATE TABLE unconcerned AS t",
+                    "CREATE TABLE everywhere AS t ENGINE = Distributed(default, default, t)");
+            late.run("INSERT INTO successor VALUES (7)");
+            miss(other, "EXCHANGE TABLES t AND successor");
+
+            assertThat(late.ask("exactly_once=strict", "SELECT k FROM t")).contains("Code: 369", "replaces default.t");
+            assertThat(late.ask("fallback_to_stale_replicas_for_distributed_queries=0", "SELECT k FROM everywhere"))
+                    .contains("Code: 369", "replaces default.t");
+            assertThat(late.ask("exactly_once=strict", "SELECT count() FROM unconcerned")).isEqualTo("0");
+
+            catchUp();
+            late.await("SELECT k FROM everywhere SETTINGS exactly_once = 'strict'", "7");
         }
     }
 

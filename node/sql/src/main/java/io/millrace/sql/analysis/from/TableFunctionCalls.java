@@ -14,7 +14,7 @@ import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.BuiltInTables;
-import io.millrace.sql.table.ClusterCall;
+
 import io.millrace.sql.table.ClusterTables;
 import io.millrace.sql.table.FileCall;
 import io.millrace.sql.table.S3Call;
