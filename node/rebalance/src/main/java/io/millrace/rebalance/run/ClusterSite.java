@@ -1,5 +1,7 @@
 package io.millrace.rebalance.run;
 
+import io.millrace.catalog.definition.DroppedTable;
+import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.catalog.ddl.CurrentCatalog;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
@@ -231,8 +233,12 @@ final class ClusterSite implements RebalanceSite {
     @Override
     public RemovedShard remove(String name, ZnodeOp... conditions) {
         Shard shard = shard(name);
-        ShardRemains remains = new ShardRemains(storage.context().znodes(), storage.placements(), storage.macros(),
-                catalog.get(), name);
+        Catalog now = catalog.get();
+ShardRemains remains = new ShardRemains(storage.context().znodes(), storage.placements(), storage.macros(), now, name);
+// A dropped table is closed, so its rows cannot move. UNDROP would bring it back without them.
+ShardRemains.named(now.dropped().stream().map(DroppedTable::table).filter(table -> table.kind() == TableKind.MERGE_TREE && ShardPaths.isSharded(table) && remains.mayHaveRowsOf(table))).ifPresent(tables -> {
+ throw new RetriableException("shard " + name + " has rows of the dropped " + tables + ", which UNDROP can bring back for some minutes. To skip the wait, UNDROP it and drop it with SYNC");
+});
         storage.topologies()
                 .current()
                 .shards()

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A job writes to a shard that is being removed. Both end, and the shard that stays has each row once. */
+/** A job writes to a shard that is being removed, or a dropped table has rows there. The removal ends, and the shard that stays has each row once. */
 final class LeavingShardJobsIT {
     private static final String BATCH = "job.3.before";
 
@@ -94,7 +94,18 @@ final class LeavingShardJobsIT {
         }
     }
 
-    private void startJob(String statement) throws Exception {
+    @Test
+void aDroppedTableHoldsTheRemovalUpAndComesBackWhole() throws Exception {
+ staying.run("CREATE TABLE kept (n UInt32) ORDER BY n", "INSERT INTO kept SELECT number FROM numbers(10)");
+ leaving.run("INSERT INTO kept SELECT number FROM numbers(10, 10)", "DROP TABLE kept", "SYSTEM START SHARD REBALANCE REMOVE SHARD '02'");
+ staying.await("SELECT waiting_for LIKE '%dropped default.kept%' FROM system.rebalance", "1");
+
+ staying.run("UNDROP TABLE kept");
+ staying.await("SELECT state, length(removed_shards) FROM system.rebalance", "DONE\t1");
+ staying.await("SELECT count(), sum(n) FROM kept", "20\t190");
+}
+
+private void startJob(String statement) throws Exception {
         assertThat(leaving.ask("wait_for_job=0", statement)).isEmpty();
         cluster.awaitPaused("s2r1", BATCH, ++jobCount);
     }

@@ -206,7 +206,7 @@ final class RebalanceIT {
         assertThat(second.ask("SELECT count() BETWEEN 40 AND 60 FROM once")).isEqualTo("1");
         second.run(insert);
         assertThat(first.ask("SELECT count() FROM once_all")).isEqualTo("101");
-        first.run("DROP TABLE once_all", "DROP TABLE once");
+        first.run("DROP TABLE once_all", "DROP TABLE once SYNC");
     }
 
     /** Two values of the first shard add up to one whose slot is in the second. */
