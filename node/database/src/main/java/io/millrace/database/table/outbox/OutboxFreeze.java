@@ -1,5 +1,7 @@
 package io.millrace.database.table.outbox;
 
+import io.millrace.coordination.log.TableGoneException;
+import io.millrace.coordination.table.JobMarks;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
@@ -135,7 +137,7 @@ public final class OutboxFreeze implements AutoCloseable {
         Deadline deadline = Deadline.after(storage.ticker(), EMPTYING_TIMEOUT);
         Retry retry = Retry.doubling(Duration.ofMillis(2), Duration.ofMillis(100));
         for (ShardOutbox outbox : outboxes) {
-            while (new ReplicaRegistry(znodes, outbox.path()).mayHaveParts()) {
+            while (mayHaveParts(outbox)) {
                 if (!retry.pause(deadline)) {
                     throw refusal(outbox.owner(), topology.withEmptied()
                             .filter(shard -> shard.name().equals(outbox.shard()))
@@ -146,7 +148,15 @@ public final class OutboxFreeze implements AutoCloseable {
         }
     }
 
-    private static UserException refusal(TableEntry table, Shard shard) {
+    private boolean mayHaveParts(ShardOutbox outbox) {
+ try {
+  return new ReplicaRegistry(znodes, outbox.path()).mayHaveParts();
+ } catch (TableGoneException deletedMeanwhile) {
+  return false; // the transaction then fails on its head, and the statement is checked again
+ }
+}
+
+private static UserException refusal(TableEntry table, Shard shard) {
         OutboxKind kind = table.kind() == TableKind.KAFKA ? OutboxKind.TOPIC : OutboxKind.LAKE;
         String name = SqlText.name(table.name());
         String unsent = "unsent " + kind.items + " of table " + name;
