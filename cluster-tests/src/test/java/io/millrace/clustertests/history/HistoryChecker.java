@@ -122,8 +122,7 @@ public final class HistoryChecker {
         }
         long oldNs = isFinal || read.isStrict() ? read.startNs() : read.startNs() - MAX_LAG_NS;
         return isInShardOf(read, table, id)
-                && owedCount(read, table, id, isKnownToNode(read, table, id) ? read.startNs() : oldNs,
-                        oldNs) > shownCount;
+                && owedCount(read, table, id, Math.max(oldNs, knownToNodeNs(read, table, id)), oldNs) > shownCount;
     }
 
     /** The fewest copies that the table has throughout the read, of those that were committed before a time. */
@@ -159,12 +158,15 @@ public final class HistoryChecker {
                         && Math.max(lost.call().earliestNs(), read.startNs() - MAX_LAG_NS) <= insert.call().latestNs());
     }
 
-    private boolean isKnownToNode(Read read, String table, long id) {
-        History.Insert insert = history.inserts.get(id);
-        return (insert != null && insert.acknowledgements().getOrDefault(read.node(), Call.NEVER) < read.startNs())
-                || (model.hasOneCopy(table, id) && sightings.inOwnShard(table, id)
-                        .anyMatch(shown -> shown.node().equals(read.node()) && shown.endNs() < read.startNs()));
-    }
+    /** The node has the copies of the row that were committed before this time. A repeat on another node may have added later ones. */
+private long knownToNodeNs(Read read, String table, long id) {
+ if (model.hasOneCopy(table, id) && sightings.inOwnShard(table, id).anyMatch(shown -> shown.node().equals(read.node()) && shown.endNs() < read.startNs())) {
+  return read.startNs();
+ }
+ History.Insert insert = history.inserts.get(id);
+ long acknowledgedNs = insert == null ? Call.NEVER : insert.acknowledgements().getOrDefault(read.node(), Call.NEVER);
+ return acknowledgedNs < read.startNs() ? acknowledgedNs + 1 : 0;
+}
 
     /** Whether one table of the query has the row, and another lacks it although the same commit has given it the row. */
     private boolean isPartlyShown(Read read, Map<String, Map<Long, List<Row>>> shown, long id) {
