@@ -1,5 +1,6 @@
 package io.millrace.ingest.consume;
 
+import java.util.Set;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.log.SourceRange;
@@ -278,7 +279,12 @@ public final class KafkaTableConsumer implements AutoCloseable {
         return stalls.map(StallReport::grownTopics).orElse(List.of());
     }
 
-    /** Returns at once; each consumer follows after its present poll. */
+    /** The brokers that lead topic partitions of this node and do not tell where they end, as {@code host:port}. */
+public Set<String> silentLeaders() {
+ return stalls.map(StallReport::silentLeaders).orElse(Set.of());
+}
+
+/** Returns at once; each consumer follows after its present poll. */
     public void give(ConsumerCommand command) {
         setup.pauses().give(command);
         rouse();

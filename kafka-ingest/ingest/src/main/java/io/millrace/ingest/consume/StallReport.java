@@ -51,7 +51,9 @@ final class StallReport implements AutoCloseable {
     /** By consumer. The first one also has those that nobody reads. */
     private volatile Map<Integer, List<Found>> found = Map.of();
 
-    private record Found(Stall stall, long sinceMs) {}
+    private volatile Set<String> silentLeaders = Set.of();
+
+private record Found(Stall stall, long sinceMs) {}
 
     /** Takes ownership of the view. {@code rejoin} starts a rebalance. */
     StallReport(ConsumerSetup setup, OutsideView view, Runnable rejoin) {
@@ -81,7 +83,12 @@ final class StallReport implements AutoCloseable {
         Set<TopicPartition> elsewhere = new HashSet<>(seen.keySet());
         elsewhere.removeAll(held.keySet());
         seen.keySet().removeIf(setup.pauses()::isPaused);
-        List<Stall> now = stalls.look(seen, held, nowMs);
+        silentLeaders = held.keySet().stream().map(seen::get)
+ .filter(observed -> observed != null && observed.endOffsetExclusive() == ObservedPartition.NO_END)
+ .flatMap(observed -> observed.leader().stream())
+ .map(leader -> leader.host() + ":" + leader.port())
+ .collect(Collectors.toUnmodifiableSet());
+ List<Stall> now = stalls.look(seen, held, nowMs);
         publish(now, held);
         if (now.stream().anyMatch(stall -> elsewhere.contains(stall.partition()))) {
             owners.doubt();
@@ -99,7 +106,12 @@ final class StallReport implements AutoCloseable {
         return growth.warnings();
     }
 
-    private Map<TopicPartition, ObservedPartition> observations() {
+    /** Any thread. */
+Set<String> silentLeaders() {
+ return silentLeaders;
+}
+
+private Map<TopicPartition, ObservedPartition> observations() {
         try {
             // The first time, names are resolved and a login may be made.
             var seen = isConnected ? view.partitions() : setup.threads().callHeavy("kafka-watch", view::partitions);

@@ -277,7 +277,7 @@ final class RestoreRun {
             boolean keepsReplaced) {
         try {
             return staging.publish(plan.before().ddlIndex(), RestoredTable.scratchOf(plan.tables()),
-                    Optional.of(storage.context().clock().instant()).filter(_ -> keepsReplaced), ops);
+                    Optional.of(storage.context().links().clock().latest()).filter(_ -> keepsReplaced), ops);
         } catch (RequestTooLargeException e) {
             throw new UserException(ErrorCode.LIMIT_EXCEEDED, "Nothing was restored, because it does not fit into one"
                     + " transaction of ZooKeeper. Restore fewer tables at once. Cause: " + e.getMessage(), e);

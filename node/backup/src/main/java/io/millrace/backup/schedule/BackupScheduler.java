@@ -42,7 +42,7 @@ public final class BackupScheduler implements AutoCloseable {
                 .create(LoopSpec.of("backup-schedule", "making scheduled backups", OnFailure.RETRY, LONGEST_PAUSE)
                         .startingAtOnce()
                         .endingWhen(node.fence().rescue()::isOn), self -> self.pauseFor(step()));
-        this.round = new ScheduleRound(ScheduleState.znode(node.fence()), site, node.fence().node(), node.clock(),
+        this.round = new ScheduleRound(ScheduleState.znode(node.fence()), site, node.fence().node(), node.links().clock(),
                 loop::isStopping);
     }
 
@@ -77,13 +77,13 @@ public final class BackupScheduler implements AutoCloseable {
         boolean isRunner = loop
                 .holdsLease(() -> new Leases(node.znodes(), node.ephemerals()).contend(LEASE, node.fence().node()));
         boolean hasTried = isRunner && round.backUp(schedule);
-        if (node.clock().millis() >= dropAtMs) {
-            dropAtMs = node.clock().millis() + DROP_RETRY.toMillis(); // it stays if the next line fails
+        if (node.links().clock().millis() >= dropAtMs) {
+            dropAtMs = node.links().clock().millis() + DROP_RETRY.toMillis(); // it stays if the next line fails
             round.dropExpired(schedule, isRunner);
             dropAtMs = 0;
             status.report(Optional.empty());
         }
-        long leftMs = round.state().dueAtMs(schedule) - node.clock().millis();
+        long leftMs = round.state().dueAtMs(schedule) - node.links().clock().millis();
         // A backup that is due and was not tried here is left to another node.
         return leftMs <= 0 && !hasTried ? LONGEST_PAUSE
                 : Duration.ofMillis(Math.clamp(leftMs, SHORTEST_PAUSE.toMillis(), LONGEST_PAUSE.toMillis()));

@@ -1,5 +1,7 @@
 package io.millrace.catalog.ddl;
 
+import io.millrace.catalog.definition.FillingViews;
+import java.time.InstantSource;
 import io.millrace.catalog.access.change.AccessChange;
 import io.millrace.catalog.deadletter.DeadLetterTables;
 import io.millrace.catalog.definition.Catalog;
@@ -72,6 +74,7 @@ public final class DdlService {
     private final TableHost host;
     private final DdlApplier applier;
     private final Ticker ticker;
+ private final InstantSource clock;
     private final Supplier<UUID> newTableIds;
     private final FaultHandler faults;
     private final Failpoints failpoints;
@@ -79,7 +82,7 @@ public final class DdlService {
     public DdlService(String node, DdlLog log, Members members, ClusterLevel level, CatalogHolder holder,
             TableHost host,
             DdlApplier applier,
-            Ticker ticker, Supplier<UUID> newTableIds, FaultHandler faults, Failpoints failpoints) {
+            Ticker ticker, InstantSource clock, Supplier<UUID> newTableIds, FaultHandler faults, Failpoints failpoints) {
         this.node = node;
         this.log = log;
         this.members = members;
@@ -88,6 +91,7 @@ public final class DdlService {
         this.host = host;
         this.applier = applier;
         this.ticker = ticker;
+ this.clock = clock;
         this.newTableIds = newTableIds;
         this.faults = faults;
         this.failpoints = failpoints;
@@ -159,7 +163,7 @@ public final class DdlService {
         }
         host.check(catalog, step);
         int formatLevel = requireLevel(complete);
-        StatementTerms terms = StatementTerms.of(catalog, complete, step, Instant.now());
+        StatementTerms terms = StatementTerms.of(catalog, complete, step, clock.instant());
         provideDeadLetters(step, timeout);
         // step 2
         Deadline deadline = Deadline.after(ticker, timeout);

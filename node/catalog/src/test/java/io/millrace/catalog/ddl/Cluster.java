@@ -1,5 +1,6 @@
 package io.millrace.catalog.ddl;
 
+import java.time.InstantSource;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.CatalogCodec;
 import io.millrace.catalog.definition.CatalogStep;
@@ -198,7 +199,7 @@ final class Cluster implements Ticker {
                     (where, failure) -> faults.add(failure), Failpoints.NONE);
             truncation = new DdlTruncation(znodes, fence, keptStatements);
             service = new DdlService(name, log, members, new ClusterLevel(znodes), holder, tables, applier,
-                    Cluster.this, UUID::randomUUID,
+                    Cluster.this, InstantSource.system(), UUID::randomUUID,
                     (where, failure) -> faults.add(failure), Failpoints.NONE);
             staging = new StagingLog(service, log, fence, members, holder);
         }

@@ -51,7 +51,7 @@ final class NodeChecks {
         List<Finding> found = new ArrayList<>();
         if (!stopped.isEmpty()) {
             found.add(Finding.of(Level.FAIL, "Stopped: " + Finding.some(stopped) + ".",
-                    "Start the node. If it is gone for good, remove it with SYSTEM DROP REPLICA 'name'."));
+                    "Start the node. If it runs, check its link to ZooKeeper. If it is gone for good, remove it with SYSTEM DROP REPLICA 'name'."));
         }
         if (!silent.isEmpty()) {
             found.add(Finding.of(Level.FAIL,

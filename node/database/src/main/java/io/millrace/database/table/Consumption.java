@@ -257,7 +257,12 @@ public final class Consumption implements AutoCloseable {
                 .toList();
     }
 
-    BlockSink sinkOf(TableEntry table) {
+    /** See {@link KafkaTableConsumer#silentLeaders}. */
+public Set<String> silentLeaders() {
+ return running.values().stream().flatMap(r -> r.consumer().silentLeaders().stream()).collect(Collectors.toSet());
+}
+
+BlockSink sinkOf(TableEntry table) {
         return new DeduplicatingSink(
                 new ViewSink(table.name().toString(), () -> planOf(table), () -> planNamed(DeadLetterTables.LETTERS),
                         inserts.shards(), services.kafka().maxPartitions(), services.contexts(),
@@ -290,7 +295,8 @@ public final class Consumption implements AutoCloseable {
 
     /** SYSTEM REPLAY DEAD LETTERS. */
     public LetterReplay.Report replayLetters(QualifiedName table, LetterReplay.Terms terms, Allowance allowance) {
-        services.storage().awaitDefinitions();
+        services.storage().requireAtWork();
+ services.storage().awaitDefinitions();
         long replayed = 0;
         long readAgain = 0;
         while (true) {
@@ -399,7 +405,7 @@ public final class Consumption implements AutoCloseable {
         services.storage().rescue().requireOff();
         if (isDraining) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                    "This node is drained and has no consumers; 'millrace admin drain --undo' starts them");
+                    "This node is drained and has no consumers. system.warnings tells if it has drained itself; if not, 'millrace admin drain --undo' starts them");
         }
         return Optional.ofNullable(running.get(entry.uuid()))
                 .map(Running::consumer)

@@ -88,7 +88,7 @@ public final class KeyExpiry {
         ReplicaContext context = storage.context();
         return context.loops()
                 .create(LoopSpec.of("key-expiry", "expiring the keys of Kafka tables", OnFailure.RETRY, INTERVAL),
-                        _ -> doWork(context.clock().instant()))
+                        _ -> doWork(context.links().clock().instant()))
                 .start();
     }
 

@@ -86,7 +86,7 @@ record Comparison(JobServices services, RunningJob running) {
         MergeTreeSource next = services.mergeTree(shadow);
         List<TotalQuery> questions = running.job().terms().compares() ? questions(table, shadow, next.meaning())
                 : List.of();
-        Instant until = services.node().clock().instant().plus(EXPIRY_MARGIN);
+        Instant until = services.node().links().clock().latest().plus(EXPIRY_MARGIN);
         try (PartSnapshot all = old.replica().storage().snapshot();
                 PartSnapshot before = all.only(part -> isReplaced.test(part.fact()));
                 PartSnapshot after = next.replica().storage().snapshot()) {

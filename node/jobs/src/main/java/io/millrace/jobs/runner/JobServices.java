@@ -106,7 +106,7 @@ public record JobServices(LiveTables tables, CurrentCatalog catalog, QueryResour
     }
 
     public long nowMs() {
-        return node().clock().millis();
+        return node().links().clock().millis();
     }
 
     public void reach(String failpoint) {

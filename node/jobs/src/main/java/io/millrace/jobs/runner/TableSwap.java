@@ -116,7 +116,7 @@ public record TableSwap(JobServices services, DdlService ddl, UUID job) {
         ops.addAll(new TablePlacements(services.storage(), catalog).handOver(pair.table(), pair.shadow()));
         long keepMs = Math.clamp(keep.toSeconds(), SHORTEST_KEEP.toSeconds(), LONGEST_KEEP.toSeconds()) * 1000;
         ops.add(JobZnodes.replacement(running.stored(), running.job()
-                .done(services.nowMs(), report, services.nowMs() + keepMs)
+                .done(services.nowMs(), report, services.node().links().clock().latest().toEpochMilli() + keepMs)
                 .withLogs(Stream.of(frozen, ofShadow).flatMap(heads -> heads.byLog().keySet().stream()))));
         services.reach(JobFailpoints.BEFORE_CUTOVER);
         boolean isDone = ddl.log(catalog, new ShadowStep.Swap(job), ops, services.ddlDeadline());

@@ -110,9 +110,12 @@ public final class IcebergTables {
         }
     }
 
-    /** @throws UserException UNKNOWN_TABLE if there is none */
-    public static LakeTable open(LakeDescription description, LakeAccess access) {
-        return open(description, access, InstantSource.system(), KnownTable::find);
+    /**
+ * @param clock by which snapshots and the files of abandoned commits expire
+ * @throws UserException UNKNOWN_TABLE if there is none
+ */
+    public static LakeTable open(LakeDescription description, LakeAccess access, InstantSource clock) {
+ return open(description, access, clock, KnownTable::find);
     }
 
     static LakeTable open(LakeDescription description, LakeAccess access, InstantSource clock,

@@ -97,7 +97,7 @@ public final class IcebergDestination implements OutboxDestination, LakeSender.T
         GuardedLake access = access();
         requireOneDirectory(access);
         try {
-            return IcebergTables.open(description(access), access);
+            return IcebergTables.open(description(access), access, services.storage().context().links().clock());
         } catch (UserException e) {
             if (e.code() != ErrorCode.UNKNOWN_TABLE) {
                 throw e;

@@ -148,7 +148,7 @@ public final class ClusterPipelines {
                 PipelineFacts.onceEach(shares), hindered,
                 poll.away(), PipelineFacts.lettersWaiting(table.name(), poll.answers()).filter(_ -> maySeeCounts),
                 shares.stream().map(PipelineShare::outboxes).reduce(OutboxShare.NONE, OutboxShare::worst),
-                poll.nodeCount() > 1),
+                poll.nodeCount() > 1, storage.context().links().state()),
                 shares);
     }
 

@@ -133,12 +133,10 @@ final class OwnShares {
         if (node.rescueMessage().isPresent()) {
             return NodeShares.Condition.IN_RESCUE_MODE;
         }
-        if (tables.consumption().isDrained()) {
-            return NodeShares.Condition.DRAINED;
-        }
-        return storage.context().znodes().sessionState().isConnected()
-                ? NodeShares.Condition.WELL
-                : NodeShares.Condition.WITHOUT_ZOOKEEPER;
+        if (!storage.context().znodes().sessionState().isConnected()) {
+ return NodeShares.Condition.WITHOUT_ZOOKEEPER;
+}
+return tables.consumption().isDrained() ? NodeShares.Condition.DRAINED : NodeShares.Condition.WELL;
     }
 
     List<Trace> histories(List<UUID> ids) {

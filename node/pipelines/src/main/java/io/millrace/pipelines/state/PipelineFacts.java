@@ -1,5 +1,6 @@
 package io.millrace.pipelines.state;
 
+import io.millrace.coordination.link.LinkState;
 import io.millrace.coordination.ledger.Counters;
 import io.millrace.ingest.consume.ConsumerState;
 import io.millrace.ingest.consume.PartitionPhase;
@@ -22,7 +23,7 @@ import java.util.Optional;
  */
 record PipelineFacts(QualifiedName table, List<String> topics, Duration flushInterval, Optional<Flaw> flaw,
         List<ConsumerShare> consumers, List<PartitionShare> partitions, Map<String, NodeShares.Condition> hindered,
-        List<String> nodesAway, Optional<Long> lettersWaiting, OutboxShare outboxes, boolean isClustered) {
+        List<String> nodesAway, Optional<Long> lettersWaiting, OutboxShare outboxes, boolean isClustered, LinkState links) {
     private static final Comparator<PartitionShare> BY_NAME = Comparator.comparing(PartitionShare::topic)
             .thenComparingInt(PartitionShare::id);
     /** A node that holds the ledger comes before one that only watches, and a later owner before an earlier one. */
@@ -63,9 +64,11 @@ record PipelineFacts(QualifiedName table, List<String> topics, Duration flushInt
         return byShard.containsValue(-1L) ? Optional.empty() : byShard.values().stream().reduce(Long::sum);
     }
 
-    Lag lag() {
-        return Lag.of(partitions);
-    }
+    /** While a node may be reading that cannot be asked, a lag of zero on the others says nothing, and the lag is unknown. */
+Lag lag() {
+ Lag known = Lag.of(partitions);
+ return links.unseen().isEmpty() || known.messages() > 0 ? known : Lag.of(List.of());
+}
 
     /** Empty unless the ledgers of all listed topic partitions are held, since a part of the sum would mislead. */
     Optional<Counters> balance() {

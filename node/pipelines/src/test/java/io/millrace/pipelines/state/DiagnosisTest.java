@@ -1,5 +1,7 @@
 package io.millrace.pipelines.state;
 
+import java.util.Set;
+import io.millrace.coordination.link.LinkState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.ledger.Counters;
@@ -27,7 +29,8 @@ final class DiagnosisTest {
     private List<PartitionShare> partitions = List.of(partition(PartitionPhase.RUNNING, 7, 0, 1));
     private Map<String, Condition> hindered = Map.of();
     private List<String> away = List.of();
-    private long letters;
+    private LinkState links = LinkState.WELL;
+ private long letters;
     private OutboxShare outboxes = OutboxShare.NONE;
 
     private static ConsumerShare consumer(String node, ConsumerState state, String reason) {
@@ -43,13 +46,31 @@ final class DiagnosisTest {
     }
 
     private PipelineVerdict verdict() {
-        return Diagnosis.of(
-                new PipelineFacts(TABLE, topics, Duration.ofSeconds(10), flaw, consumers, partitions, hindered, away,
-                        Optional.of(letters), outboxes, consumers.size() > 1));
+        return Diagnosis.of(facts());
+}
+
+private PipelineFacts facts() {
+return new PipelineFacts(TABLE, topics, Duration.ofSeconds(10), flaw, consumers, partitions, hindered, away,
+                        Optional.of(letters), outboxes, consumers.size() > 1, links);
     }
 
     @Test
-    void lagMattersOnlyWhileMessagesWaitAndMoreWhenRetentionIsNear() {
+void aFailingLinkIsNamedAndALagOfZeroIsNotClaimedForANodeThatCannotBeAsked() {
+ List<String> failures = List.of("Node b runs, but cannot reach ZooKeeper.");
+ links = new LinkState(Set.of(), Set.of(), Set.of(), Set.of("b"), false, Optional.empty(), Optional.empty(), failures);
+ assertThat(verdict().state()).isEqualTo(State.UNKNOWN);
+ assertThat(verdict().problem()).isEqualTo(failures.getFirst());
+ assertThat(facts().lag().messages()).isNaN();
+
+ links = new LinkState(Set.of(), Set.of(), Set.of("b"), Set.of(), false, Optional.empty(), Optional.empty(), failures);
+ hindered = Map.of("b", Condition.WITHOUT_ZOOKEEPER);
+ assertThat(verdict().state()).as("b has left its group").isEqualTo(State.RUNNING);
+ assertThat(verdict().problem()).isEqualTo(failures.getFirst());
+ assertThat(facts().lag().messages()).isZero();
+}
+
+@Test
+void lagMattersOnlyWhileMessagesWaitAndMoreWhenRetentionIsNear() {
         partitions = List.of(partition(PartitionPhase.RUNNING, 7, 0, 500));
         assertThat(verdict()).isEqualTo(PipelineVerdict.WELL);
         partitions = List.of(partition(PartitionPhase.RUNNING, 7, 9, 80));

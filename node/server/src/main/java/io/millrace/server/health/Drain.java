@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands this node's work to the others before it is stopped. Nothing is durable: a restart ends the drain. For any thread; the steps run on
+ * Hands this node's work to the others, before it is stopped or while it cannot do its share. Nothing is durable: a restart ends the drain. For any thread; the steps run on
  * the thread {@code drain}, which exists only while the node is drained.
  */
 public final class Drain implements DrainControl, AutoCloseable {
@@ -48,6 +48,8 @@ public final class Drain implements DrainControl, AutoCloseable {
     private @Nullable Work work;
     private @Nullable Task thread;
     private boolean isWanted;
+ /** Whether the node has decided so itself. No operator can undo that. */
+ private boolean isSelfDrained;
     private boolean isClosed;
     private DrainStatus.Builder status = inState(DrainState.DRAIN_STATE_NONE);
 
@@ -92,10 +94,24 @@ public final class Drain implements DrainControl, AutoCloseable {
         // The result of an earlier check may be older than the caller's last insert.
         changes.raise();
         status = inState(DrainState.DRAIN_STATE_RUNNING);
-        if (thread == null) {
-            thread = Threads.PLATFORM.start("drain", () -> run(opened));
-        }
-    }
+        startThread(opened);
+}
+
+/** Follows the node's own decision. Before the tables are open it does nothing, so the caller repeats it. Never blocks. */
+public synchronized void followLinks(boolean isDrained) {
+ Work opened = work;
+ if (opened != null && !isClosed && isDrained != isSelfDrained) {
+  isSelfDrained = isDrained;
+  changes.raise();
+  startThread(opened);
+ }
+}
+
+private void startThread(Work opened) {
+ if (thread == null) {
+  thread = Threads.PLATFORM.start("drain", () -> run(opened));
+ }
+}
 
     @Override
     public synchronized void undo() {
@@ -145,14 +161,19 @@ public final class Drain implements DrainControl, AutoCloseable {
 
     private DrainStatus.Builder step(Work opened) {
         DrainSteps now = steps;
-        if (isWanted()) {
-            if (now == null) {
-                LOG.info("Draining");
-                now = new DrainSteps(opened);
-                steps = now;
-            }
-            return now.look();
-        }
+        boolean isByOperator = isWanted();
+ if (isByOperator || isSelfDrained()) {
+  if (now == null) {
+   LOG.info("Draining");
+   now = new DrainSteps(opened);
+   steps = now;
+  }
+  if (isByOperator) {
+   return now.look();
+  }
+  now.leaveWork();
+  return inState(DrainState.DRAIN_STATE_NONE);
+ }
         if (now != null) {
             now.undo();
             steps = null;
@@ -161,15 +182,20 @@ public final class Drain implements DrainControl, AutoCloseable {
         return inState(DrainState.DRAIN_STATE_NONE);
     }
 
-    private synchronized boolean isWanted() {
-        return isWanted;
-    }
+    /** Whether an operator has asked for the drain. */
+public synchronized boolean isWanted() {
+ return isWanted;
+}
+
+private synchronized boolean isSelfDrained() {
+ return isSelfDrained;
+}
 
     /** Returns whether the thread goes on. */
     private synchronized boolean publish(DrainStatus.Builder found, long seen) {
         if (changes.count() == seen) {
             status = found;
-            if (found.getState() == DrainState.DRAIN_STATE_NONE) {
+            if (found.getState() == DrainState.DRAIN_STATE_NONE && !isSelfDrained) {
                 thread = null;
                 return false;
             }

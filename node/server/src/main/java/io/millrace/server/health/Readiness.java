@@ -1,5 +1,7 @@
 package io.millrace.server.health;
 
+import io.millrace.coordination.link.LinkState;
+import io.millrace.coordination.link.Links;
 import io.millrace.catalog.ddl.CatalogHolder;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
@@ -41,13 +43,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Whether queries here see what the cluster has. First the thread {@code startup} waits until everything that the logs have at the start is
  * applied. From then on a part counts as missing if it was known at the start, was damaged here, or has been absent for longer than a fetch
- * usually takes. Parts that no replica has are reported, but leave the node ready: one such part would otherwise take all nodes, and all
- * their tables, out of a load balancer. Any thread may ask.
+ * usually takes. Parts that no replica within reach has are reported, but leave the node ready: one such part would otherwise take all
+ * healthy nodes, and all their tables, out of a load balancer. Any thread may ask.
  */
 public final class Readiness implements NodeHealth {
     /** The usual fetch delay: blocks come all the time, and each is here a moment after it was committed elsewhere. */
     private static final long USUAL_NS = TimeUnit.SECONDS.toNanos(10);
-    private static final Duration PAUSE = Duration.ofMillis(20);
+    /** A node that starts waits so long for the replica that has its missing parts, which may be starting too. */
+private static final long HOLDER_WAIT_NS = TimeUnit.SECONDS.toNanos(30);
+private static final Duration PAUSE = Duration.ofMillis(20);
     private static final Duration TABLE_TIMEOUT = Duration.ofSeconds(10);
 
     private final Ticker ticker;
@@ -59,6 +63,7 @@ public final class Readiness implements NodeHealth {
     private volatile OptionalLong drainedAtNs = OptionalLong.empty();
     private volatile Optional<String> rescue = Optional.empty();
     private volatile Supplier<Optional<String>> writeStop = Optional::empty;
+ private volatile Supplier<LinkState> links = () -> LinkState.WELL;
     /** Whether the table that was waited for last has an error of its own. Owned by the thread that calls {@link #learn}. */
     private boolean isStuck;
     /** How long tables without a replica are waited for. Owned by the same thread. */
@@ -88,12 +93,21 @@ public final class Readiness implements NodeHealth {
         writeStop = why;
     }
 
-    /** The node starts again within its process. For the thread that calls {@link #learn}. */
+    public boolean isStoreStopped() {
+ return writeStop.get().isPresent();
+}
+
+public void followLinks(Links ofNode) {
+ links = ofNode::state;
+}
+
+/** The node starts again within its process. For the thread that calls {@link #learn}. */
     public void beginAnew() {
         waitingFor = "the node is starting";
         known = null;
         wasReady = false;
-        drainedAtNs = OptionalLong.empty();
+ links = () -> LinkState.WELL;
+ drainedAtNs = OptionalLong.empty();
         rescue = Optional.empty();
     }
 
@@ -205,12 +219,16 @@ public final class Readiness implements NodeHealth {
         if (drainedAtNs.isPresent()) {
             return List.of("Not ready: the node is drained; 'millrace admin drain --undo' takes that back");
         }
-        Known now = known;
-        if (now == null) {
-            return List.of("Not ready: " + waitingFor);
-        }
+        LinkState linked = links.get();
+ if (linked.whyUnready().isPresent()) {
+  return List.of("Not ready: " + linked.whyUnready().get());
+ }
+ Known now = known;
+ if (now == null) {
+  return List.of("Not ready: " + waitingFor);
+ }
         List<String> reasons = new ArrayList<>();
-        Map<UUID, Missing> missing = missingParts(now, fetch -> !fetch.isAbsent(), true);
+        Map<UUID, Missing> missing = missingParts(now, fetch -> !fetch.isAbsent() && !isBeyondReach(fetch) && !(wasReady && linked.isSettling()), true);
         int tolerated = toleratedParts.getAsInt();
         if (missing.values().stream().mapToInt(Missing::partCount).sum() > tolerated) {
             missing.forEach((table, parts) -> reasons
@@ -252,9 +270,16 @@ public final class Readiness implements NodeHealth {
         if (now != null) {
             missingParts(now, Fetch::isAbsent, false).forEach((table, parts) -> lines
                     .add("Ready, except for " + name(now.catalog.catalog(), table) + ": " + parts + " on no replica"));
-        }
-        return lines;
-    }
+  missingParts(now, fetch -> !fetch.isAbsent() && isBeyondReach(fetch), false).forEach((table, parts) -> lines
+    .add("Ready, except for " + name(now.catalog.catalog(), table) + ": " + parts + " on no replica that can be reached"));
+ }
+ return lines;
+}
+
+/** Whether the part can only be on a replica that is stopped or cut off. No node that takes queries could answer better then. */
+private boolean isBeyondReach(Fetch fetch) {
+ return fetch.isUnavailable() && (wasReady || ticker.nanoTime() - fetch.queuedAtNs() > HOLDER_WAIT_NS);
+}
 
     @Override
     public List<ReplicaDelay> replicas() {

@@ -1,5 +1,6 @@
 package io.millrace.server.main;
 
+import io.millrace.coordination.link.Links;
 import io.millrace.catalog.ddl.StoredCatalog;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.ephemeral.Ephemerals;
@@ -39,7 +40,8 @@ final class ClusterWiring {
     static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(10);
 
     final RescueMode rescue = new RescueMode();
-    final Znodes znodes;
+    final Links links = new Links(InstantSource.system(), Ticker.SYSTEM);
+ final Znodes znodes;
     final ZooKeeperInspector inspector;
     final WriterFence fence;
     final Ephemerals ephemerals;
@@ -106,8 +108,7 @@ final class ClusterWiring {
         // In rescue mode the node belongs to no cluster, and exchanges parts with nobody.
         clusterId = unlessRescued(() -> check.join(members)).orElseGet(() -> UUID.randomUUID().toString());
         if (!rescue.isOn()) {
-            start.keep(new JournalKeeper(journal, znodes, fence, clusterId, InstantSource.system(),
-                    JournalLimits.DEFAULT, () -> Outbox.senderIdPaths(start.store(), macros.shard())))
+            start.keep(new JournalKeeper(journal, znodes, fence, clusterId, links.clock(), JournalLimits.DEFAULT, () -> Outbox.senderIdPaths(start.store(), macros.shard())))
                     .start(start.loops());
         }
     }

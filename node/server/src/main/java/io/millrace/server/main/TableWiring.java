@@ -222,7 +222,7 @@ final class TableWiring {
                 new StorageFacts(start.store(), storage.merges().history(), sweeps, cluster.inspector,
                         services.contexts()),
                 Ticker.SYSTEM, live::collections, activity, history,
-                () -> Stream.concat(registry.warnings().stream(), WeakOutputs.warningsIn(catalog.catalog())).toList(),
+                this::warnings,
                 new RevealingViews(owners, principals)::warnings));
         systemTables.add(AuditTables.of(config.nodeName(), start.audit()));
         systemTables.add(AccessTables.of(listing));
@@ -237,7 +237,12 @@ final class TableWiring {
         TierGauges.showIn(meters, catalog::catalog, retention.tiers());
     }
 
-    private TableServices services(NodeSchemas schemas) {
+    private List<ShardWarning> warnings() {
+ return Stream.of(cluster.links.state().failures().stream().map(failure -> ShardWarning.of("{}", failure)),
+   registry.warnings().stream(), WeakOutputs.warningsIn(catalog.catalog())).flatMap(some -> some).toList();
+}
+
+private TableServices services(NodeSchemas schemas) {
         MergeServices merging = MergeServices.of(storage.merges(), storage.mergeLimits(), start.meters())
                 .withDefaults(config.merges().tableDefaults());
         Ledgers ledgers = new Ledgers(cluster.znodes, cluster.fence, ClusterWiring.OPERATION_TIMEOUT,
@@ -279,7 +284,7 @@ final class TableWiring {
         DdlApplier applier = new DdlApplier(config.nodeName(), log, progress, catalog, cluster.stored, lifecycle,
                 position, hooks, Threads.PLATFORM, start.end(), start.failpoints());
         DdlService ddl = new DdlService(config.nodeName(), log, cluster.members, new ClusterLevel(cluster.znodes),
-                catalog, lifecycle, applier, Ticker.SYSTEM, UUID::randomUUID, start.end(), start.failpoints());
+                catalog, lifecycle, applier, Ticker.SYSTEM, cluster.links.clock()::latest, UUID::randomUUID, start.end(), start.failpoints());
         staging.complete(new StagingLog(ddl, log, cluster.fence, cluster.members, catalog));
         cluster.rescue.whenEntered(applier::configurationChanged); // stops the consumers
         cluster.znodes.addSessionListener(applier::sessionChanged);
@@ -321,7 +326,7 @@ final class TableWiring {
                         config.macros().getOrDefault("shard", ""), config.test().maintenance(), position::hasCaughtUp,
                         () -> {
                             if (position.hasCaughtUp()) { // a table may have been brought back, and dropped again
-                                ddl.freeExpired(Instant.now());
+                                ddl.freeExpired(cluster.links.clock().instant());
                             }
                             truncation.run(() -> CatalogSnapshot.of(catalog.catalog()));
                             refreshes.sweep();

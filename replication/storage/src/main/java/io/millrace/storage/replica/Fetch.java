@@ -137,7 +137,7 @@ public final class Fetch {
     }
 
     /** Whether every live replica said at the last try that it does not have the part. */
-    boolean isUnavailable() {
+    public boolean isUnavailable() {
         return isUnavailable;
     }
 

@@ -107,7 +107,7 @@ public final class LogMaintenance implements AutoCloseable {
         if (hasAllDefinitions.getAsBoolean()) {
             windows.computeIfAbsent(replica.tableId(),
                     id -> new BlockWindow(context.znodes(), replica.path(), id.toString(), limits.maxHashes()))
-                    .prune(replicas.windowOf(replica.tableId()), context.clock().millis());
+                    .prune(replicas.windowOf(replica.tableId()), context.links().clock().millis());
         }
     }
 

@@ -48,9 +48,14 @@ final class Peers {
         List<Peer> peers = fresh(known, FRESH_NS, table.tableId(), () -> read(table));
         if (peers.isEmpty()) {
             known.remove(table.tableId());
-        }
-        return peers;
-    }
+}
+return peers.stream().filter(peer -> !isAway(peer)).toList();
+}
+
+/** A live replica counts as stopped while the working replicas cannot fetch from it. */
+private boolean isAway(Peer peer) {
+ return context.links().state().away().contains(peer.node().name());
+}
 
     /**
      * The replica that wrote a part, if it is another one and lives. One that has just come back is only among {@link #of}.
@@ -67,9 +72,7 @@ final class Peers {
                         .filter(ReplicaStatus::isAlive)
                         .flatMap(this::peer)
                         .stream()
-                        .toList())
-                .stream()
-                .findFirst();
+                        .toList()).stream().filter(peer -> !isAway(peer)).findFirst();
     }
 
     private <K> List<Peer> fresh(Map<K, Known> cache, long freshNs, K key, Supplier<List<Peer>> read) {
@@ -110,7 +113,7 @@ final class Peers {
                 .list()
                 .stream()
                 .filter(other -> !other.replica().equals(table.replica()))
-                .filter(other -> !other.isAlive() || peer(other).isEmpty())
+                .filter(other -> !other.isAlive() || peer(other).filter(peer -> !isAway(peer)).isEmpty())
                 .map(ReplicaStatus::replica)
                 .toList();
     }

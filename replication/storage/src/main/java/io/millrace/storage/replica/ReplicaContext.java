@@ -1,5 +1,6 @@
 package io.millrace.storage.replica;
 
+import io.millrace.coordination.link.Links;
 import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.ephemeral.Ephemerals;
 import io.millrace.coordination.failpoint.Failpoints;
@@ -21,19 +22,19 @@ import java.util.function.Supplier;
 /**
  * What all replicas of a node share. Owned by the creator of its components.
  *
- * @param clock   for people only
+ * @param clock   this node's own. What expires goes by {@link Links#clock}
  * @param partIds new ones, never the same twice in a cluster
  */
 public record ReplicaContext(PartStore store, Znodes znodes, WriterFence fence, Committer committer,
         Ephemerals ephemerals, Members members, PartTransfers transfers, Ticker ticker, Threads threads,
         InstantSource clock, Supplier<PartId> partIds, Failpoints failpoints, FaultHandler faults,
-        ReplicaMeters meters, Loops loops) {
-    /** Without metrics. */
+        ReplicaMeters meters, Loops loops, Links links) {
+    /** Without metrics, and with links that never fail. */
     public ReplicaContext(PartStore store, Znodes znodes, WriterFence fence, Committer committer,
             Ephemerals ephemerals, Members members, PartTransfers transfers, Ticker ticker, Threads threads,
             InstantSource clock, Supplier<PartId> partIds, Failpoints failpoints, FaultHandler faults) {
         this(store, znodes, fence, committer, ephemerals, members, transfers, ticker, threads, clock, partIds,
-                failpoints, faults, new ReplicaMeters(Meters.NONE), new Loops(threads, clock, faults));
+                failpoints, faults, new ReplicaMeters(Meters.NONE), new Loops(threads, clock, faults), new Links(clock, ticker));
     }
 
     /** A random one, of version 4. */

@@ -1,5 +1,8 @@
 package io.millrace.storage.shardcommit;
 
+import io.millrace.coordination.link.LinkState;
+import io.millrace.storage.replica.HeldParts;
+import java.util.Comparator;
 import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.commit.TargetCommit;
 import io.millrace.coordination.commit.TargetResult;
@@ -81,6 +84,8 @@ final class Participant {
         List<NodeInfo> replicas = new ArrayList<>(rows.replicas());
         // Start at a replica that is chosen by the insert's random id, so that the replicas share the work.
         Collections.rotate(replicas, token.hashCode());
+ LinkState links = context.links().state();
+ replicas.sort(Comparator.comparing(replica -> links.isAskedLast(replica.name())));
         this.untried = new ArrayDeque<>(replicas);
     }
 

@@ -107,7 +107,7 @@ public final class Tiers implements AutoCloseable {
     }
 
     long nowSeconds() {
-        return context.clock().instant().getEpochSecond();
+        return context.links().clock().instant().getEpochSecond();
     }
 
     long nowNs() {

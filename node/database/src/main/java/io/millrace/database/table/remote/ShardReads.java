@@ -1,5 +1,6 @@
 package io.millrace.database.table.remote;
 
+import io.millrace.coordination.link.LinkState;
 import io.millrace.catalog.ddl.LoggedCatalog;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.CatalogColumn;
@@ -237,8 +238,9 @@ public final class ShardReads implements ClusterTables {
     /** For each shard the nodes that run, in the order in which they are asked. */
     List<List<NodeInfo>> replicasOf(List<AskedShard> shards, SettingValues settings) {
         NodeInfo self = initiator.self();
-        ReplicaOrder order = new ReplicaOrder(self.name(), settings,
-                node -> health().errors(node) + health().slowdowns(node), turns.getAndIncrement(),
+        LinkState links = storage.context().links().state();
+ ReplicaOrder order = new ReplicaOrder(self.name(), settings,
+                node -> links.isAskedLast(node) ? Integer.MAX_VALUE : health().errors(node) + health().slowdowns(node), turns.getAndIncrement(),
                 storage.context().threads().random());
         return shards.stream().map(shard -> {
             Map<String, NodeInfo> running = new LinkedHashMap<>();

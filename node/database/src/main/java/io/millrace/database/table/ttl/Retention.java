@@ -148,7 +148,7 @@ public final class Retention implements TableRetention, AutoCloseable {
     }
 
     long nowSeconds() {
-        return context.clock().instant().getEpochSecond();
+        return context.links().clock().instant().getEpochSecond();
     }
 
     Deadline deadline(Duration timeout) {
