@@ -40,6 +40,8 @@ fetch_from_debian() {
     has clickhouse-client || unpack clickhouse-client clickhouse-client >/dev/null 2>&1 || echo "clickhouse-client could not be fetched."
     has redis-server || unpack redis-server redis-server >/dev/null 2>&1 || echo "Redis could not be fetched."
     has chromedriver || install_packages chromium chromium-driver fonts-dejavu-core >/dev/null 2>&1 || echo "Chromium could not be installed."
+    install_packages iproute2 nftables e2fsprogs libfaketime vde-switch vde-wirefilter >/dev/null 2>&1 ||
+        echo "The programs for the test of three hosts could not be installed."
 }
 
 # Lists the skipped tests of the reports that are newer than a file. With CI=true, it fails if there is one.

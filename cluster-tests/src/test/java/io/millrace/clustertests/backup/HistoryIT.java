@@ -1,13 +1,12 @@
 package io.millrace.clustertests.backup;
 
-import io.millrace.clustertests.history.Anomaly;
+import java.util.List;
+import io.millrace.clustertests.load.RecordedLoad;
+import io.millrace.clustertests.oracle.Topics;
 import io.millrace.clustertests.history.Call;
-import io.millrace.clustertests.history.Verdict;
-import io.millrace.clustertests.process.Await;
 import io.millrace.clustertests.process.Cluster;
 import io.millrace.clustertests.process.ClusterFixture;
 import io.millrace.clustertests.series.LostZooKeeper;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -15,9 +14,6 @@ import org.junit.jupiter.api.Timeout;
 /** The command {@code cluster-tests/run history}: what the simulation cannot do runs in real processes, and the same checker judges it. */
 @Tag("slow")
 final class HistoryIT {
-    /** For the consumers and the outboxes, once the load has stopped. */
-    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(90);
-
     @Test
     @Timeout(1_800)
     void aRestoreAndARecoveryOfZooKeeperLoseAndDoubleNothing() throws Exception {
@@ -27,21 +23,15 @@ final class HistoryIT {
             }
             cluster.startAll();
             BackupRig.awaitShards(cluster);
-            try (RecordedLoad load = new RecordedLoad(cluster)) {
-                disturb(cluster, load);
-                load.stop();
-                Await.nothingWrong("the history has no anomaly", CATCH_UP_TIMEOUT, () -> {
-                    Verdict verdict = load.judge();
-                    System.out.println("history: " + verdict.rowCount() + " rows read, " + verdict.partlyShownCount()
-                            + " of them in only some targets of a query, " + verdict.anomalies().size() + " anomalies");
-                    if (!verdict.anomalies().isEmpty()) {
-                        Thread.sleep(3_000);
-                    }
-                    return verdict.anomalies().stream().map(Anomaly::toString).limit(10).reduce((a, b) -> a + "\n" + b);
-                });
-            }
-        });
-    }
+Topics.create(cluster.bootstrap(), RecordedLoad.INPUT, RecordedLoad.PARTITIONS);
+Topics.create(cluster.bootstrap(), RecordedLoad.OUTPUT, 1);
+List<RecordedLoad.Member> members = cluster.nodes().stream().map(node -> new RecordedLoad.Member(node.name(), BackupRig.TWO_SHARDS.get(cluster.nodes().indexOf(node)), node.http())).toList();
+try (RecordedLoad load = new RecordedLoad(cluster.bootstrap(), members, cluster.setup().kafkaSettings(1_000))) {
+ disturb(cluster, load);
+ load.stopAndJudge();
+}
+});
+}
 
     private static void disturb(Cluster cluster, RecordedLoad load) throws Exception {
         load.awaitWork();

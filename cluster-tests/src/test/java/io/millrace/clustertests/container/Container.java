@@ -1,5 +1,6 @@
 package io.millrace.clustertests.container;
 
+import io.millrace.clustertests.process.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ final class Container {
             throws IOException, InterruptedException {
         this.service = service;
         this.output = directory.resolve(service.name() + ".log");
-        List<String> words = new ArrayList<>(List.of("bash", Commands.script("contain"), image.root().toString(),
+        List<String> words = new ArrayList<>(List.of("bash", Commands.script(Container.class, "contain"), image.root().toString(),
                 network.namespace(service.hostname()), service.hostname(), image.user(), network.hosts().toString()));
         for (String variable : image.environment()) {
             words.addAll(List.of("-e", variable));

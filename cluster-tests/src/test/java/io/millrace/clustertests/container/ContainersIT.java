@@ -1,5 +1,6 @@
 package io.millrace.clustertests.container;
 
+import io.millrace.clustertests.process.Commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
@@ -91,7 +92,7 @@ final class ContainersIT {
         say("building the image, without its AOT cache");
         Path base = directory.resolve("base");
         Path archive = directory.resolve("image.tar");
-        Commands.run("bash", Commands.script("base"), base.toString());
+        Commands.run("bash", Commands.script(ContainersIT.class, "base"), base.toString());
         Commands.run(SOURCES.resolve("image/build").toString(), "--base", base.toString(), "--output",
                 archive.toString(), "--quick");
         return archive;

@@ -1,5 +1,6 @@
 package io.millrace.clustertests.container;
 
+import io.millrace.clustertests.process.Commands;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;

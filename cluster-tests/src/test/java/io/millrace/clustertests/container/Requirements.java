@@ -1,5 +1,6 @@
 package io.millrace.clustertests.container;
 
+import io.millrace.clustertests.process.Commands;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

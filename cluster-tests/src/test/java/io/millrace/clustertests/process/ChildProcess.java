@@ -28,7 +28,7 @@ public final class ChildProcess {
     private long outputAtStart;
     private boolean closed;
 
-    ChildProcess(String name, List<String> command, Path output) {
+    public ChildProcess(String name, List<String> command, Path output) {
         this.name = name;
         this.command = List.copyOf(command);
         this.output = output;

@@ -47,7 +47,7 @@ public final class Distribution {
     }
 
     /** The main class of a node. Older distributions, which upgrades start from, have it in the module {@code node}. */
-    String nodeMain() {
+    public String nodeMain() {
         boolean isOlder = !Files
                 .exists(jar.resolveSibling(jar.getFileName().toString().replace("-deploy-", "-server-")));
         return isOlder ? "io.millrace.node.main.Main" : "io.millrace.server.main.Main";
@@ -59,7 +59,7 @@ public final class Distribution {
     }
 
     /** The command line of a main class as a child of this process. {@code isOptimized} asks for both of the JVM's compilers. */
-    List<String> command(int heapMb, boolean isOptimized, List<String> options, String mainClass,
+    public List<String> command(int heapMb, boolean isOptimized, List<String> options, String mainClass,
             List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(java().toString(), "-Xmx" + heapMb + "m", "-XX:+UseSerialGC",
                 "-XX:+ExitOnOutOfMemoryError", "-Djava.awt.headless=true", "--enable-native-access=ALL-UNNAMED",

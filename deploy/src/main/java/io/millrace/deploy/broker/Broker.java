@@ -49,7 +49,7 @@ public final class Broker implements AutoCloseable {
         demandFree(settings.host(), settings.controllerPort(), "--controller-port");
         Files.createDirectories(settings.directory());
         Properties properties = settings.properties();
-        format(settings.directory());
+        format(settings.directory(), properties);
         KafkaRaftServer server = new KafkaRaftServer(KafkaConfig.fromProps(properties, false), Time.SYSTEM);
         Broker broker = new Broker(settings, server);
         try {
@@ -73,14 +73,14 @@ public final class Broker implements AutoCloseable {
         }
     }
 
-    private static void format(Path directory) throws IOException {
+    /** Brokers that are to form a cluster are given the same {@code cluster.id}. */
+private static void format(Path directory, Properties properties) throws IOException {
         if (Files.exists(directory.resolve("meta.properties"))) {
             return;
         }
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         try {
-            new Formatter().setNodeId(BrokerSettings.NODE_ID)
-                    .setClusterId(Uuid.randomUuid().toString())
+            new Formatter().setNodeId(Integer.parseInt(properties.getProperty("node.id"))).setClusterId(properties.getProperty("cluster.id", Uuid.randomUuid().toString()))
                     .setControllerListenerName("CONTROLLER")
                     .setMetadataLogDirectory(directory.toString())
                     .addDirectory(directory.toString())

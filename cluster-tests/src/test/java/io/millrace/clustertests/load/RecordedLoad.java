@@ -1,5 +1,7 @@
-package io.millrace.clustertests.backup;
+package io.millrace.clustertests.load;
 
+import io.millrace.clustertests.history.Anomaly;
+import java.net.URI;
 import io.millrace.clustertests.history.Call;
 import io.millrace.clustertests.history.History;
 import io.millrace.clustertests.history.HistoryChecker;
@@ -8,8 +10,6 @@ import io.millrace.clustertests.history.Row;
 import io.millrace.clustertests.history.Verdict;
 import io.millrace.clustertests.oracle.Topics;
 import io.millrace.clustertests.process.Await;
-import io.millrace.clustertests.process.Cluster;
-import io.millrace.clustertests.process.Node;
 import io.millrace.clustertests.sql.Answer;
 import io.millrace.clustertests.sql.SqlClient;
 import io.millrace.clustertests.sql.SqlException;
@@ -28,24 +28,30 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
  * A producer, an inserter and a reader that record their calls, each on a thread of its own. A topic and INSERTs fill {@code events}, and
  * views copy that into the table {@code copies} and into an output topic. Steered by the test's thread.
  */
-final class RecordedLoad implements AutoCloseable {
-    static final String DATABASE = "recorded";
-    private static final String INPUT = "recorded_in";
-    private static final String OUTPUT = "recorded_out";
+public final class RecordedLoad implements AutoCloseable {
+    public static final String DATABASE = "recorded";
+    /** The caller creates both topics: this one with {@link #PARTITIONS} topic partitions, and the other with one. */
+public static final String INPUT = "recorded_in";
+    public static final String OUTPUT = "recorded_out";
+public static final int PARTITIONS = 3;
+
+private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final List<String> TABLES = List.of("events", "copies");
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
     private static final int UNKNOWN_STATUS_OF_INSERT = 319;
 
-    final History history = new History();
+    private final History history = new History();
 
-    private final Cluster cluster;
+    private final String bootstrap;
+private final List<Member> members;
+/** Guarded by this. */
+private long producedCount;
     private final long originNs = System.nanoTime();
     private final AtomicLong ids = new AtomicLong();
     private final AtomicLong acknowledgedCount = new AtomicLong();
@@ -54,29 +60,37 @@ final class RecordedLoad implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Future<?>> clients = new ArrayList<>();
     private volatile boolean isStopping;
+/** Guarded by this. */
+private boolean isProducing = true;
     /** A restore takes back the hashes of later blocks, so a repeat across it is a new INSERT. It counts up before and after each. */
     private final AtomicLong restoreEdges = new AtomicLong();
 
-    /** @param cluster running, with the shards of {@link BackupRig#TWO_SHARDS} */
-    RecordedLoad(Cluster cluster) throws Exception {
-        this.cluster = cluster;
-        BackupRig.TWO_SHARDS.forEach(history::addShard);
-        Topics.create(cluster.bootstrap(), INPUT, 3);
-        Topics.create(cluster.bootstrap(), OUTPUT, 1);
-        createPipeline();
-        producer = new KafkaProducer<>(Map.of("bootstrap.servers", cluster.bootstrap()), new StringSerializer(),
+    /** A running node, whose macro {@code broker} names the brokers. */
+public record Member(String name, String shard, URI http) {
+ SqlClient sql(String database) {
+  return new SqlClient(http, database);
+ }
+}
+
+/** @param kafkaSettings the SETTINGS clause of the Kafka table, or nothing */
+public RecordedLoad(String bootstrap, List<Member> members, String kafkaSettings) throws Exception {
+ this.bootstrap = bootstrap;
+ this.members = List.copyOf(members);
+ members.forEach(member -> history.addShard(member.shard()));
+ createPipeline(kafkaSettings);
+ producer = new KafkaProducer<>(Map.of("bootstrap.servers", bootstrap, "request.timeout.ms", 5_000, "delivery.timeout.ms", 600_000), new StringSerializer(),
                 new StringSerializer());
         repeat(100, this::produce);
         repeat(300, this::insert);
         repeat(300, this::read);
     }
 
-    private void createPipeline() throws IOException, InterruptedException {
-        Node first = cluster.nodes().getFirst();
-        first.sql().run("CREATE DATABASE " + DATABASE);
+    private void createPipeline(String kafkaSettings) throws IOException, InterruptedException {
+Member first = members.getFirst();
+first.sql("default").run("CREATE DATABASE " + DATABASE);
         SqlClient sql = first.sql(DATABASE);
         sql.run("CREATE TABLE queue (id UInt64) ENGINE = Kafka('{broker}', '" + INPUT + "', 'recorded', 'CSV')"
-                + cluster.setup().kafkaSettings(1_000));
+                + kafkaSettings);
         sql.run("CREATE TABLE " + OUTPUT + " (id UInt64, n UInt64) ENGINE = Kafka('{broker}', '" + OUTPUT
                 + "', 'unused', 'CSV') SETTINGS kafka_view_delivery = 'exactly_once'");
         for (String table : TABLES) {
@@ -114,16 +128,34 @@ final class RecordedLoad implements AutoCloseable {
         return System.nanoTime() - originNs;
     }
 
-    private Node anyNode() {
-        return cluster.nodes().get(ThreadLocalRandom.current().nextInt(cluster.nodes().size()));
+    private Member anyNode() {
+return members.get(ThreadLocalRandom.current().nextInt(members.size()));
     }
 
-    private void produce() throws Exception {
-        long id = ids.incrementAndGet();
-        long startNs = nowNs();
-        RecordMetadata sent = producer.send(new ProducerRecord<>(INPUT, (int) (id % 3), null, Long.toString(id))).get();
-        history.produced(id, sent.partition(), sent.offset(), Call.ok(startNs, nowNs()));
-    }
+    /** It does not wait for the answer, so a topic partition without a leader holds up no other. */
+private synchronized void produce() {
+ if (!isProducing) {
+  return;
+ }
+ long id = ids.incrementAndGet();
+ int partition = (int) (id % PARTITIONS);
+ long startNs = nowNs();
+ producedCount++;
+ var _ = producer.send(new ProducerRecord<>(INPUT, partition, null, Long.toString(id)), (sent, failure) -> history.produced(id, partition, sent.offset(),
+   failure == null ? Call.ok(startNs, nowNs()) : Call.unknown(startNs, Call.NEVER)));
+}
+
+/** The table {@code events} is to get so many rows with {@code n = 1}, whose ids are at most {@code lastId}. */
+public record Produced(long count, long lastId) {}
+
+public synchronized Produced produced() {
+ return new Produced(producedCount, ids.get());
+}
+
+/** Stops or resumes the messages. INSERTs and queries go on. */
+public synchronized void setProducing(boolean producing) {
+ isProducing = producing;
+}
 
     /** After an error it sends the block once more, with its token. */
     private void insert() throws InterruptedException {
@@ -135,7 +167,7 @@ final class RecordedLoad implements AutoCloseable {
     }
 
     private boolean tryInsert(List<Row> rows) throws InterruptedException {
-        Node node = anyNode();
+        Member node = anyNode();
         long startNs = nowNs();
         Call call;
         try {
@@ -165,7 +197,7 @@ final class RecordedLoad implements AutoCloseable {
     }
 
     /** Both tables in one query. */
-    private Read read(Node node, Read.Scope scope, boolean isStrict) throws IOException, InterruptedException {
+    private Read read(Member node, Read.Scope scope, boolean isStrict) throws IOException, InterruptedException {
         String union = TABLES.stream()
                 .map(table -> "SELECT '" + table + "' AS target, id, n FROM " + table
                         + (scope == Read.Scope.ALL_SHARDS ? "_all" : ""))
@@ -180,48 +212,58 @@ final class RecordedLoad implements AutoCloseable {
         answer.rows()
                 .forEach(row -> rows.get(row.get(0))
                         .add(new Row(Long.parseLong(row.get(1)), Long.parseLong(row.get(2)))));
-        return new Read(scope, isStrict, node.name(), BackupRig.TWO_SHARDS.get(cluster.nodes().indexOf(node)), startNs,
+        return new Read(scope, isStrict, node.name(), node.shard(), startNs,
                 endNs, rows, answer.notices());
     }
 
     /** Waits until ten more INSERTs and ten more queries have succeeded. */
-    void awaitWork() throws InterruptedException {
+    public void awaitWork() throws InterruptedException {
         long inserts = acknowledgedCount.get();
         long reads = readCount.get();
-        Await.until("INSERTs and queries succeed", BackupRig.TIMEOUT,
+        Await.until("INSERTs and queries succeed", TIMEOUT,
                 () -> acknowledgedCount.get() >= inserts + 10 && readCount.get() >= reads + 10);
     }
 
     /** Runs a statement that must succeed. */
-    Call run(String statement) throws IOException, InterruptedException {
+    public Call run(String statement) throws IOException, InterruptedException {
         long startNs = nowNs();
-        cluster.nodes().getFirst().sql().within(BackupRig.TIMEOUT).run(statement);
+        members.getFirst().sql("default").within(TIMEOUT).run(statement);
         return Call.ok(startNs, nowNs());
     }
 
-    void restore(Call backup, String statement) throws IOException, InterruptedException {
+    public void restore(Call backup, String statement) throws IOException, InterruptedException {
         restoreEdges.incrementAndGet();
         history.restored(backup, run(statement));
         restoreEdges.incrementAndGet();
     }
 
-    /** Returns when no call is open. Throws what has ended a client. */
-    void stop() throws InterruptedException, ExecutionException {
-        isStopping = true;
-        for (Future<?> client : clients) {
-            client.get();
-        }
-    }
+    /** Stops the clients, and throws what has ended one. Then fails unless the history comes to have no anomaly while the cluster catches up. */
+public void stopAndJudge() throws InterruptedException, ExecutionException {
+ isStopping = true;
+ for (Future<?> client : clients) {
+  client.get();
+ }
+ producer.flush();
+ Await.nothingWrong("the history has no anomaly", TIMEOUT, () -> {
+  Verdict verdict = judge();
+  System.out.println("history: " + verdict.rowCount() + " rows read, " + verdict.partlyShownCount()
+    + " of them in only some targets of a query, " + verdict.anomalies().size() + " anomalies");
+  if (!verdict.anomalies().isEmpty()) {
+   Thread.sleep(3_000);
+  }
+  return verdict.anomalies().stream().map(Anomaly::toString).limit(10).reduce((a, b) -> a + "\n" + b);
+ });
+}
 
-    /** After {@link #stop}: reads both tables on every node, and the output topic, and judges the whole history. */
-    Verdict judge() throws IOException, InterruptedException {
+/** Reads both tables on every node, and the output topic, and judges the whole history. */
+private Verdict judge() throws IOException, InterruptedException {
         List<Read> reads = new ArrayList<>();
-        for (Node node : cluster.nodes()) {
+        for (Member node : members) {
             reads.add(read(node, Read.Scope.OWN_SHARD, true));
             reads.add(read(node, Read.Scope.ALL_SHARDS, true));
         }
         long startNs = nowNs();
-        List<Row> messages = Topics.committedValues(cluster.bootstrap(), OUTPUT)
+        List<Row> messages = Topics.committedValues(bootstrap, OUTPUT)
                 .stream()
                 .map(line -> line.strip().split(",", -1))
                 .map(fields -> new Row(Long.parseLong(fields[0]), Long.parseLong(fields[1])))
@@ -234,6 +276,6 @@ final class RecordedLoad implements AutoCloseable {
     public void close() {
         isStopping = true;
         threads.close();
-        producer.close();
+        producer.close(Duration.ZERO);
     }
 }

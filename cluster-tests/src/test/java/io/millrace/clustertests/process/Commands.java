@@ -1,4 +1,4 @@
-package io.millrace.clustertests.container;
+package io.millrace.clustertests.process;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Objects;
 
 /** Runs programs of the machine. */
-final class Commands {
+public final class Commands {
 
     private Commands() {}
 
     /** @return what it printed, on both channels */
-    static String run(List<String> command) throws IOException, InterruptedException {
+    public static String run(List<String> command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -24,18 +24,18 @@ final class Commands {
         return output;
     }
 
-    static String run(String... command) throws IOException, InterruptedException {
+    public static String run(String... command) throws IOException, InterruptedException {
         return run(List.of(command));
     }
 
-    static boolean exists(String program) {
+    public static boolean exists(String program) {
         return List.of("/usr/bin", "/usr/sbin", "/bin", "/sbin")
                 .stream()
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
     }
 
-    /** A script of this package. */
-    static String script(String name) {
-        return Path.of(Objects.requireNonNull(Commands.class.getResource(name), name).getPath()).toString();
+    /** A script in the package of a class. */
+    public static String script(Class<?> beside, String name) {
+        return Path.of(Objects.requireNonNull(beside.getResource(name), name).getPath()).toString();
     }
 }

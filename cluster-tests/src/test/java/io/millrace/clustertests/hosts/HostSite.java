@@ -1,0 +1,105 @@
+package io.millrace.clustertests.hosts;
+
+import io.millrace.clustertests.load.RecordedLoad;
+import io.millrace.clustertests.process.ChildProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.jspecify.annotations.Nullable;
+import io.millrace.clustertests.process.Commands;
+import io.millrace.clustertests.process.Await;
+import io.millrace.clustertests.process.Cluster;
+/** Three running hosts under load. Their logs stay in {@code target/clusters}. Owned by the test's thread. */
+final class HostSite implements AutoCloseable {
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
+
+    final List<Host> hosts = new ArrayList<>();
+    final Switch network;
+    private final Path names;
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private @Nullable Admin admin;
+    private @Nullable RecordedLoad load;
+
+    /** Starts nothing but the switch. */
+    HostSite(String name) throws IOException, InterruptedException {
+        Path directory = Path.of(System.getProperty("basedir", "")).toAbsolutePath().resolve("target/clusters").resolve(name);
+        Cluster.deleteTree(directory);
+        names = Files.createFile(Files.createDirectories(directory).resolve("hosts"));
+        network = keep(new Switch(directory));
+    }
+
+    /** Why there can be no hosts on this machine; empty if there can. */
+    static Optional<String> obstacle() throws IOException, InterruptedException {
+        if (!System.getProperty("os.name").equals("Linux") || !Commands.run("id", "-u").strip().equals("0")) {
+            return Optional.of("only root on Linux can make hosts");
+        }
+        boolean hasPrograms = Files.exists(Host.FAKETIME)
+                && Stream.of("ip", "nft", "nsenter", "fsfreeze", "mkfs.ext4", "vde_switch", "wirefilter").allMatch(Commands::exists);
+        return hasPrograms ? Optional.empty() : Optional.of("install the packages iproute2 nftables e2fsprogs libfaketime vde-switch vde-wirefilter");
+    }
+
+    private <T extends AutoCloseable> T keep(T piece) {
+        opened.push(piece);
+        return piece;
+    }
+
+    void start(boolean runsZooKeeperInNodes) throws Exception {
+        for (int number = 1; number <= Host.COUNT; number++) {
+            hosts.add(keep(new Host(number, network, names.resolveSibling("host" + number), names, runsZooKeeperInNodes)));
+        }
+        publishNames();
+        for (Host host : hosts) {
+            for (ChildProcess process : host.processes()) {
+                process.start();
+            }
+        }
+        for (Host host : hosts) {
+            Await.until(host + " is ready", START_TIMEOUT, () -> host.get("/ready").statusCode() == 200, () -> host.node.tail(20));
+        }
+        String bootstrap = hosts.getFirst().bootstrap();
+        Admin client = Admin.create(Map.of("bootstrap.servers", bootstrap, "request.timeout.ms", 5_000));
+        opened.push(() -> client.close(Duration.ZERO));
+        admin = client;
+        Await.until("three brokers run", START_TIMEOUT, () -> client.describeCluster().nodes().get().size() == Host.COUNT);
+        // The input has only two replicas, so that it can have an unclean election while the other topics have none.
+        client.createTopics(List.of(new NewTopic(RecordedLoad.INPUT, Map.of(0, List.of(1, 2), 1, List.of(2, 3), 2, List.of(3, 1))),
+                new NewTopic(RecordedLoad.OUTPUT, 1, (short) 3))).all().get();
+        load = keep(new RecordedLoad(bootstrap, hosts.stream().map(host -> new RecordedLoad.Member(host.name(), "01", host.http())).toList(), ""));
+    }
+
+    /** Writes the file in place, because each host has mounted it. */
+    void publishNames() throws IOException {
+        Files.writeString(names, hosts.stream().map(host -> host.namedAddress() + " " + host.name() + "\n").collect(Collectors.joining("", "127.0.0.1 localhost\n", "")));
+    }
+
+    Admin admin() {
+        return Objects.requireNonNull(admin);
+    }
+
+    RecordedLoad load() {
+        return Objects.requireNonNull(load);
+    }
+
+    List<Host> allBut(Host host) {
+        return hosts.stream().filter(other -> other.number != host.number).toList();
+    }
+
+    @Override
+    public void close() throws Exception {
+        while (!opened.isEmpty()) {
+            opened.pop().close();
+        }
+    }
+}
