@@ -59,7 +59,7 @@ final class ArchitectureTest {
     private static final String BELOW_FEATURES = BELOW_CATALOG + " catalog database";
     private static final String FEATURES = " backup lake rebalance pipelines jobs";
     private static final List<MavenModule> MODULES = List.of(
-            new MavenModule("coordination", "", "failure failpoint meter thread", "time loop", "tls codec",
+            new MavenModule("coordination", "", "disk failure failpoint meter thread", "time loop", "tls codec",
                     "znode egress",
                     "zkrecovery", "ephemeral fence table",
                     "keyvalue lease ledger member", "log", "replica ddl shard", "commit link oncluster",

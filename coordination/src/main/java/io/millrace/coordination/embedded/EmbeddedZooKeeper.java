@@ -57,7 +57,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
         ServiceUtils.setSystemExitProcedure(code -> LOG.error("the embedded ZooKeeper is exiting: code={}", code));
         FilePadding.setPreallocSize(LOG_PREALLOCATION_BYTES);
         Path data = Files.createDirectories(directory);
-        FileTxnSnapLog files = new FileTxnSnapLog(data.toFile(), data.toFile());
+        FileTxnSnapLog files = new DurableSnapLog(data);
         Server server;
         try {
             server = new Server(files);

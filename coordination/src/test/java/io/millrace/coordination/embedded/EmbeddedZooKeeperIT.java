@@ -1,5 +1,9 @@
 package io.millrace.coordination.embedded;
 
+import java.nio.file.Files;
+import java.util.Arrays;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -52,6 +56,23 @@ class EmbeddedZooKeeperIT {
                 awaitConnected(client);
                 assertThat(second.port()).isEqualTo(port);
             }
+        }
+    }
+
+    /** A power failure can keep the name of a new log, and any number of its first bytes. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 7, 16})
+    void startsWithALastLogThatEndsBeforeItsFirstTransaction(int keptBytes) throws Exception {
+        try (EmbeddedZooKeeper first = EmbeddedZooKeeper.start(directory, "127.0.0.1", 0);
+                CuratorZnodes client = connect(first)) {
+            client.multi(List.of(new ZnodeOp.Create("/kept", "text", CreateMode.PERSISTENT)));
+        }
+        Path files = directory.resolve("version-2");
+        Files.write(files.resolve("log.ff"), Arrays.copyOf(Files.readAllBytes(files.resolve("log.1")), keptBytes));
+
+        try (EmbeddedZooKeeper second = EmbeddedZooKeeper.start(directory, "127.0.0.1", 0);
+                CuratorZnodes client = connect(second)) {
+            assertThat(client.read("/kept").orElseThrow().text()).isEqualTo("text");
         }
     }
 

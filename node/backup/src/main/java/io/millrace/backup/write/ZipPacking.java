@@ -1,8 +1,8 @@
 package io.millrace.backup.write;
 
+import io.millrace.coordination.disk.DurableFiles;
 import io.millrace.backup.format.BackupHead;
 import io.millrace.backup.format.BackupSite;
-import io.millrace.storage.object.DirectoryStore;
 import io.millrace.storage.object.ObjectWriter;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -100,7 +100,7 @@ final class ZipPacking {
         Path zip = site.zipPath().orElseThrow();
         try {
             Files.move(Path.of(site.store().location(), id, NAME), zip);
-            DirectoryStore.force(Objects.requireNonNull(zip.getParent()));
+            DurableFiles.force(Objects.requireNonNull(zip.getParent()));
             return true;
         } catch (FileAlreadyExistsException e) {
             return false;
@@ -112,7 +112,7 @@ final class ZipPacking {
     static void delete(Path zip) {
         try {
             Files.deleteIfExists(zip);
-            DirectoryStore.force(Objects.requireNonNull(zip.getParent()));
+            DurableFiles.force(Objects.requireNonNull(zip.getParent()));
         } catch (IOException e) {
             throw new UserException(ErrorCode.CANNOT_OPEN_FILE, "Cannot delete " + zip + ": " + e, e);
         }

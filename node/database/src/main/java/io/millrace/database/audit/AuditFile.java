@@ -1,5 +1,6 @@
 package io.millrace.database.audit;
 
+import io.millrace.coordination.disk.DurableFiles;
 import java.io.BufferedReader;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -27,15 +28,19 @@ final class AuditFile {
     private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
 
     private final AtomicLong unreadable = new AtomicLong();
+    private final Path directory;
     private final Path newer;
     private final Path older;
     private final long maxBytes;
     /** False at first, and after a failure: the file may end within a line. */
     private boolean endsWithLine;
+    /** Whether the directory was synced since this process began to write to the newer file. */
+    private boolean isNameSynced;
 
     /** @param maxBytes of each of the two */
     AuditFile(Path directory, Topic topic, long maxBytes) {
         String name = topic.name().toLowerCase(Locale.ROOT);
+        this.directory = directory;
         this.newer = directory.resolve(name + ".jsonl");
         this.older = directory.resolve(name + ".1.jsonl");
         this.maxBytes = maxBytes;
@@ -43,10 +48,11 @@ final class AuditFile {
 
     synchronized void append(AuditEvent event, boolean isSynced) throws IOException {
         long sizeBytes = newer.toFile().length();
+        isNameSynced &= sizeBytes > 0 && sizeBytes < maxBytes;
         if (sizeBytes >= maxBytes) {
             Files.move(newer, older, StandardCopyOption.ATOMIC_MOVE);
         } else if (sizeBytes == 0) {
-            Files.createDirectories(newer.getParent());
+            DurableFiles.createDirectories(directory);
         }
         String text = (endsWithLine || sizeBytes == 0 ? "" : "\n") + event.line() + "\n";
         endsWithLine = false;
@@ -58,6 +64,10 @@ final class AuditFile {
             }
         }
         endsWithLine = true;
+        if (isSynced && !isNameSynced) {
+            DurableFiles.force(directory);
+            isNameSynced = true;
+        }
     }
 
     /** The oldest first. Writers go on meanwhile. */

@@ -1,6 +1,6 @@
 package io.millrace.database.file;
 
-import io.millrace.storage.object.DirectoryStore;
+import io.millrace.coordination.disk.DurableFiles;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
@@ -54,25 +54,18 @@ final class FileChanges {
 
     /** Step 1. */
     Path writeNote(String id, Path target) throws IOException {
-        return Files.writeString(Files.createDirectories(notes).resolve(id), target.toString());
+        return Files.writeString(DurableFiles.createDirectories(notes).resolve(id), target.toString());
     }
 
     /** Step 3. Returns the note's new path. */
     Path noteAppend(Path note, long targetBytes, long stagedFrom) throws IOException {
-        sync(note);
+        DurableFiles.force(note);
         return Files.move(note, note.resolveSibling(note.getFileName() + "@" + targetBytes + "@" + stagedFrom));
     }
 
     /** Free space is reserved only on the node's own disk. */
     LongFunction<Optional<String>> refusalIn(Path directory) throws IOException {
         return Files.getFileStore(directory).equals(Files.getFileStore(notes)) ? refusal : _ -> Optional.empty();
-    }
-
-    static void sync(Path path) throws IOException {
-        // Windows cannot open a directory, and needs no sync of one.
-        if (!Files.isDirectory(path) || path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            DirectoryStore.force(path);
-        }
     }
 
     /** Opens a file, and says how many of its bytes are complete. Under the lock, so that no append begins between the two. */

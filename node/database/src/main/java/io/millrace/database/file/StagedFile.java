@@ -1,5 +1,6 @@
 package io.millrace.database.file;
 
+import io.millrace.coordination.disk.DurableFiles;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
@@ -87,7 +88,7 @@ public final class StagedFile implements AutoCloseable {
 
     private RandomAccessFile opened() throws IOException {
         if (file == null) { // step 1
-            Path directory = Files.createDirectories(Objects.requireNonNull(target.getParent()));
+            Path directory = DurableFiles.createDirectories(Objects.requireNonNull(target.getParent()));
             note = changes.writeNote(id, target);
             refusal = changes.refusalIn(directory);
             Files.createFile(staged);
@@ -142,7 +143,7 @@ public final class StagedFile implements AutoCloseable {
     private void renameTo(Path path) throws IOException {
         opened().close();
         Files.move(staged, path, StandardCopyOption.ATOMIC_MOVE);
-        FileChanges.sync(Objects.requireNonNull(path.getParent()));
+        DurableFiles.force(Objects.requireNonNull(path.getParent()));
     }
 
     private void append(boolean hasLines) throws IOException {
@@ -155,8 +156,8 @@ public final class StagedFile implements AutoCloseable {
             long oldBytes = out.length();
             changes.hideBeyond(target, oldBytes);
             note = changes.noteAppend(Objects.requireNonNull(note), oldBytes, headerBytes);
-            FileChanges.sync(Objects.requireNonNull(note.getParent()));
-            FileChanges.sync(Objects.requireNonNull(staged.getParent()));
+            DurableFiles.force(Objects.requireNonNull(note.getParent()));
+            DurableFiles.force(Objects.requireNonNull(staged.getParent()));
             RandomAccessFile in = opened();
             byte[] bytes = new byte[COPIED_BYTES];
             try {

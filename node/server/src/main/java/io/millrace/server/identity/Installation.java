@@ -1,5 +1,6 @@
 package io.millrace.server.identity;
 
+import io.millrace.coordination.disk.DurableFiles;
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.server.config.PathProblem;
 import java.io.IOException;
@@ -23,6 +24,7 @@ public final class Installation {
                         StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
                 Files.move(made, file);
             }
+            DurableFiles.forceParents(file);
             return Files.readString(file, StandardCharsets.UTF_8).strip();
         } catch (IOException e) {
             throw new ConfigException("The data directory " + directory + " cannot be used: " + PathProblem.of(e)

@@ -1,6 +1,6 @@
 package io.millrace.server.zkrecovery;
 
-import io.millrace.storage.object.DirectoryStore;
+import io.millrace.coordination.disk.DurableFiles;
 import io.millrace.storage.zkrecovery.SavedTree;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -23,13 +23,13 @@ record SavedTrees(Path dataDirectory) {
             Files.createDirectories(folder);
             Path written = Files.createTempFile(folder, "unfinished-", "");
             try {
-                DirectoryStore.force(Files.writeString(written, tree.encode()));
+                DurableFiles.force(Files.writeString(written, tree.encode()));
                 Files.move(written, file(name), StandardCopyOption.ATOMIC_MOVE);
             } finally {
                 Files.deleteIfExists(written);
             }
-            DirectoryStore.force(folder);
-            DirectoryStore.force(dataDirectory);
+            DurableFiles.force(folder);
+            DurableFiles.force(dataDirectory);
         } catch (IOException e) {
             throw new UserException(ErrorCode.CANNOT_OPEN_FILE,
                     "What ZooKeeper has cannot be saved to " + file(name) + ", so it is not replaced: " + e, e);

@@ -1,6 +1,6 @@
 package io.millrace.storage.detached;
 
-import io.millrace.storage.object.DirectoryStore;
+import io.millrace.coordination.disk.DurableFiles;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
@@ -105,7 +105,7 @@ final class Folders {
 
     static void sync(Path path) {
         access(path, () -> {
-            DirectoryStore.force(path);
+            DurableFiles.force(path);
             return path;
         });
     }

@@ -1,5 +1,6 @@
 package io.millrace.storage.object;
 
+import io.millrace.coordination.disk.DurableFiles;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.FilterInputStream;
@@ -94,20 +95,13 @@ public final class DirectoryStore implements ObjectStore {
         for (Path folder : List.copyOf(unsynced)) {
             unsynced.remove(folder);
             try {
-                force(folder);
+                DurableFiles.force(folder);
             } catch (NoSuchFileException e) {
                 requireRoot(); // else the folder went with its last file, and its parent is synced
             } catch (IOException e) {
                 unsynced.add(folder);
                 throw failure("write", folder, e);
             }
-        }
-    }
-
-    /** Makes the bytes of a file durable, or the names in a directory. */
-    public static void force(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.millrace.storage.rocks;
 
+import io.millrace.coordination.disk.DurableFiles;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.PartDirectory;
-import io.millrace.storage.object.DirectoryStore;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -57,7 +57,7 @@ final class PartFiles {
     }
 
     void syncNames() throws IOException {
-        DirectoryStore.force(path(PartDirectory.PARTS));
+        DurableFiles.force(path(PartDirectory.PARTS));
     }
 
     private static void link(Path to, Path file) throws IOException {
@@ -94,8 +94,8 @@ final class PartFiles {
         Files.move(path(from, part), path(to, part), StandardCopyOption.REPLACE_EXISTING,
                 StandardCopyOption.ATOMIC_MOVE);
         Files.deleteIfExists(path(from, part)); // two names of one file stay as they are
-        DirectoryStore.force(path(to));
-        DirectoryStore.force(path(from));
+        DurableFiles.force(path(to));
+        DurableFiles.force(path(from));
     }
 
     void delete(PartDirectory in, PartId part) throws IOException {
@@ -104,9 +104,9 @@ final class PartFiles {
 
     void syncDeletions() throws IOException {
         for (PartDirectory each : PartDirectory.values()) {
-            DirectoryStore.force(path(each));
+            DurableFiles.force(path(each));
         }
-        DirectoryStore.force(database());
+        DurableFiles.force(database());
     }
 
     void clear(PartDirectory in) throws IOException {

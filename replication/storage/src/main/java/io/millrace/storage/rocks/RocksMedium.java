@@ -1,5 +1,6 @@
 package io.millrace.storage.rocks;
 
+import io.millrace.coordination.disk.DurableFiles;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
@@ -87,6 +88,8 @@ public final class RocksMedium implements Medium {
             NativeLibrary.load(directory);
             PartFiles files = new PartFiles(directory);
             StoreQuota quota = new StoreQuota(directory, options.quotaBytes());
+            // RocksDB syncs the names in its directory, but not the name of that directory.
+            DurableFiles.forceParents(Files.createDirectories(files.database()));
             Database database = DatabaseOpening.open(files.database(), options);
             RocksMedium medium = new RocksMedium(directory, failures, lock, files, quota, database);
             if (!database.isStrict()) {
