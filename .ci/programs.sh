@@ -39,6 +39,7 @@ fetch_from_debian() {
     has promtool || unpack prometheus promtool prometheus >/dev/null 2>&1 || echo "Prometheus could not be fetched."
     has clickhouse-client || unpack clickhouse-client clickhouse-client >/dev/null 2>&1 || echo "clickhouse-client could not be fetched."
     has redis-server || unpack redis-server redis-server >/dev/null 2>&1 || echo "Redis could not be fetched."
+    { has gcc && [ -e /usr/include/stdio.h ]; } || install_packages gcc libc6-dev >/dev/null 2>&1 || echo "gcc could not be installed."
     has chromedriver || install_packages chromium chromium-driver fonts-dejavu-core >/dev/null 2>&1 || echo "Chromium could not be installed."
     install_packages iproute2 nftables e2fsprogs libfaketime vde-switch vde-wirefilter >/dev/null 2>&1 ||
         echo "The programs for the test of three hosts could not be installed."

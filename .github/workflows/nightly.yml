@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        step: [tests, backlog, monitoring, merges, packages, exactly-once, simulate, mutants, cells, shards, jobs, repeats, mirrors, backups, cold,
+        step: [tests, backlog, monitoring, merges, packages, exactly-once, power, simulate, mutants, cells, shards, jobs, repeats, mirrors, backups, cold,
           soak, upgrades, coverage]
     runs-on: ubuntu-24.04
     timeout-minutes: 360

@@ -6,7 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,7 @@ public final class ChildProcess {
     private final String name;
     private final List<String> command;
     private final Path output;
+    private final Map<String, String> environment = new HashMap<>();
     private @Nullable Process process;
     /** A shell that lets the child go on when its standard input is closed; null while the child runs. */
     private @Nullable Process brake;
@@ -43,6 +46,11 @@ public final class ChildProcess {
         return output;
     }
 
+    /** Sets environment variables for its later starts. */
+    public synchronized void addEnvironment(Map<String, String> variables) {
+        environment.putAll(variables);
+    }
+
     public synchronized void start() throws IOException {
         if (closed) {
             throw new IllegalStateException(name + " must not be started any more");
@@ -54,6 +62,7 @@ public final class ChildProcess {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
         builder.environment().put("JAVA_HOME", Distribution.javaHome().toString());
+        builder.environment().putAll(environment);
         process = builder.start();
     }
 
