@@ -63,7 +63,7 @@ final class ArchitectureTest {
                     "znode egress",
                     "zkrecovery", "ephemeral fence table",
                     "keyvalue lease ledger member", "log", "replica ddl shard", "commit link oncluster",
-                    "zookeeper embedded"),
+                    "zookeeper embedded", "ensemble"),
             new MavenModule("replication/values", "", "error hash", "calendar", "allowance", "column", "text", "type",
                     "cast registry sort", "input"),
             new MavenModule("replication/storage", "coordination values", "part object", "call sst", "medium",

@@ -15,6 +15,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
@@ -23,6 +24,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509KeyManager;
+import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +49,8 @@ public final class TlsFiles {
     private boolean isRefusalTold;
     private Instant warnedAt = Instant.EPOCH;
 
-    private record Loaded(List<String> stamps, SSLContext context, @Nullable X509Certificate own) {}
+    private record Loaded(List<String> stamps, SSLContext context, @Nullable X509Certificate own,
+            KeyManager[] keys, TrustManager @Nullable [] trust) {}
 
     private TlsFiles(TlsSettings settings, InstantSource clock) {
         this.settings = settings;
@@ -64,6 +68,16 @@ public final class TlsFiles {
     /** For connections that begin now. */
     public SSLContext context() {
         return loaded.context();
+    }
+
+    /** For a library that makes its own context. The settings must name a certificate. */
+    public X509KeyManager ownKeys() {
+        return (X509KeyManager) loaded.keys()[0];
+    }
+
+    /** For a library that makes its own context. The settings must name the authorities. */
+    public X509TrustManager trustedAuthorities() {
+        return (X509TrustManager) Objects.requireNonNull(loaded.trust())[0];
     }
 
     /** Until when the own certificate is good, or empty without one. */
@@ -202,8 +216,10 @@ public final class TlsFiles {
         }
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(own == null ? new KeyManager[0] : keys(own), trust(), null);
-            return new Loaded(stamps, context, own == null ? null : own.chain().getFirst());
+            KeyManager[] keys = own == null ? new KeyManager[0] : keys(own);
+            TrustManager[] trust = trust();
+            context.init(keys, trust, null);
+            return new Loaded(stamps, context, own == null ? null : own.chain().getFirst(), keys, trust);
         } catch (GeneralSecurityException | IOException e) {
             throw new TlsException("TLS cannot be set up with " + settings + ": " + e.getMessage(), e);
         }

@@ -28,14 +28,17 @@ import java.util.function.LongConsumer;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.state.ConnectionState;
+import org.apache.curator.utils.ConfigurableZookeeperFactory;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.WatchedEvent;
+import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +60,7 @@ public final class CuratorZnodes implements Znodes {
     private final CuratorFramework client;
     private final List<ACL> acl;
     private final Watches watches;
+    private final SecretLogin login;
     private final List<SessionListener> listeners = new CopyOnWriteArrayList<>();
     private volatile SessionState state = SessionState.CONNECTING;
     private volatile boolean hasBase;
@@ -74,7 +78,8 @@ public final class CuratorZnodes implements Znodes {
         this.isEnding = isEnding;
         this.lostAtNs = ticker.nanoTime();
         this.acl = config.access().closesZnodes() ? ZooDefs.Ids.CREATOR_ALL_ACL : ZooDefs.Ids.OPEN_ACL_UNSAFE;
-        this.client = newClient(config);
+        this.login = new SecretLogin(config.access());
+        this.client = newClient(config, login);
         this.watches = new Watches(this::path);
     }
 
@@ -137,7 +142,12 @@ public final class CuratorZnodes implements Znodes {
         state = seen;
         if (seen.isConnected()) {
             try {
-                watches.armAll(client.getZookeeperClient().getZooKeeper());
+                ZooKeeper zooKeeper = client.getZookeeperClient().getZooKeeper();
+                if (login.advice().isPresent()) {
+                    watches.forgetLostTries();
+                }
+                login.check(zooKeeper);
+                watches.armAll(zooKeeper);
             } catch (Exception e) {
                 // Lost again already; the next reconnection arms them.
                 LOG.debug("watches are not armed: {}", e.toString());
@@ -392,7 +402,8 @@ public final class CuratorZnodes implements Znodes {
                 }
                 if (deadline.isPassed() || isEnding.getAsBoolean() || isShortWaitOver(startNs)) {
                     throw new NotConnectedException("not sent: no connection to ZooKeeper at " + config.connectString()
-                            + " for " + Duration.ofNanos(ticker.nanoTime() - lostAtNs).toSeconds() + " s: " + path);
+                            + " for " + Duration.ofNanos(ticker.nanoTime() - lostAtNs).toSeconds() + " s: " + path
+                            + login.advice().map(advice -> ". " + advice).orElse(""));
                 }
                 if (!deadline.sleep(PAUSE)) {
                     throw new InterruptedException();
@@ -430,12 +441,16 @@ public final class CuratorZnodes implements Znodes {
                 && nowNs - lostAtNs > config.operationTimeout().toNanos();
     }
 
-    private static void pauseOrThrow(String path, Exception cause, Deadline deadline) {
+    private void pauseOrThrow(String path, Exception cause, Deadline deadline) {
+        if (cause instanceof KeeperException keeper) {
+            login.answered(keeper.code());
+        }
         if (cause instanceof KeeperException keeper && keeper.code() == KeeperException.Code.NOAUTH) {
             throw MultiRequest.refused(path, keeper.code(), keeper);
         }
         if (!Retry.every(PAUSE).pause(deadline)) {
-            throw new RetriableException("ZooKeeper did not answer in time: " + path, cause);
+            throw new RetriableException("ZooKeeper did not answer in time: " + path
+                    + login.advice().map(advice -> ". " + advice).orElse(""), cause);
         }
     }
 
@@ -453,7 +468,7 @@ public final class CuratorZnodes implements Znodes {
     }
 
     /** Not started yet. It never retries by itself. */
-    private static CuratorFramework newClient(ZooKeeperConfig config) {
+    private static CuratorFramework newClient(ZooKeeperConfig config, SecretLogin login) {
         int sessionTimeoutMs = Math.toIntExact(config.sessionTimeout().toMillis());
         CuratorFrameworkFactory.Builder builder = CuratorFrameworkFactory.builder()
                 .connectString(config.connectString())
@@ -462,6 +477,13 @@ public final class CuratorZnodes implements Znodes {
                 .retryPolicy((_, _, _) -> false)
                 .zkClientConfig(
                         config.access().tls().<ClientConfig> map(SecureClientConfig::new).orElseGet(ClientConfig::new))
+                .zookeeperFactory(new ConfigurableZookeeperFactory() {
+                    @Override
+                    public ZooKeeper newZooKeeper(String servers, int timeoutMs, Watcher watcher, boolean canBeReadOnly,
+                            ZKClientConfig settings) throws Exception {
+                        return login.offer(super.newZooKeeper(servers, timeoutMs, watcher, canBeReadOnly, settings));
+                    }
+                })
                 .ensembleTracker(false)
                 .dontUseContainerParents();
         config.access()

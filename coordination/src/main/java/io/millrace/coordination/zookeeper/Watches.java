@@ -61,6 +61,11 @@ final class Watches {
                 null);
     }
 
+    /** For connections that were closed for another reason than the request for a watch. */
+    void forgetLostTries() {
+        lostTries.set(0);
+    }
+
     private void answered(ZooKeeper zooKeeper, int rc) {
         if (rc == Code.OK.intValue()) {
             lostTries.set(0);

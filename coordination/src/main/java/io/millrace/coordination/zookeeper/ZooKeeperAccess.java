@@ -2,6 +2,7 @@ package io.millrace.coordination.zookeeper;
 
 import io.millrace.coordination.tls.KeyStoreFiles;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Who this process is to ZooKeeper, and who may use the znodes that it makes.
@@ -9,8 +10,11 @@ import java.util.Optional;
  * @param identity     {@code user:password} of ZooKeeper's scheme {@code digest}
  * @param closesZnodes whether new znodes are for that identity alone; else everyone may use them
  * @param tls          the certificates of connections; without them, connections are plain
+ * @param secret       the current secret between the nodes, for servers that the nodes run
+ * @param isRunByNodes whether the servers are known to be such; otherwise the secret is used only if they demand a login
  */
-public record ZooKeeperAccess(Optional<String> identity, boolean closesZnodes, Optional<KeyStoreFiles> tls) {
+public record ZooKeeperAccess(Optional<String> identity, boolean closesZnodes, Optional<KeyStoreFiles> tls,
+        Supplier<EnsembleSecret> secret, boolean isRunByNodes) {
     /** No identity, znodes open to everyone, and no TLS. */
     public static final ZooKeeperAccess OPEN = new ZooKeeperAccess(Optional.empty(), false, Optional.empty());
 
@@ -21,6 +25,16 @@ public record ZooKeeperAccess(Optional<String> identity, boolean closesZnodes, O
         if (closesZnodes && identity.isEmpty()) {
             throw new IllegalArgumentException("restricting access to znodes needs an identity");
         }
+    }
+
+    /** For a process that knows no secret between nodes. */
+    public ZooKeeperAccess(Optional<String> identity, boolean closesZnodes, Optional<KeyStoreFiles> tls) {
+        this(identity, closesZnodes, tls, () -> EnsembleSecret.NONE, false);
+    }
+
+    /** The same access to other servers, of which it is not known who runs them. */
+    public ZooKeeperAccess toOtherServers() {
+        return new ZooKeeperAccess(identity, closesZnodes, tls, secret, false);
     }
 
     /** Without the password. */

@@ -36,7 +36,7 @@ class LocalLayoutTest {
                 9010);
         assertThat(config.zooKeeper())
                 .isEqualTo(new ZooKeeperSection(List.of("127.0.0.1:2181"), "/millrace", Duration.ofSeconds(6),
-                        Optional.empty(), false, false));
+                        Optional.empty(), false, false, Optional.empty()));
         assertThat(config.macros()).containsEntry("shard", "03").containsEntry("replica", "node2");
         assertThat(config.kafka().value("session_timeout_ms")).contains("6000");
         assertThat(config.logger().file()).isEqualTo(home.resolve("logs").resolve("node2.log"));

@@ -3,6 +3,7 @@ package io.millrace.server.config;
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigNode;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,9 +16,19 @@ import java.util.Set;
  * @param identity     {@code user:password}; never printed
  * @param closesZnodes whether the znodes that the node makes are for that identity alone
  * @param isSecure     whether connections are over TLS
+ * @param ownServer    the one of {@code servers} that this node runs, if any
  */
 public record ZooKeeperSection(List<String> servers, String root, Duration sessionTimeout, Optional<String> identity,
-        boolean closesZnodes, boolean isSecure) {
+        boolean closesZnodes, boolean isSecure, Optional<OwnServer> ownServer) {
+    private static final long DEFAULT_HEAP_BYTES = 512L << 20;
+    /** A server's peers use the two ports after its client port. */
+    private static final int PORT_COUNT = 3;
+    /** ZooKeeper keeps the id of a server in one byte of its session ids. */
+    private static final int MAX_SERVER_COUNT = 254;
+
+    /** @param id its place in the list, from 1 */
+    public record OwnServer(int id, long heapBytes) {}
+
     public ZooKeeperSection {
         servers = List.copyOf(servers);
     }
@@ -32,7 +43,8 @@ public record ZooKeeperSection(List<String> servers, String root, Duration sessi
 
     private static ZooKeeperSection section(ConfigNode section) {
         ConfigKeys.refuseUnknown("zookeeper.", section,
-                Set.of("node", "root", "session_timeout_ms", "identity", "acl", "secure"));
+                Set.of("node", "root", "session_timeout_ms", "identity", "acl", "secure", "server_id",
+                        "server_heap_size"));
         List<ConfigNode> nodes = section.all("node");
         if (nodes.isEmpty()) {
             throw new ConfigException(
@@ -47,10 +59,48 @@ public record ZooKeeperSection(List<String> servers, String root, Duration sessi
         if (identity.isPresent() && identity.get().indexOf(':') < 1) {
             throw new ConfigException("zookeeper.identity must have the form user:password");
         }
-        return new ZooKeeperSection(nodes.stream().map(ZooKeeperSection::server).toList(), root,
+        List<String> servers = nodes.stream().map(ZooKeeperSection::server).toList();
+        return new ZooKeeperSection(servers, root,
                 Duration.ofMillis(NodeConfigParser.number("zookeeper.session_timeout_ms",
                         section.value("session_timeout_ms").orElse("10000"), 1000, 3_600_000)),
-                identity, closesZnodes(section, identity), isSecure(section, nodes));
+                identity, closesZnodes(section, identity), isSecure(section, nodes), ownServer(section, servers));
+    }
+
+    private static Optional<OwnServer> ownServer(ConfigNode section, List<String> servers) {
+        Optional<Long> heapBytes = section.value("server_heap_size")
+                .map(text -> NodeConfigParser.number("zookeeper.server_heap_size", text, 64L << 20, 1L << 40));
+        String id = section.value("server_id").orElse(null);
+        if (id == null) {
+            if (heapBytes.isPresent()) {
+                throw new ConfigException("zookeeper.server_heap_size needs zookeeper.server_id; remove it from a node"
+                        + " that runs no ZooKeeper server");
+            }
+            return Optional.empty();
+        }
+        if (!id.matches("[1-9][0-9]{0,2}") || Integer.parseInt(id) > servers.size()) {
+            throw new ConfigException("zookeeper.server_id is '" + id + "', but must be this node's place in the list"
+                    + " zookeeper.node, from 1 to " + servers.size() + ". Leave it out on a node that is only a client");
+        }
+        if (servers.size() > MAX_SERVER_COUNT) {
+            throw new ConfigException("zookeeper.node has " + servers.size() + " servers; list three or five");
+        }
+        requireRoomForPeers(servers);
+        return Optional.of(new OwnServer(Integer.parseInt(id), heapBytes.orElse(DEFAULT_HEAP_BYTES)));
+    }
+
+    private static void requireRoomForPeers(List<String> servers) {
+        Set<String> taken = new HashSet<>();
+        for (String server : servers) {
+            int colon = server.lastIndexOf(':');
+            int first = Integer.parseInt(server.substring(colon + 1));
+            for (int port = first; port < first + PORT_COUNT; port++) {
+                if (port > 65535 || !taken.add(server.substring(0, colon) + ":" + port)) {
+                    throw new ConfigException("The server " + server + " of zookeeper.node also needs the next two"
+                            + " ports, but " + port + (port > 65535 ? " is no port" : " belongs to another server")
+                            + ". Give it another port");
+                }
+            }
+        }
     }
 
     private static String server(ConfigNode node) {
@@ -96,6 +146,6 @@ public record ZooKeeperSection(List<String> servers, String root, Duration sessi
     public String toString() {
         return "ZooKeeper[servers=" + servers + ", root=" + root + ", sessionTimeout=" + sessionTimeout + ", identity="
                 + identity.map(text -> text.substring(0, text.indexOf(':'))).orElse("none") + ", closesZnodes="
-                + closesZnodes + ", isSecure=" + isSecure + "]";
+                + closesZnodes + ", isSecure=" + isSecure + ownServer.map(own -> ", " + own).orElse("") + "]";
     }
 }

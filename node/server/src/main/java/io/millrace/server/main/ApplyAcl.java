@@ -26,7 +26,7 @@ final class ApplyAcl {
         }
         Logging.warningsOnly();
         try (CuratorZnodes znodes = CuratorZnodes.connect(
-                ZooKeeperConnection.of(config, section.connectString(), OPERATION_TIMEOUT), Ticker.SYSTEM)) {
+                ZooKeeperConnection.of(() -> config, section.connectString(), OPERATION_TIMEOUT), Ticker.SYSTEM)) {
             long[] toldAt = {0};
             long done = znodes.changeAccess(count -> {
                 if (count - toldAt[0] >= TOLD_EACH) {

@@ -66,7 +66,7 @@ final class ClusterWiring {
         Macros macros = new Macros(config.macros());
         start.readiness().waitingFor("there is no connection to ZooKeeper at " + servers + " yet");
         rescue.whenEntered(() -> rescue.message().ifPresent(start.readiness()::inRescueMode));
-        connection = ZooKeeperConnection.of(config, servers, OPERATION_TIMEOUT);
+        connection = ZooKeeperConnection.of(start.inForce(), servers, OPERATION_TIMEOUT);
         CuratorZnodes session = CuratorZnodes.connect(connection, Ticker.SYSTEM,
                 () -> start.isStopping() || Allowance.isCurrentTimeUp(), rescue);
         inspector = new ZooKeeperInspector(session, servers, InstantSource.system());

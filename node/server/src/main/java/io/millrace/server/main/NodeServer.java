@@ -1,5 +1,8 @@
 package io.millrace.server.main;
 
+import io.millrace.catalog.ddl.StoredCatalog;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.catalog.access.Directory;
 import io.millrace.catalog.access.Principals;
@@ -141,6 +144,10 @@ final class NodeServer implements AutoCloseable {
             } else {
                 servers = configured.connectString();
             }
+            Optional<EnsembleWiring> ensemble = Optional.ofNullable(configured)
+                    .flatMap(section -> section.ownServer()
+                            .map(own -> started
+                                    .keep(EnsembleWiring.start(inForce, section, own, isNew(store), loops, meters))));
             StoreWatch watch = new StoreWatch(medium::checkWriteStop, hasZooKeeperFailed, medium::hasRoom,
                     Ticker.SYSTEM, end);
             readiness.followWriteStop(() -> watch.describe(medium.writeStop()));
@@ -154,10 +161,14 @@ final class NodeServer implements AutoCloseable {
             sqlPorts.putAll(tcp.ports());
             NodeWiring.Endpoints endpoints = new NodeWiring.Endpoints(authentication, sqlPorts, queries, armed);
             NodeRuns runs = new NodeRuns(inForce, meters, readiness, queries);
-            Consumer<StartedComponents> run = pieces -> new NodeWiring(new Startup(inForce, inForce.get(), store,
+            Consumer<StartedComponents> run = pieces -> {
+                if (ensemble.isEmpty() || ensemble.get().awaitServing(pieces::isStopping, readiness::waitingFor, end)) {
+                    new NodeWiring(new Startup(inForce, inForce.get(), store,
                     certificates, meters, failpoints, readiness, end, pieces, runs, audit, loops), endpoints, schemas,
                     features)
                     .start(servers, installationId, initial);
+                }
+            };
             return new NodeServer(inForce, readiness, http, tcp, started, runs, Thread.ofPlatform()
                     .daemon()
                     .name("startup")
@@ -166,6 +177,11 @@ final class NodeServer implements AutoCloseable {
             started.closeAll();
             throw e;
         }
+    }
+
+    /** Whether the node has applied no DDL statement yet, so that it would join any cluster. */
+    private static boolean isNew(PartStore store) {
+        return new StoredCatalog(store.space("catalog")).load().orElse(Catalog.EMPTY).ddlIndex() == DdlLog.START;
     }
 
     /** A node that was disconnected may still have passwords that were changed meanwhile. */

@@ -37,7 +37,7 @@ public final class ServerCommand {
             Keys: display_name, path, listen_host, http_port (8123), https_port, tcp_port (9000), tcp_port_secure, \
             interserver_http_port (9009), interserver_http_host, \
             interserver_https_port, interserver_https_host, interserver_http_credentials { user, password, old { user, password }, allow_empty }, \
-            openSSL { server, client }, rpc_port (9100), rpc_secure, zookeeper { node { host, port }, root, session_timeout_ms, identity, acl, secure }, macros, kafka { … }, profiles { default }, \
+            openSSL { server, client }, rpc_port (9100), rpc_secure, zookeeper { node { host, port }, root, session_timeout_ms, identity, acl, secure, server_id, server_heap_size }, macros, kafka { … }, profiles { default }, \
             users { NAME { password, networks, profile } }, timezone, logger { level, log }, block_cache_size, ingest_pool_size, \
             kafka_commits_per_second, kafka_key_index_size, scrub_bytes_per_second, \
             distributed_ddl { task_timeout }; and \

@@ -37,7 +37,7 @@ record FormerZooKeeper(Znodes znodes, String text, Optional<EmbeddedZooKeeper> s
         }
         return new ZooKeeperConfig(Optional.ofNullable(place.group(1)).orElse(next.connectString()),
                 Optional.ofNullable(place.group(2)).orElse(next.basePath()), next.sessionTimeout(),
-                next.operationTimeout(), next.access(),
+                next.operationTimeout(), next.access().toOtherServers(),
                 next.maxRequestBytes());
     }
 

@@ -430,6 +430,7 @@ final class NodeConfigTest extends ConfigFixture {
     }
 
     private static ZooKeeperSection zooKeeper(String... servers) {
-        return new ZooKeeperSection(List.of(servers), "/m", Duration.ofSeconds(15), Optional.empty(), false, false);
+        return new ZooKeeperSection(List.of(servers), "/m", Duration.ofSeconds(15), Optional.empty(), false, false,
+                Optional.empty());
     }
 }

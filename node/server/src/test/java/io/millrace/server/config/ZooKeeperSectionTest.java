@@ -38,6 +38,11 @@ final class ZooKeeperSectionTest {
         "{node: {host: a}, acl: shut}                    | open or closed",
         "{node: [{host: a, secure: 1}, {host: b}]}       | all ZooKeeper servers or for none",
         "{node: {host: a}, secure: maybe}                | 1 or 0",
+        "{node: [{host: a}, {host: b}], server_id: 3}    | from 1 to 2",
+        "{node: {host: a}, server_id: 0}                 | Leave it out on a node that is only a client",
+        "{node: {host: a}, server_heap_size: 100000000}  | needs zookeeper.server_id",
+        "{node: {host: a, port: 65534}, server_id: 1}    | 65536 is no port",
+        "{node: [{host: a}, {host: a, port: 2183}], server_id: 1} | 2183 belongs to another server",
         "{identity: 'a:b'}                               | names no node",
     })
     void refusesWhatMakesNoSense(String yaml, String message) {

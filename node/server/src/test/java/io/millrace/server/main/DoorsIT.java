@@ -157,7 +157,7 @@ final class DoorsIT {
                 """.formatted(files("strict")));
         for (String name : configurations.keySet()) {
             try (CuratorZnodes znodes = CuratorZnodes.connect(
-                    ZooKeeperConnection.of(configurations.get(name).get(), zooKeeper.connectString(), TIMEOUT),
+                    ZooKeeperConnection.of(configurations.get(name), zooKeeper.connectString(), TIMEOUT),
                     Ticker.SYSTEM)) {
                 Members members = new Members(znodes, new Ephemerals(znodes, TIMEOUT));
                 long endNs = System.nanoTime() + Duration.ofSeconds(60).toNanos();
