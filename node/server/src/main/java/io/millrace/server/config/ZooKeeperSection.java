@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * The section {@code zookeeper}: where the cluster's ZooKeeper is, and who this node is to it.
@@ -38,10 +39,10 @@ public record ZooKeeperSection(List<String> servers, String root, Duration sessi
     }
 
     static Optional<ZooKeeperSection> parse(ConfigNode root) {
-        return root.child("zookeeper").map(ZooKeeperSection::section);
+        return root.child("zookeeper").map(section -> section(section, root.value("interserver_http_host")));
     }
 
-    private static ZooKeeperSection section(ConfigNode section) {
+    private static ZooKeeperSection section(ConfigNode section, Optional<String> ownHost) {
         ConfigKeys.refuseUnknown("zookeeper.", section,
                 Set.of("node", "root", "session_timeout_ms", "identity", "acl", "secure", "server_id",
                         "server_heap_size"));
@@ -63,10 +64,10 @@ public record ZooKeeperSection(List<String> servers, String root, Duration sessi
         return new ZooKeeperSection(servers, root,
                 Duration.ofMillis(NodeConfigParser.number("zookeeper.session_timeout_ms",
                         section.value("session_timeout_ms").orElse("10000"), 1000, 3_600_000)),
-                identity, closesZnodes(section, identity), isSecure(section, nodes), ownServer(section, servers));
+                identity, closesZnodes(section, identity), isSecure(section, nodes), ownServer(section, servers, ownHost));
     }
 
-    private static Optional<OwnServer> ownServer(ConfigNode section, List<String> servers) {
+    private static Optional<OwnServer> ownServer(ConfigNode section, List<String> servers, Optional<String> ownHost) {
         Optional<Long> heapBytes = section.value("server_heap_size")
                 .map(text -> NodeConfigParser.number("zookeeper.server_heap_size", text, 64L << 20, 1L << 40));
         String id = section.value("server_id").orElse(null);
@@ -77,15 +78,36 @@ public record ZooKeeperSection(List<String> servers, String root, Duration sessi
             }
             return Optional.empty();
         }
-        if (!id.matches("[1-9][0-9]{0,2}") || Integer.parseInt(id) > servers.size()) {
-            throw new ConfigException("zookeeper.server_id is '" + id + "', but must be this node's place in the list"
-                    + " zookeeper.node, from 1 to " + servers.size() + ". Leave it out on a node that is only a client");
-        }
         if (servers.size() > MAX_SERVER_COUNT) {
             throw new ConfigException("zookeeper.node has " + servers.size() + " servers; list three or five");
         }
         requireRoomForPeers(servers);
-        return Optional.of(new OwnServer(Integer.parseInt(id), heapBytes.orElse(DEFAULT_HEAP_BYTES)));
+        return (id.equals("auto") ? placeOf(ownHost, servers) : Optional.of(place(id, servers)))
+                .map(place -> new OwnServer(place, heapBytes.orElse(DEFAULT_HEAP_BYTES)));
+    }
+
+    private static int place(String id, List<String> servers) {
+        if (!id.matches("[1-9][0-9]{0,2}") || Integer.parseInt(id) > servers.size()) {
+            throw new ConfigException("zookeeper.server_id is '" + id + "', but must be auto or this node's place in the"
+                    + " list zookeeper.node, from 1 to " + servers.size()
+                    + ". Leave it out on a node that is only a client");
+        }
+        return Integer.parseInt(id);
+    }
+
+    /** Lets all nodes share one file. A node whose host is not in the list is a client. */
+    private static Optional<Integer> placeOf(Optional<String> ownHost, List<String> servers) {
+        String host = ownHost.orElseThrow(() -> new ConfigException(
+                "zookeeper.server_id is auto, which needs interserver_http_host to find this node in zookeeper.node"));
+        List<Integer> places = IntStream.rangeClosed(1, servers.size())
+                .filter(place -> servers.get(place - 1).replaceFirst(":\\d+$", "").equalsIgnoreCase(host))
+                .boxed()
+                .toList();
+        if (places.size() > 1) {
+            throw new ConfigException("zookeeper.server_id is auto, but zookeeper.node has " + places.size()
+                    + " servers on " + host + ". Give the number of this node's server");
+        }
+        return places.stream().findFirst();
     }
 
     private static void requireRoomForPeers(List<String> servers) {

@@ -31,6 +31,16 @@ final class ZooKeeperSectionTest {
         assertThat(parse("{node: [{host: a}, {host: b}]}").isSecure()).isFalse();
     }
 
+    @Test
+    void autoRunsTheServerOnTheNodesOwnHostIfThereIsOne() {
+        String section = "{server_id: auto, node: [{host: a}, {host: b}, {host: c}, {host: c, port: 3181}]}\n";
+        assertThat(parse(section + "interserver_http_host: b").ownServer().map(ZooKeeperSection.OwnServer::id))
+                .hasValue(2);
+        assertThat(parse(section + "interserver_http_host: d").ownServer()).isEmpty();
+        assertThatThrownBy(() -> parse(section + "interserver_http_host: c")).hasMessageContaining("2 servers on c");
+        assertThatThrownBy(() -> parse(section)).hasMessageContaining("needs interserver_http_host");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
         "{node: {host: a}, identity: secret}             | user:password",

@@ -1,0 +1,14 @@
+package io.millrace.coordination.ensemble;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ReserveFileTest {
+    @ParameterizedTest
+    @CsvSource({"0,1000,1", "256,1000,256", "100,255,100", "100,32,100", "100,30,98", "100,0,68", "10,0,0"})
+    void growsWhileThereIsRoomAndGivesUpOnlyWhatIsMissing(long sizeMib, long freeMib, long nextMib) {
+        assertThat(ReserveFile.nextSizeBytes(sizeMib << 20, freeMib << 20)).isEqualTo(nextMib << 20);
+    }
+}
