@@ -15,12 +15,16 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# The ensemble that the nodes share. It may come up later than they do. A single node can use its embedded ZooKeeper instead.
+# Without nodes here, the pods run ZooKeeper themselves, and a single pod uses its embedded one.
 zookeeper:
   # Each release that shares the ensemble needs its own, such as --set zookeeper.root=/millrace-staging. Choose it at the install, and keep it.
   root: /millrace
+  # An outside ensemble. It may come up later than the pods do.
   # - {host: zookeeper-0.zookeeper, port: 2181}
   nodes: []
+  # How many pods of the first shard run a server. With 0 it is three, or one if there are fewer than three replicas, and upgrades keep
+  # that number. Set it for tools that render the chart without cluster access. To change it, see docs/operate/zookeeper.md.
+  servers: 0
 
 # Extra configuration (see docs/reference/configuration.md). It overrides the chart's own. A value that is a secret is
 # read from the Secret below:
@@ -61,7 +65,8 @@ storage:
   # ReadWriteOncePod keeps other pods from mounting the volume, if the driver supports it.
   accessMode: ReadWriteOnce
 
-# The heap follows from the memory: two thirds of what remains after 256Mi. There is no CPU limit, to avoid throttling.
+# The heap follows from the memory: two thirds of what remains after 256Mi, and after another 384Mi in a shard that runs
+# ZooKeeper. There is no CPU limit, to avoid throttling.
 resources:
   requests:
     cpu: "1"

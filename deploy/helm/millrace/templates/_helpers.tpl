@@ -22,6 +22,17 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{ mul (include "millrace.shards" .) .Values.replicas }}
 {{- end }}
 
+{{- /* How many pods run a ZooKeeper server; empty if none does. The number cannot change while the servers have data. */ -}}
+{{- define "millrace.servers" -}}
+{{- if not (or .Values.zookeeper.nodes (dig "zookeeper" "node" "" .Values.config)) }}
+{{- $installed := lookup "v1" "ConfigMap" .Release.Namespace (include "millrace.name" .) | dig "metadata" "annotations" "millrace.io/zookeeper-servers" "" }}
+{{- if or .Values.zookeeper.servers $installed }}{{ .Values.zookeeper.servers | default $installed }}
+{{- else if ge (int .Values.replicas) 3 }}3
+{{- else if gt (int (include "millrace.nodes" .)) 1 }}1
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- define "millrace.secret" -}}
 {{ .Values.secret.existing | default (include "millrace.name" .) }}
 {{- end }}
@@ -102,6 +113,18 @@ zookeeper:
   root: {{ .root }}
   node: {{ toJson .nodes }}
 {{- end }}
+{{- end }}
+{{- with include "millrace.servers" . }}
+{{- $name := include "millrace.name" $ }}
+zookeeper:
+  root: {{ $.Values.zookeeper.root }}
+  server_id: auto
+  server_heap_size: "268435456"
+  secure: {{ include "millrace.plain" $ | empty }}
+  node:
+    {{- range until (int .) }}
+    - {host: {{ $name }}-{{ . }}.{{ $name }}-nodes.{{ $.Release.Namespace }}.svc, port: 2181}
+    {{- end }}
 {{- end }}
 users:
   default:

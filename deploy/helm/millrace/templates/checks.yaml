@@ -20,3 +20,8 @@
 {{- if and (eq $owner .Release.Name) (ne (int .Values.shrinkTo) $shards) }}
 {{- fail (printf "shards=%d leaves out the StatefulSet %s, which may have rows. Set shards to the number that the cluster has. To shrink, empty the last shards first, and confirm with --set shrinkTo=%d: see docs/operate/deploy.md" $shards $next $shards) }}
 {{- end }}
+
+{{- $servers := int (include "millrace.servers" .) }}
+{{- if and .Values.replicas (lt (int .Values.replicas) $servers) }}
+{{- fail (printf "%d pods of the first shard run ZooKeeper, so replicas must be at least %d. To change the number of servers, see docs/operate/zookeeper.md" $servers $servers) }}
+{{- end }}

@@ -115,6 +115,11 @@ spec:
             # the same on whichever machine the pod comes back
             - name: POD_ADDRESS
               value: $(POD_NAME).{{ $name }}-nodes.$(POD_NAMESPACE).svc
+            {{- if and (include "millrace.servers" .) (not $isLater) }}
+            # MiB for the process of the ZooKeeper server
+            - name: MILLRACE_OTHER_MEMORY
+              value: "384"
+            {{- end }}
             {{- with .Values.javaOptions }}
             - name: MILLRACE_JAVA_OPTS
               value: {{ . | quote }}
@@ -138,6 +143,11 @@ spec:
             - {name: parts-tls, containerPort: 9010}
             {{- end }}
             - {name: admin, containerPort: 9100}
+            {{- if and (include "millrace.servers" .) (not $isLater) }}
+            - {name: zk-client, containerPort: 2181}
+            - {name: zk-quorum, containerPort: 2182}
+            - {name: zk-election, containerPort: 2183}
+            {{- end }}
           # It answers as soon as it runs, also while ZooKeeper is not there yet: a restart would not help. A large data directory takes its time.
           startupProbe:
             httpGet: {path: /ping, {{ include "millrace.probe" . }}}

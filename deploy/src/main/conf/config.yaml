@@ -17,11 +17,13 @@ rpc_port: 9100
 #tcp_port: 9000
 
 # The ensemble that the nodes of a cluster share. Without it the node starts an embedded ZooKeeper and runs alone.
+# With server_id the node also runs that server of the list. Leave it out for an outside ensemble.
 #zookeeper:
+#  server_id: 1
 #  root: /millrace
 #  session_timeout_ms: 10000
 #  node:
-#    - host: zookeeper1.example
+#    - host: node1.example
 #      port: 2181
 
 # What {shard} and {replica} mean in engine arguments. Nodes with the same shard hold the same rows.

@@ -14,11 +14,13 @@ listen_host: 127.0.0.1
 #    password: PASSWORD
 
 # The ensemble that the nodes of a cluster share. Without it the node starts an embedded ZooKeeper and runs alone.
+# With server_id the node also runs that server of the list. Leave it out for an outside ensemble.
 #zookeeper:
+#  server_id: 1
 #  node:
-#    - {host: zookeeper1.example, port: 2181}
-#    - {host: zookeeper2.example, port: 2181}
-#    - {host: zookeeper3.example, port: 2181}
+#    - {host: node1.example, port: 2181}
+#    - {host: node2.example, port: 2181}
+#    - {host: node3.example, port: 2181}
 
 # A backup each night. For a directory outside /var/lib/millrace, also set ReadWritePaths with 'systemctl edit millrace'.
 #backups:

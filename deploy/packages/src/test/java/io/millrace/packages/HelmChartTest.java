@@ -48,7 +48,7 @@ final class HelmChartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"zookeeper.nodes[0].host=zookeeper", "replicas=1",
-        "zookeeper.nodes[0].host=zookeeper;shards=2",
+        "zookeeper.nodes[0].host=zookeeper;shards=2", "shards=2;certificates.secret=tls",
         "replicas=1;certificates.secret=tls", "replicas=1;certificates.secret=tls;certificates.required=false",
         "replicas=1;networkPolicy.enabled=false;storage.className=fast;javaOptions=-Xlog:gc;priorityClassName=high"
                 + ";image.pullSecrets[0].name=registry;nodeSelector.disk=ssd;podLabels.team=data;podAnnotations.a=b"
@@ -76,9 +76,31 @@ final class HelmChartTest {
     }
 
     @Test
-    void severalNodesWithoutZooKeeperAreRefused() {
-        assertThatThrownBy(() -> Chart.render("secret.existing=millrace"))
-                .hasMessageContaining("set zookeeper.nodes");
+    void thePodsRunZooKeeperIfNoEnsembleIsNamed() {
+        String three = Chart.render("replicas=4");
+        assertThat(config(three)).contains("server_id: auto", "secure: false", "millrace-2.millrace-nodes.default.svc")
+                .doesNotContain("millrace-3.");
+        assertThat(three).contains("MILLRACE_OTHER_MEMORY", "containerPort: 2183");
+        assertThat(config(Chart.render("certificates.secret=tls"))).contains("  secure: true");
+        assertThat(config(Chart.render("replicas=2"))).contains("millrace-0.").doesNotContain("millrace-1.");
+        assertThat(config(Chart.render("replicas=1", "shards=2"))).contains("server_id: auto", "millrace-0.");
+        assertThat(config(Chart.render("replicas=1"))).doesNotContain("zookeeper");
+        assertThat(Chart.render(PLAIN)).doesNotContain("server_id", "MILLRACE_OTHER_MEMORY");
+        assertThat(Chart.render("config.zookeeper.node.host=outside")).doesNotContain("server_id");
+    }
+
+    @Test
+    void anUpgradeKeepsTheNumberOfZooKeeperServers() {
+        String one = Chart.render("replicas=2");
+        assertThat(config(Chart.renderOver(one, "replicas=3"))).isEqualTo(config(one));
+        assertThat(config(Chart.renderOver(one, "replicas=3", "zookeeper.servers=3"))).contains("millrace-2.");
+        String three = Chart.render("replicas=3");
+        assertThat(config(Chart.renderOver(three, "replicas=0"))).isEqualTo(config(three));
+        assertThatThrownBy(() -> Chart.renderOver(three, "replicas=2")).hasMessageContaining("must be at least 3");
+    }
+
+    private static String config(String manifests) {
+        return Chart.at(manifests, "ConfigMap", "data", "config.yaml").toString();
     }
 
     @Test
@@ -97,9 +119,7 @@ final class HelmChartTest {
     }
 
     @Test
-    void shardsNeedOneZooKeeperAndNamesOfTheirOwn() {
-        assertThatThrownBy(() -> Chart.render("secret.existing=millrace", "replicas=1", "shards=2"))
-                .hasMessageContaining("set zookeeper.nodes");
+    void shardsNeedNamesOfTheirOwn() {
         assertThatThrownBy(
                 () -> Chart.render("secret.existing=millrace", "zookeeper.nodes[0].host=zookeeper", "shards=2",
                         "config.macros.shard=02"))

@@ -19,11 +19,11 @@ final class MockKubernetes implements AutoCloseable {
     private final HttpServer server;
     private final Path kubeconfig = Path.of(System.getenv("KUBECONFIG"));
 
-    /** @param objects the Secrets and StatefulSets of the namespace default */
+    /** @param objects the Secrets, ConfigMaps and StatefulSets of the namespace default */
     MockKubernetes(List<Map<String, Object>> objects) throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        serve("/api/v1", "v1", "Secret", objects);
-        serve("/apis/apps/v1", "apps/v1", "StatefulSet", objects);
+        serve("/api/v1", "v1", List.of("Secret", "ConfigMap"), objects);
+        serve("/apis/apps/v1", "apps/v1", List.of("StatefulSet"), objects);
         server.start();
         Files.writeString(kubeconfig, """
                 {apiVersion: v1, kind: Config, current-context: test, users: [],
@@ -32,16 +32,16 @@ final class MockKubernetes implements AutoCloseable {
                 """.formatted(server.getAddress().getPort()));
     }
 
-    private void serve(String path, String version, String kind, List<Map<String, Object>> objects) {
-        String plural = kind.toLowerCase(Locale.ROOT) + "s";
+    private void serve(String path, String version, List<String> kinds, List<Map<String, Object>> objects) {
         Map<String, String> pages = new HashMap<>();
-        pages.put(path, """
-                {"kind": "APIResourceList", "apiVersion": "v1", "groupVersion": "%s", "resources":
-                  [{"name": "%s", "namespaced": true, "kind": "%s", "verbs": ["get"]}]}""".formatted(version, plural,
-                kind));
+        pages.put(path, new Gson().toJson(Map.of("kind", "APIResourceList", "apiVersion", "v1", "groupVersion", version,
+                "resources", kinds.stream()
+                        .map(kind -> Map.of("name", plural(kind), "namespaced", true, "kind", kind, "verbs", List.of("get")))
+                        .toList())));
         for (Map<String, Object> object : objects) {
-            if (kind.equals(object.get("kind")) && object.get("metadata") instanceof Map<?, ?> metadata) {
-                pages.put(path + "/namespaces/default/" + plural + "/" + metadata.get("name"),
+            if (object.get("kind") instanceof String kind && kinds.contains(kind)
+                    && object.get("metadata") instanceof Map<?, ?> metadata) {
+                pages.put(path + "/namespaces/default/" + plural(kind) + "/" + metadata.get("name"),
                         new Gson().toJson(object));
             }
         }
@@ -50,6 +50,10 @@ final class MockKubernetes implements AutoCloseable {
             answer(exchange, page == null ? 404 : 200, page != null ? page : """
                     {"kind": "Status", "apiVersion": "v1", "status": "Failure", "reason": "NotFound", "code": 404}""");
         });
+    }
+
+    private static String plural(String kind) {
+        return kind.toLowerCase(Locale.ROOT) + "s";
     }
 
     private static void answer(HttpExchange exchange, int status, String json) throws IOException {

@@ -31,12 +31,17 @@ final class DefaultHeapTest {
     }
 
     private String heapOnMachineOf(long mebibytes) throws IOException {
+        return heapOnMachineOf(mebibytes, "");
+    }
+
+    /** @param assignments of the shell's variables */
+    private String heapOnMachineOf(long mebibytes, String assignments) throws IOException {
         write("proc/meminfo", "MemTotal:       " + mebibytes * 1024 + " kB\nMemFree:  1 kB");
         String functions = FUNCTION.matcher(Files.readString(Path.of("..", "millrace")))
                 .results()
                 .map(MatchResult::group)
                 .collect(Collectors.joining("\n"));
-        Process shell = new ProcessBuilder("sh", "-uc", functions + "\ndefault_heap \"$0\"; echo $heap $buffers",
+        Process shell = new ProcessBuilder("sh", "-uc", functions + "\n" + assignments + "\ndefault_heap \"$0\"; echo $heap $buffers",
                 root.toString()).redirectErrorStream(true).start();
         return new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
     }
@@ -54,6 +59,13 @@ final class DefaultHeapTest {
         write("proc/self/cgroup", "0::/");
         write("sys/fs/cgroup/memory.max", mebibytes * MIB);
         assertThat(heapOnMachineOf(16_384)).isEqualTo(options);
+    }
+
+    @Test
+    void leavesRoomForAnotherProcessInTheContainer() throws IOException {
+        write("proc/self/cgroup", "0::/");
+        write("sys/fs/cgroup/memory.max", 2048 * MIB);
+        assertThat(heapOnMachineOf(16_384, "MILLRACE_OTHER_MEMORY=384")).isEqualTo("938m -XX:MaxDirectMemorySize=469m");
     }
 
     @Test
