@@ -12,6 +12,7 @@ import org.apache.zookeeper.server.auth.AuthenticationProvider;
  * Marks the connections of clients that know the secret. ZooKeeper is told to refuse the requests of all others, so the znodes need no ACL,
  * and none has to change with the secret. The class is public because ZooKeeper creates it by its name. Any thread.
  */
+@SuppressWarnings("overloads") // This check needs the servlet API, which only ZooKeeper's unused admin server refers to.
 public final class ClientKeyCheck implements AuthenticationProvider {
     private volatile List<byte[]> keys = List.of();
 

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Gives the client port the node's current certificates; ZooKeeper asks for them at each connection. The class is public because ZooKeeper
  * creates it by its name. Any thread.
  */
+@SuppressWarnings("overloads") // This check needs the servlet API, which only ZooKeeper's unused admin server refers to.
 public final class ClientPortTls extends X509AuthenticationProvider {
     static final String SCHEME = "x509";
 

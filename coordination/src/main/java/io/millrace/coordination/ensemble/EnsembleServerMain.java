@@ -28,6 +28,7 @@ public final class EnsembleServerMain {
     private EnsembleServerMain() {}
 
     public static void main(String[] args) throws IOException, QuorumPeerConfig.ConfigException, AdminServerException {
+        NodePipe.open();
         Thread.setDefaultUncaughtExceptionHandler((_, failure) -> NodePipe.halt(NodePipe.describe(failure)));
         EnsembleSettings settings = EnsembleSettings.read(new DataInputStream(System.in));
         endOnlyWithNode();

@@ -1,5 +1,6 @@
 package io.millrace.coordination.ensemble;
 
+import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
@@ -25,7 +26,20 @@ final class NodePipe {
 
     private NodePipe() {}
 
+    /** ZooKeeper also prints, for example each file that it purges. That goes through the queue too. */
     static void open() {
+        PrintStream printed = new PrintStream(new ByteArrayOutputStream() {
+            @Override
+            public synchronized void flush() {
+                String text = toString(StandardCharsets.UTF_8).strip();
+                reset();
+                if (!text.isEmpty()) {
+                    send(Kind.DEBUG, text);
+                }
+            }
+        }, true, StandardCharsets.UTF_8);
+        System.setOut(printed);
+        System.setErr(printed);
         Thread.ofPlatform().daemon().name("node-pipe").start(() -> {
             try {
                 while (true) {

@@ -20,7 +20,7 @@ sealed interface PeerAnswer {
     /** Tells the operator what a server outside a quorum waits for. */
     static String describeWait(boolean hasVote, List<PeerAnswer> answers, List<String> servers) {
         boolean hasPeerData = answers.stream().anyMatch(answer -> answer instanceof Given given && !given.isEmpty());
-        String need = hasVote ? "it needs a majority of the servers that have data"
+        String need = hasVote ? "it waits for a majority of the servers, in which an emptied one does not count"
                 : hasPeerData ? "it is empty, and votes only when it has caught up with a quorum of the others"
                         : "it is empty, and a new ensemble forms only when all servers answer";
         StringBuilder text = new StringBuilder(need);

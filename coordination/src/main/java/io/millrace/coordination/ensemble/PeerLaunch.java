@@ -13,7 +13,7 @@ import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
-/** Turns the settings into ZooKeeper's configuration, and runs the server with it. It sets system properties, so it is for the child only. */
+/** Runs ZooKeeper with a configuration made from the settings. It sets system properties, so it is for the child only. */
 final class PeerLaunch extends QuorumPeerMain {
     private final EnsembleSettings settings;
     private final Optional<PeerTls> tls;

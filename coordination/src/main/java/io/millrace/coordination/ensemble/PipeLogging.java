@@ -47,9 +47,7 @@ public final class PipeLogging implements SLF4JServiceProvider {
     }
 
     @Override
-    public void initialize() {
-        NodePipe.open();
-    }
+    public void initialize() {}
 
     private static final class PipeLogger extends LegacyAbstractLogger {
         private static final long serialVersionUID = 1;

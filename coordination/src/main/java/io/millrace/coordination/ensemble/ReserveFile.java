@@ -3,6 +3,7 @@ package io.millrace.coordination.ensemble;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -15,31 +16,34 @@ import org.slf4j.LoggerFactory;
  * once. One thread at a time adjusts it, and any may ask for its size.
  */
 final class ReserveFile {
-    static final long FULL_BYTES = 256L << 20;
-    /** The free space that the server is left with. The node takes new rows only above twice as much. */
-    static final long LEAST_FREE_BYTES = 32L << 20;
+    private static final long FULL_BYTES = 256L << 20;
+    private static final long LARGEST_SLICE_BYTES = 32L << 20;
     /** The file grows only while this much is free, so that it never fills the disk itself. */
-    static final long AMPLE_FREE_BYTES = 256L << 20;
+    private static final long AMPLE_FREE_BYTES = 256L << 20;
     /** It grows slowly, so that its writes do not delay those of ZooKeeper's log. */
-    static final int GROWTH_BYTES = 1 << 20;
+    private static final int GROWTH_BYTES = 1 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(ReserveFile.class);
 
     private final Path directory;
+    private final FileStore disk;
     private volatile long sizeBytes;
     private boolean isInUse;
 
-    ReserveFile(Path directory) {
+    ReserveFile(Path directory) throws IOException {
         this.directory = directory;
+        this.disk = Files.getFileStore(directory);
     }
 
     long sizeBytes() {
         return sizeBytes;
     }
 
-    static long nextSizeBytes(long sizeBytes, long freeBytes) {
-        if (freeBytes < LEAST_FREE_BYTES) {
-            return Math.max(0, sizeBytes - (LEAST_FREE_BYTES - freeBytes));
+    /** The server is left with half of the free space that the node needs to take new rows, so the rows do not get what is given up. */
+    static long nextSizeBytes(long sizeBytes, long freeBytes, long totalBytes) {
+        long leastFreeBytes = Math.min(LARGEST_SLICE_BYTES, totalBytes / 200);
+        if (freeBytes < leastFreeBytes) {
+            return Math.max(0, sizeBytes - (leastFreeBytes - freeBytes));
         }
         return freeBytes < AMPLE_FREE_BYTES ? sizeBytes : Math.min(FULL_BYTES, sizeBytes + GROWTH_BYTES);
     }
@@ -48,7 +52,7 @@ final class ReserveFile {
         try (FileChannel file = FileChannel.open(directory.resolve("reserve"), StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE)) {
             long before = file.size();
-            long next = nextSizeBytes(before, Files.getFileStore(directory).getUsableSpace());
+            long next = nextSizeBytes(before, disk.getUsableSpace(), disk.getTotalSpace());
             if (next < before) {
                 file.truncate(next);
                 if (!isInUse) {

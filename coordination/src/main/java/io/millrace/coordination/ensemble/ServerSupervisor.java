@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,8 +37,8 @@ public final class ServerSupervisor implements AutoCloseable {
     private final Counter restarts;
     private final Set<Integer> clusterHolders = new ConcurrentSkipListSet<>();
     private volatile EnsembleStatus status = STARTING;
-    /** The lives of the child that have failed since it last served. Only the loop's thread writes it. */
-    private volatile int failureCount;
+    /** The lives of the child that have failed since it last served. */
+    private final AtomicInteger failureCount = new AtomicInteger();
     // Guarded by this.
     private EnsembleSettings settings;
     private @Nullable ServerProcess child;
@@ -118,7 +119,7 @@ public final class ServerSupervisor implements AutoCloseable {
 
     /** Whether the server has failed repeatedly without serving in between. */
     public boolean isFailing() {
-        return failureCount > 1;
+        return failureCount.get() > 1;
     }
 
     /** The other servers whose nodes are known to have the data of a cluster, as {@code host:port}. */
@@ -151,8 +152,7 @@ public final class ServerSupervisor implements AutoCloseable {
             status = EnsembleStatus.down(failure.get());
             restarts.increment();
             self.report(failure.get());
-            self.pauseFor(FIRST_PAUSE.multipliedBy(1L << Math.min(failureCount, MAX_DOUBLINGS)));
-            failureCount = failureCount + 1;
+            self.pauseFor(FIRST_PAUSE.multipliedBy(1L << Math.min(failureCount.getAndIncrement(), MAX_DOUBLINGS)));
         }
     }
 
@@ -178,7 +178,7 @@ public final class ServerSupervisor implements AutoCloseable {
             LOG.info("All ZooKeeper servers are empty, so they form a new ensemble");
             endChild(); // step 4
         } else if (next.role().isServing()) {
-            failureCount = 0;
+            failureCount.set(0);
             if (next.role() != before.role()) {
                 LOG.info("This node's ZooKeeper server serves as {}", label(next.role()));
             }

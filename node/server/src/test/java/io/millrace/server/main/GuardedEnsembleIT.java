@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class GuardedEnsembleIT {
     private static final EnsembleSecret SECRET = new EnsembleSecret(List.of("right"), false);
 
-    @TempDir
+    @TempDir(factory = BelowBuildDirectory.class)
     private Path directory;
     private TestAuthority own;
     private TestAuthority foreign;

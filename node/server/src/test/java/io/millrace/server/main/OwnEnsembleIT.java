@@ -15,7 +15,7 @@ final class OwnEnsembleIT {
     /** Far longer than an election takes. A slow machine can only hide a wrong quorum, and never fails the test. */
     private static final Duration CHANCE_TO_ELECT = Duration.ofSeconds(2);
 
-    @TempDir
+    @TempDir(factory = BelowBuildDirectory.class)
     private Path directory;
 
     private static void configureAsServers(EnsembleNodes nodes) throws Exception {
