@@ -1,7 +1,5 @@
 package io.millrace.coordination;
 
-import io.millrace.coordination.link.LinkReport;
-import io.millrace.coordination.link.LinkReports;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.commit.BlockCommit;
@@ -25,6 +23,8 @@ import io.millrace.coordination.ledger.Gap;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerPosition;
 import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.coordination.link.LinkReport;
+import io.millrace.coordination.link.LinkReports;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.CommitScope;
@@ -177,8 +177,12 @@ class GoldenTest {
         Members members = new Members(znodes, ephemerals);
         members.clusterId("c0ffee");
         truncateDdl(znodes, fence);
-LinkReports.read(znodes).with("n1", new LinkReport("run", List.of("n2"), List.of("k1:9092"), List.of("k2:9092"), LinkReport.Disk.FULL, false, true)).write(znodes);
-TablePath table = new TablePath("/tables/t/01");
+        LinkReports.read(znodes)
+                .with("n1",
+                        new LinkReport("run", List.of("n2"), List.of("k1:9092"), List.of("k2:9092"),
+                                LinkReport.Disk.FULL, false, true))
+                .write(znodes);
+        TablePath table = new TablePath("/tables/t/01");
         new Tables(znodes).create(table, "5f2c", new TableSchema(0, ""));
         LogEntry.PartsAdded entry = new LogEntry.PartsAdded("tok-9", "r1", "", 0, Optional.of(new BlockHash(1, 2)),
                 List.of());
@@ -192,7 +196,7 @@ TablePath table = new TablePath("/tables/t/01");
                 Arguments.of("ddl-guard", service.dump().get("/ddl/log/log-0000000000")),
                 Arguments.of("lease", service.dump().get("/leases/truncate")),
                 Arguments.of("links", service.dump().get("/links")),
-Arguments.of("cluster", service.dump().get("/cluster/id")),
+                Arguments.of("cluster", service.dump().get("/cluster/id")),
                 Arguments.of("block", service.dump().get(table.blocks() + "/" + new BlockHash(1, 2))));
     }
 

@@ -1,12 +1,12 @@
 package io.millrace.clustertests.backup;
 
-import java.util.List;
+import io.millrace.clustertests.history.Call;
 import io.millrace.clustertests.load.RecordedLoad;
 import io.millrace.clustertests.oracle.Topics;
-import io.millrace.clustertests.history.Call;
 import io.millrace.clustertests.process.Cluster;
 import io.millrace.clustertests.process.ClusterFixture;
 import io.millrace.clustertests.series.LostZooKeeper;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,15 +23,20 @@ final class HistoryIT {
             }
             cluster.startAll();
             BackupRig.awaitShards(cluster);
-Topics.create(cluster.bootstrap(), RecordedLoad.INPUT, RecordedLoad.PARTITIONS);
-Topics.create(cluster.bootstrap(), RecordedLoad.OUTPUT, 1);
-List<RecordedLoad.Member> members = cluster.nodes().stream().map(node -> new RecordedLoad.Member(node.name(), BackupRig.TWO_SHARDS.get(cluster.nodes().indexOf(node)), node.http())).toList();
-try (RecordedLoad load = new RecordedLoad(cluster.bootstrap(), members, cluster.setup().kafkaSettings(1_000))) {
- disturb(cluster, load);
- load.stopAndJudge();
-}
-});
-}
+            Topics.create(cluster.bootstrap(), RecordedLoad.INPUT, RecordedLoad.PARTITIONS);
+            Topics.create(cluster.bootstrap(), RecordedLoad.OUTPUT, 1);
+            List<RecordedLoad.Member> members = cluster.nodes()
+                    .stream()
+                    .map(node -> new RecordedLoad.Member(node.name(),
+                            BackupRig.TWO_SHARDS.get(cluster.nodes().indexOf(node)), node.http()))
+                    .toList();
+            try (RecordedLoad load = new RecordedLoad(cluster.bootstrap(), members,
+                    cluster.setup().kafkaSettings(1_000))) {
+                disturb(cluster, load);
+                load.stopAndJudge();
+            }
+        });
+    }
 
     private static void disturb(Cluster cluster, RecordedLoad load) throws Exception {
         load.awaitWork();

@@ -24,7 +24,8 @@ final class Container {
             throws IOException, InterruptedException {
         this.service = service;
         this.output = directory.resolve(service.name() + ".log");
-        List<String> words = new ArrayList<>(List.of("bash", Commands.script(Container.class, "contain"), image.root().toString(),
+        List<String> words = new ArrayList<>(List.of("bash", Commands.script(Container.class, "contain"),
+                image.root().toString(),
                 network.namespace(service.hostname()), service.hostname(), image.user(), network.hosts().toString()));
         for (String variable : image.environment()) {
             words.addAll(List.of("-e", variable));

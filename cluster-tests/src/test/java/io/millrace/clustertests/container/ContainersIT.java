@@ -1,11 +1,11 @@
 package io.millrace.clustertests.container;
 
-import io.millrace.clustertests.process.Commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.millrace.clustertests.manual.Script;
 import io.millrace.clustertests.process.Await;
+import io.millrace.clustertests.process.Commands;
 import io.millrace.clustertests.sql.SqlClient;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.millrace.clustertests.container;
 
-import io.millrace.clustertests.process.Commands;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.clustertests.process.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -159,14 +159,16 @@ public final class HistoryChecker {
     }
 
     /** The node has the copies of the row that were committed before this time. A repeat on another node may have added later ones. */
-private long knownToNodeNs(Read read, String table, long id) {
- if (model.hasOneCopy(table, id) && sightings.inOwnShard(table, id).anyMatch(shown -> shown.node().equals(read.node()) && shown.endNs() < read.startNs())) {
-  return read.startNs();
- }
- History.Insert insert = history.inserts.get(id);
- long acknowledgedNs = insert == null ? Call.NEVER : insert.acknowledgements().getOrDefault(read.node(), Call.NEVER);
- return acknowledgedNs < read.startNs() ? acknowledgedNs + 1 : 0;
-}
+    private long knownToNodeNs(Read read, String table, long id) {
+        if (model.hasOneCopy(table, id) && sightings.inOwnShard(table, id)
+                .anyMatch(shown -> shown.node().equals(read.node()) && shown.endNs() < read.startNs())) {
+            return read.startNs();
+        }
+        History.Insert insert = history.inserts.get(id);
+        long acknowledgedNs = insert == null ? Call.NEVER
+                : insert.acknowledgements().getOrDefault(read.node(), Call.NEVER);
+        return acknowledgedNs < read.startNs() ? acknowledgedNs + 1 : 0;
+    }
 
     /** Whether one table of the query has the row, and another lacks it although the same commit has given it the row. */
     private boolean isPartlyShown(Read read, Map<String, Map<Long, List<Row>>> shown, long id) {

@@ -15,8 +15,8 @@ public record Read(Scope scope, boolean isStrict, String node, String shard, lon
         Map<String, List<Row>> rows, List<String> notices) {
 
     private static final String INCOMPLETE = "The answer may be incomplete";
-/** A node says this for as long as it has not heard that a POPULATE has ended. */
-private static final String UNFILLED = "The answer is incomplete";
+    /** A node says this for as long as it has not heard that a POPULATE has ended. */
+    private static final String UNFILLED = "The answer is incomplete";
 
     public enum Scope {
         /** The node's own MergeTree table. */
@@ -38,7 +38,8 @@ private static final String UNFILLED = "The answer is incomplete";
 
     /** Whether the answer has told its client that it may lack rows. A strict query must fail instead. */
     public boolean admitsMissingRows() {
-        return !isStrict && notices.stream().anyMatch(notice -> notice.startsWith(INCOMPLETE) || notice.startsWith(UNFILLED));
+        return !isStrict
+                && notices.stream().anyMatch(notice -> notice.startsWith(INCOMPLETE) || notice.startsWith(UNFILLED));
     }
 
     /** Whether the answer has told its client that a stale replica may still have rows that another shard has now. */

@@ -123,7 +123,9 @@ final class RowModel {
         }
         // Rows that were moved away come back beside those of a repeat.
         List<Copy> first = new ArrayList<>(
-                withRepeats(arrived, repeatsAfter(history.detachments, table, id) + repeatsOfLostOutboxes(table, id) + repeatsBesideMovedRows(table, id))
+                withRepeats(arrived,
+                        repeatsAfter(history.detachments, table, id) + repeatsOfLostOutboxes(table, id)
+                                + repeatsBesideMovedRows(table, id))
                         .toList());
         // A row that the view may have got is there for certain once it was seen.
         long seenNs = firstSeenNs(table, id);
@@ -149,12 +151,15 @@ final class RowModel {
     }
 
     /** One shard may forget a block whose rows a rebalance has moved to another, if the statement does not reach all shards. */
-private long repeatsBesideMovedRows(String table, long id) {
- return repeatsAfter(history.forgettings.stream().filter(change -> !change.call().isOk()
-   && history.rebalances.stream().anyMatch(rebalance -> rebalance.overlaps(0, change.call().latestNs()))).toList(), table, id);
-}
+    private long repeatsBesideMovedRows(String table, long id) {
+        return repeatsAfter(history.forgettings.stream()
+                .filter(change -> !change.call().isOk()
+                        && history.rebalances.stream()
+                                .anyMatch(rebalance -> rebalance.overlaps(0, change.call().latestNs())))
+                .toList(), table, id);
+    }
 
-/** Only the outbox of a shard that was given up knew that it had sent the block, so a repeat is sent again. */
+    /** Only the outbox of a shard that was given up knew that it had sent the block, so a repeat is sent again. */
     private long repeatsOfLostOutboxes(String table, long id) {
         return history.outputTopics.contains(table) ? repeatsAfter(
                 history.lostShards.stream().map(lost -> new History.RowChange(table, _ -> true, lost.call())).toList(),

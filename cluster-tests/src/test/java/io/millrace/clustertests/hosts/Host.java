@@ -2,6 +2,9 @@ package io.millrace.clustertests.hosts;
 
 import io.millrace.clustertests.load.RecordedLoad;
 import io.millrace.clustertests.process.ChildProcess;
+import io.millrace.clustertests.process.Distribution;
+import io.millrace.clustertests.sql.Login;
+import io.millrace.clustertests.sql.SqlClient;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -17,9 +20,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import io.millrace.clustertests.process.Distribution;
-import io.millrace.clustertests.sql.Login;
-import io.millrace.clustertests.sql.SqlClient;
+
 /**
  * One host with its processes. The brokers and the test reach it at an address that stays. Nodes and ZooKeeper's servers reach it by its
  * name, whose address may change. Owned by one thread, but for what does not change.
@@ -29,7 +30,8 @@ final class Host implements AutoCloseable {
     static final int INTERSERVER_PORT = 9009;
     static final int ZOOKEEPER_PORT = 2181;
     static final int BROKER_PORT = 9092;
-    static final Path FAKETIME = Path.of("/usr/lib", System.getProperty("os.arch").replace("amd64", "x86_64") + "-linux-gnu", "faketime/libfaketimeMT.so.1");
+    static final Path FAKETIME = Path.of("/usr/lib",
+            System.getProperty("os.arch").replace("amd64", "x86_64") + "-linux-gnu", "faketime/libfaketimeMT.so.1");
 
     /** From 1. It is also the id of its broker and of its ZooKeeper server. */
     final int number;
@@ -46,7 +48,8 @@ final class Host implements AutoCloseable {
     private boolean hasMoved;
 
     /** @param names the file that the host has as {@code /etc/hosts} */
-    Host(int number, Switch network, Path directory, Path names, boolean runsZooKeeperInNode) throws IOException, InterruptedException {
+    Host(int number, Switch network, Path directory, Path names, boolean runsZooKeeperInNode)
+            throws IOException, InterruptedException {
         this.number = number;
         this.network = network;
         this.directory = Files.createDirectories(directory);
@@ -58,13 +61,16 @@ final class Host implements AutoCloseable {
                 mount --bind "$3" /etc/hosts
                 truncate --size 2G "$4.image"; mkfs.ext4 -q -m 0 "$4.image"; mount -o loop "$4.image" "$4"; rm "$4.image"
                 nft add table ip faults; nft 'add chain ip faults input { type filter hook input priority 0; }'
-                nft 'add chain ip faults output { type filter hook output priority 0; }'""", address(), namedAddress(), names, disk);
+                nft 'add chain ip faults output { type filter hook output priority 0; }'""", address(), namedAddress(),
+                names, disk);
         setClockAhead(Duration.ZERO);
         node = newNode(runsZooKeeperInNode);
         broker = newBroker();
-        zooKeeper = runsZooKeeperInNode ? Optional.empty() : Optional.of(tool("zookeeper", 192, "io.millrace.deploy.zookeeper.ZooKeeperMain",
-                List.of("--id", Integer.toString(number), "--dir", directory.resolve("zookeeper").toString(), "--servers",
-                        ofEach(each -> "host" + each + ":2888:3888;0.0.0.0:" + ZOOKEEPER_PORT))));
+        zooKeeper = runsZooKeeperInNode ? Optional.empty()
+                : Optional.of(tool("zookeeper", 192, "io.millrace.deploy.zookeeper.ZooKeeperMain",
+                        List.of("--id", Integer.toString(number), "--dir", directory.resolve("zookeeper").toString(),
+                                "--servers",
+                                ofEach(each -> "host" + each + ":2888:3888;0.0.0.0:" + ZOOKEEPER_PORT))));
     }
 
     private ChildProcess newNode(boolean runsZooKeeper) throws IOException {
@@ -80,24 +86,29 @@ final class Host implements AutoCloseable {
                 macros: {broker: "%s"}
                 """.formatted(name(), disk.resolve("data"), name(), runsZooKeeper ? "server_id: " + number : "",
                 ofEach(each -> "{host: host" + each + "}"), bootstrap()));
-        List<String> command = new ArrayList<>(List.of("env", "LD_PRELOAD=" + FAKETIME, "FAKETIME_TIMESTAMP_FILE=" + directory.resolve("clock"),
+        List<String> command = new ArrayList<>(List.of("env", "LD_PRELOAD=" + FAKETIME,
+                "FAKETIME_TIMESTAMP_FILE=" + directory.resolve("clock"),
                 "FAKETIME_CACHE_DURATION=1", "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0"));
-        command.addAll(distribution.command(512, false, List.of(), distribution.nodeMain(), List.of("server", "--config", config.toString())));
+        command.addAll(distribution.command(512, false, List.of(), distribution.nodeMain(),
+                List.of("server", "--config", config.toString())));
         return new ChildProcess(name(), namespace.entering(command), directory.resolve("node.log"));
     }
 
     private ChildProcess newBroker() {
-        List<String> arguments = new ArrayList<>(List.of("--host", address(), "--dir", directory.resolve("kafka").toString()));
+        List<String> arguments = new ArrayList<>(
+                List.of("--host", address(), "--dir", directory.resolve("kafka").toString()));
         Stream.of("node.id=" + number, "cluster.id=ThreeHostsOfMillraceAA",
                 "controller.quorum.voters=" + ofEach(each -> each + "@" + addressOf(each) + ":" + (BROKER_PORT + 1)),
-                "offsets.topic.replication.factor=3", "transaction.state.log.replication.factor=3", "replica.lag.time.max.ms=10000")
+                "offsets.topic.replication.factor=3", "transaction.state.log.replication.factor=3",
+                "replica.lag.time.max.ms=10000")
                 .forEach(setting -> arguments.addAll(List.of("--set", setting)));
         return tool("broker", 384, "io.millrace.deploy.broker.BrokerMain", arguments);
     }
 
     private ChildProcess tool(String name, int heapMb, String mainClass, List<String> arguments) {
         return new ChildProcess(name + number, namespace.entering(distribution.command(heapMb, false,
-                List.of("-Dlogback.configurationFile=io/millrace/deploy/logback-tools.xml", "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"),
+                List.of("-Dlogback.configurationFile=io/millrace/deploy/logback-tools.xml",
+                        "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"),
                 mainClass, arguments)), directory.resolve(name + ".log"));
     }
 
@@ -135,7 +146,9 @@ final class Host implements AutoCloseable {
 
     /** The answer to a GET request, whatever its status. */
     HttpResponse<String> get(String path) throws IOException, InterruptedException {
-        return Login.OPEN.http().send(HttpRequest.newBuilder(http().resolve(path)).timeout(Duration.ofSeconds(10)).build(), HttpResponse.BodyHandlers.ofString());
+        return Login.OPEN.http()
+                .send(HttpRequest.newBuilder(http().resolve(path)).timeout(Duration.ofSeconds(10)).build(),
+                        HttpResponse.BodyHandlers.ofString());
     }
 
     List<ChildProcess> processes() {
@@ -157,7 +170,9 @@ final class Host implements AutoCloseable {
     }
 
     private static String addressesOf(List<Host> hosts) {
-        return hosts.stream().map(host -> host.address() + ", " + host.namedAddress()).collect(Collectors.joining(", ", "{ ", " }"));
+        return hosts.stream()
+                .map(host -> host.address() + ", " + host.namedAddress())
+                .collect(Collectors.joining(", ", "{ ", " }"));
     }
 
     void dropNothing() throws IOException, InterruptedException {
@@ -173,7 +188,8 @@ final class Host implements AutoCloseable {
 
     /** Sets the clock of the node, and of the ZooKeeper server that it runs. */
     void setClockAhead(Duration lead) throws IOException {
-        Files.move(Files.writeString(directory.resolve("clock.new"), "%+d%n".formatted(lead.toSeconds())), directory.resolve("clock"), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(Files.writeString(directory.resolve("clock.new"), "%+d%n".formatted(lead.toSeconds())),
+                directory.resolve("clock"), StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** While the disk is frozen, every write to it hangs. */

@@ -1,6 +1,10 @@
 package io.millrace.clustertests.hosts;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.millrace.clustertests.load.RecordedLoad;
+import io.millrace.clustertests.process.Await;
 import io.millrace.clustertests.process.ChildProcess;
 import java.io.IOException;
 import java.time.Duration;
@@ -8,12 +12,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
-import org.apache.kafka.common.TopicPartition;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.ElectionType;
-import io.millrace.clustertests.process.Await;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+
 /** The faults of hosts. Each strikes one host, and some a second one. */
 enum HostFault {
     /** The node keeps its links to Kafka and to its peers. */
@@ -67,7 +69,9 @@ enum HostFault {
             }
             case INTERSERVER_IN -> {
                 host.dropFrom(others, interserver);
-                yield dropping.turningAway(host).warning("cannot reach the interserver port of " + host).checking(() -> requireRefusedInsert(host));
+                yield dropping.turningAway(host)
+                        .warning("cannot reach the interserver port of " + host)
+                        .checking(() -> requireRefusedInsert(host));
             }
             case INTERSERVER_OUT -> {
                 host.dropTo(others, interserver);
@@ -127,14 +131,20 @@ enum HostFault {
     }
 
     private static void requireRefusedInsert(Host host) {
-        assertThatThrownBy(() -> host.sql().run("INSERT INTO events VALUES (0, 0)")).hasMessageContainingAll("Code: 242", "cannot exchange parts");
+        assertThatThrownBy(() -> host.sql().run("INSERT INTO events VALUES (0, 0)"))
+                .hasMessageContainingAll("Code: 242", "cannot exchange parts");
     }
 
     private static double repairedParts(List<Host> hosts) throws IOException, InterruptedException {
         String metric = "millrace_rebuilt_parts_total ";
         double sum = 0;
         for (Host host : hosts) {
-            sum += host.get("/metrics").body().lines().filter(line -> line.startsWith(metric)).mapToDouble(line -> Double.parseDouble(line.substring(metric.length()))).sum();
+            sum += host.get("/metrics")
+                    .body()
+                    .lines()
+                    .filter(line -> line.startsWith(metric))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(metric.length())))
+                    .sum();
         }
         return sum;
     }
@@ -155,14 +165,17 @@ enum HostFault {
         host.sql().run("CREATE TABLE expiring (at DateTime) ENGINE = MergeTree ORDER BY at TTL at + INTERVAL 2 HOUR");
         host.sql().run("INSERT INTO expiring VALUES (now()), (now() - INTERVAL 1 DAY)");
         host.setClockAhead(Duration.ofHours(3));
-        Await.until("the clock has jumped", TIMEOUT, () -> host.sql().value("SELECT now() > max(at) + INTERVAL 2 HOUR FROM expiring").equals("1"));
+        Await.until("the clock has jumped", TIMEOUT,
+                () -> host.sql().value("SELECT now() > max(at) + INTERVAL 2 HOUR FROM expiring").equals("1"));
         host.sql().run("OPTIMIZE TABLE expiring FINAL");
         return Outage.until(() -> {
             host.setClockAhead(Duration.ZERO);
             host.sql().run("DROP TABLE expiring SYNC");
         }).warning("The clock of node " + host + " is more than 10 s ahead").checking(() -> {
             for (Host each : site.hosts) {
-                assertThat(each.sql().value("SELECT count() FROM expiring")).as("rows that have not expired, on %s", each).isEqualTo("1");
+                assertThat(each.sql().value("SELECT count() FROM expiring"))
+                        .as("rows that have not expired, on %s", each)
+                        .isEqualTo("1");
             }
         });
     }
@@ -180,7 +193,8 @@ enum HostFault {
         Await.until("the nodes have all messages", TIMEOUT, () -> StallMeter.lackOf(site.hosts, produced).isEmpty());
         follower.dropTo(List.of(leader), "tcp dport " + Host.BROKER_PORT);
         follower.broker.start();
-        Await.until("the follower is back", TIMEOUT, () -> site.admin().describeCluster().nodes().get().size() == Host.COUNT);
+        Await.until("the follower is back", TIMEOUT,
+                () -> site.admin().describeCluster().nodes().get().size() == Host.COUNT);
         leader.broker.kill();
         follower.dropNothing();
         Await.until("the follower leads", TIMEOUT, () -> {
@@ -192,6 +206,9 @@ enum HostFault {
     }
 
     private static TopicPartitionInfo describe(HostSite site, TopicPartition partition) throws Exception {
-        return Objects.requireNonNull(site.admin().describeTopics(List.of(partition.topic())).allTopicNames().get().get(partition.topic())).partitions().get(partition.partition());
+        return Objects.requireNonNull(
+                site.admin().describeTopics(List.of(partition.topic())).allTopicNames().get().get(partition.topic()))
+                .partitions()
+                .get(partition.partition());
     }
 }

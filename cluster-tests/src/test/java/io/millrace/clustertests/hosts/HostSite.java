@@ -1,7 +1,10 @@
 package io.millrace.clustertests.hosts;
 
 import io.millrace.clustertests.load.RecordedLoad;
+import io.millrace.clustertests.process.Await;
 import io.millrace.clustertests.process.ChildProcess;
+import io.millrace.clustertests.process.Cluster;
+import io.millrace.clustertests.process.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,9 +21,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.jspecify.annotations.Nullable;
-import io.millrace.clustertests.process.Commands;
-import io.millrace.clustertests.process.Await;
-import io.millrace.clustertests.process.Cluster;
+
 /** Three running hosts under load. Their logs stay in {@code target/clusters}. Owned by the test's thread. */
 final class HostSite implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
@@ -34,7 +35,10 @@ final class HostSite implements AutoCloseable {
 
     /** Starts nothing but the switch. */
     HostSite(String name) throws IOException, InterruptedException {
-        Path directory = Path.of(System.getProperty("basedir", "")).toAbsolutePath().resolve("target/clusters").resolve(name);
+        Path directory = Path.of(System.getProperty("basedir", ""))
+                .toAbsolutePath()
+                .resolve("target/clusters")
+                .resolve(name);
         Cluster.deleteTree(directory);
         names = Files.createFile(Files.createDirectories(directory).resolve("hosts"));
         network = keep(new Switch(directory));
@@ -46,8 +50,10 @@ final class HostSite implements AutoCloseable {
             return Optional.of("only root on Linux can make hosts");
         }
         boolean hasPrograms = Files.exists(Host.FAKETIME)
-                && Stream.of("ip", "nft", "nsenter", "fsfreeze", "mkfs.ext4", "vde_switch", "wirefilter").allMatch(Commands::exists);
-        return hasPrograms ? Optional.empty() : Optional.of("install the packages iproute2 nftables e2fsprogs libfaketime vde-switch vde-wirefilter");
+                && Stream.of("ip", "nft", "nsenter", "fsfreeze", "mkfs.ext4", "vde_switch", "wirefilter")
+                        .allMatch(Commands::exists);
+        return hasPrograms ? Optional.empty()
+                : Optional.of("install the packages iproute2 nftables e2fsprogs libfaketime vde-switch vde-wirefilter");
     }
 
     private <T extends AutoCloseable> T keep(T piece) {
@@ -57,7 +63,8 @@ final class HostSite implements AutoCloseable {
 
     void start(boolean runsZooKeeperInNodes) throws Exception {
         for (int number = 1; number <= Host.COUNT; number++) {
-            hosts.add(keep(new Host(number, network, names.resolveSibling("host" + number), names, runsZooKeeperInNodes)));
+            hosts.add(keep(
+                    new Host(number, network, names.resolveSibling("host" + number), names, runsZooKeeperInNodes)));
         }
         publishNames();
         for (Host host : hosts) {
@@ -66,22 +73,31 @@ final class HostSite implements AutoCloseable {
             }
         }
         for (Host host : hosts) {
-            Await.until(host + " is ready", START_TIMEOUT, () -> host.get("/ready").statusCode() == 200, () -> host.node.tail(20));
+            Await.until(host + " is ready", START_TIMEOUT, () -> host.get("/ready").statusCode() == 200,
+                    () -> host.node.tail(20));
         }
         String bootstrap = hosts.getFirst().bootstrap();
         Admin client = Admin.create(Map.of("bootstrap.servers", bootstrap, "request.timeout.ms", 5_000));
         opened.push(() -> client.close(Duration.ZERO));
         admin = client;
-        Await.until("three brokers run", START_TIMEOUT, () -> client.describeCluster().nodes().get().size() == Host.COUNT);
+        Await.until("three brokers run", START_TIMEOUT,
+                () -> client.describeCluster().nodes().get().size() == Host.COUNT);
         // The input has only two replicas, so that it can have an unclean election while the other topics have none.
-        client.createTopics(List.of(new NewTopic(RecordedLoad.INPUT, Map.of(0, List.of(1, 2), 1, List.of(2, 3), 2, List.of(3, 1))),
-                new NewTopic(RecordedLoad.OUTPUT, 1, (short) 3))).all().get();
-        load = keep(new RecordedLoad(bootstrap, hosts.stream().map(host -> new RecordedLoad.Member(host.name(), "01", host.http())).toList(), ""));
+        client.createTopics(
+                List.of(new NewTopic(RecordedLoad.INPUT, Map.of(0, List.of(1, 2), 1, List.of(2, 3), 2, List.of(3, 1))),
+                        new NewTopic(RecordedLoad.OUTPUT, 1, (short) 3)))
+                .all()
+                .get();
+        load = keep(new RecordedLoad(bootstrap,
+                hosts.stream().map(host -> new RecordedLoad.Member(host.name(), "01", host.http())).toList(), ""));
     }
 
     /** Writes the file in place, because each host has mounted it. */
     void publishNames() throws IOException {
-        Files.writeString(names, hosts.stream().map(host -> host.namedAddress() + " " + host.name() + "\n").collect(Collectors.joining("", "127.0.0.1 localhost\n", "")));
+        Files.writeString(names,
+                hosts.stream()
+                        .map(host -> host.namedAddress() + " " + host.name() + "\n")
+                        .collect(Collectors.joining("", "127.0.0.1 localhost\n", "")));
     }
 
     Admin admin() {

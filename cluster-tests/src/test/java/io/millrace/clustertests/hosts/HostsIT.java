@@ -1,6 +1,10 @@
 package io.millrace.clustertests.hosts;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.millrace.clustertests.load.RecordedLoad;
+import io.millrace.clustertests.process.Await;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -14,13 +18,11 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.kafka.common.ElectionType;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.apache.kafka.common.ElectionType;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import io.millrace.clustertests.process.Await;
+
 /**
  * The command {@code cluster-tests/run hosts}. While a fault lasts, the healthy nodes must read every topic partition, take INSERTs and be
  * ready. When it has ended, all nodes must. In the end the checker judges every answer that a client has got.
@@ -43,18 +45,21 @@ final class HostsIT {
         long seed = Long.getLong("hosts.seed", 1);
         Pattern only = Pattern.compile(System.getProperty("hosts.only", "interserver-in|no-zookeeper"));
         Random random = new Random(seed);
-        List<HostFault> faults = new ArrayList<>(Stream.of(HostFault.values()).filter(fault -> only.matcher(fault.title()).find()).toList());
+        List<HostFault> faults = new ArrayList<>(
+                Stream.of(HostFault.values()).filter(fault -> only.matcher(fault.title()).find()).toList());
         assertThat(faults).as("the faults that match %s", only).isNotEmpty();
         Collections.shuffle(faults, random);
         // The runs take turns in where ZooKeeper is, so two seeds in a row give each fault both.
         for (int run = 0; run * FAULTS_PER_RUN < faults.size(); run++) {
             boolean isInNodes = (seed + run) % 2 == 1;
-            System.out.println("hosts: seed " + seed + ", run " + run + ", ZooKeeper " + (isInNodes ? "inside" : "beside") + " the nodes");
+            System.out.println("hosts: seed " + seed + ", run " + run + ", ZooKeeper "
+                    + (isInNodes ? "inside" : "beside") + " the nodes");
             try (HostSite site = new HostSite("hosts-" + seed + "-" + run)) {
                 site.start(isInNodes);
                 site.hosts.getFirst().sql().run("CREATE TABLE probe (n UInt8) ENGINE = MergeTree ORDER BY n");
                 awaitCalm(site);
-                for (HostFault fault : faults.subList(run * FAULTS_PER_RUN, Math.min(faults.size(), (run + 1) * FAULTS_PER_RUN))) {
+                for (HostFault fault : faults.subList(run * FAULTS_PER_RUN,
+                        Math.min(faults.size(), (run + 1) * FAULTS_PER_RUN))) {
                     strike(site, fault, random);
                 }
                 site.load().stopAndJudge();
@@ -73,17 +78,20 @@ final class HostsIT {
             Thread.sleep(SHORTEST_FAULT);
             List<Host> healthy = site.hosts.stream().filter(each -> !outage.victims().contains(each)).toList();
             RecordedLoad.Produced produced = site.load().produced();
-            Await.nothingWrong("the healthy nodes go on during " + name, TIMEOUT.minus(SHORTEST_FAULT), () -> wrongDuring(outage, healthy, produced));
+            Await.nothingWrong("the healthy nodes go on during " + name, TIMEOUT.minus(SHORTEST_FAULT),
+                    () -> wrongDuring(outage, healthy, produced));
             Duration wellAfter = Duration.ofNanos(System.nanoTime() - startNs);
             outage.check().run();
             requireInserts(healthy);
             outage.end().run();
             awaitCalm(site);
-            System.out.println("hosts: " + fault.title() + ": longest stall " + progress.longestStall().toSeconds() + " s, all well within " + wellAfter.toSeconds() + " s");
+            System.out.println("hosts: " + fault.title() + ": longest stall " + progress.longestStall().toSeconds()
+                    + " s, all well within " + wellAfter.toSeconds() + " s");
         }
     }
 
-    private static Optional<String> wrongDuring(Outage outage, List<Host> healthy, RecordedLoad.Produced produced) throws IOException, InterruptedException {
+    private static Optional<String> wrongDuring(Outage outage, List<Host> healthy, RecordedLoad.Produced produced)
+            throws IOException, InterruptedException {
         Thread.sleep(400);
         for (Host host : healthy) {
             HttpResponse<String> ready = host.get("/ready");
@@ -102,7 +110,8 @@ final class HostsIT {
 
     private static void requireInserts(List<Host> hosts) throws InterruptedException {
         for (Host host : hosts) {
-            Await.until(host + " takes an INSERT", TIMEOUT, () -> host.sql().run("INSERT INTO probe VALUES (1)").isEmpty());
+            Await.until(host + " takes an INSERT", TIMEOUT,
+                    () -> host.sql().run("INSERT INTO probe VALUES (1)").isEmpty());
         }
     }
 
@@ -111,18 +120,26 @@ final class HostsIT {
         Await.until("the brokers have caught up", RETURN_TIMEOUT, () -> {
             Thread.sleep(400);
             site.admin().electLeaders(ElectionType.PREFERRED, null).partitions().get();
-            return site.admin().describeTopics(List.of(RecordedLoad.INPUT)).allTopicNames().get().values().stream()
+            return site.admin()
+                    .describeTopics(List.of(RecordedLoad.INPUT))
+                    .allTopicNames()
+                    .get()
+                    .values()
+                    .stream()
                     .flatMap(topic -> topic.partitions().stream())
-                    .allMatch(partition -> partition.isr().size() == partition.replicas().size() && partition.leader().id() == partition.partition() + 1);
+                    .allMatch(partition -> partition.isr().size() == partition.replicas().size()
+                            && partition.leader().id() == partition.partition() + 1);
         });
         RecordedLoad.Produced produced = site.load().produced();
         Await.nothingWrong("all nodes are at work", RETURN_TIMEOUT, () -> {
             Thread.sleep(400);
             for (Host host : site.hosts) {
-                String state = host.get("/ready").body() + host.sql().run("SELECT value FROM system.asynchronous_metrics WHERE metric = 'millrace_link_failures'")
+                String state = host.get("/ready").body() + host.sql()
+                        .run("SELECT value FROM system.asynchronous_metrics WHERE metric = 'millrace_link_failures'")
                         + host.sql().run("SELECT sum(length(assignments.topic)) FROM system.kafka_consumers");
                 if (!state.equals("Ok.\n0\n1\n")) {
-                    return Optional.of(host + " says: " + state + host.sql().run("SELECT message FROM system.warnings"));
+                    return Optional
+                            .of(host + " says: " + state + host.sql().run("SELECT message FROM system.warnings"));
                 }
             }
             return StallMeter.lackOf(site.hosts, produced);

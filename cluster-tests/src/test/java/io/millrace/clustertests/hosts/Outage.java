@@ -1,6 +1,7 @@
 package io.millrace.clustertests.hosts;
 
 import java.util.List;
+
 /**
  * A fault that has begun, and what the cluster must make of it.
  *

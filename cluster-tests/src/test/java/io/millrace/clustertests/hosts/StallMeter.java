@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+
 /**
  * Measures the longest time in which some topic partition showed no new message on a healthy node. It asks on a thread of its own, so that
  * a wait of the test does not count.
@@ -25,9 +26,11 @@ final class StallMeter implements AutoCloseable {
     }
 
     /** Says which of these hosts lacks some of the messages; empty if all have all. */
-    static Optional<String> lackOf(List<Host> hosts, RecordedLoad.Produced produced) throws IOException, InterruptedException {
+    static Optional<String> lackOf(List<Host> hosts, RecordedLoad.Produced produced)
+            throws IOException, InterruptedException {
         for (Host host : hosts) {
-            long count = Long.parseLong(host.sql().value("SELECT count() FROM events WHERE n = 1 AND id <= " + produced.lastId()));
+            long count = Long.parseLong(
+                    host.sql().value("SELECT count() FROM events WHERE n = 1 AND id <= " + produced.lastId()));
             if (count != produced.count()) {
                 return Optional.of(host + " has " + count + " of " + produced.count() + " messages");
             }
@@ -58,7 +61,9 @@ final class StallMeter implements AutoCloseable {
 
     private List<List<String>> lastIdsByPartition() throws InterruptedException {
         try {
-            return host.sql().rows("SELECT id % " + RecordedLoad.PARTITIONS + " AS p, max(id) FROM events WHERE n = 1 GROUP BY p");
+            return host.sql()
+                    .rows("SELECT id % " + RecordedLoad.PARTITIONS
+                            + " AS p, max(id) FROM events WHERE n = 1 GROUP BY p");
         } catch (IOException noAnswer) {
             return List.of(); // which counts as a stall
         }

@@ -1,5 +1,8 @@
 package io.millrace.clustertests.hosts;
 
+import io.millrace.clustertests.process.Await;
+import io.millrace.clustertests.process.Cluster;
+import io.millrace.clustertests.process.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,9 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import io.millrace.clustertests.process.Commands;
-import io.millrace.clustertests.process.Await;
-import io.millrace.clustertests.process.Cluster;
+
 /** The bridge that connects the hosts with each other and with the test. Owned by one thread. */
 final class Switch implements AutoCloseable {
     private final Path directory;
@@ -21,12 +22,17 @@ final class Switch implements AutoCloseable {
     Switch(Path directory) throws IOException, InterruptedException {
         this.directory = directory;
         String routes = Commands.run("ip", "-4", "route");
-        int number = ThreadLocalRandom.current().ints(0, 256).filter(each -> !routes.contains("198.18." + each + ".")).findFirst().orElseThrow();
+        int number = ThreadLocalRandom.current()
+                .ints(0, 256)
+                .filter(each -> !routes.contains("198.18." + each + "."))
+                .findFirst()
+                .orElseThrow();
         subnet = "198.18." + number + ".";
         namespace = new Namespace("");
         namespace.run("ip link add lan type bridge; ip link set lan up");
         String device = "millrace" + number;
-        var _ = Commands.run("sh", "-ec", "ip link add $1 type veth peer name test netns $2; ip address add $3/24 dev $1; ip link set $1 up",
+        var _ = Commands.run("sh", "-ec",
+                "ip link add $1 type veth peer name test netns $2; ip address add $3/24 dev $1; ip link set $1 up",
                 "sh", device, Long.toString(namespace.pid()), address(1));
         namespace.run("ip link set test master lan up");
     }
@@ -37,7 +43,8 @@ final class Switch implements AutoCloseable {
 
     /** Gives a host the device {@code eth0}, whose other end is the port of this name. */
     void plug(String port, Namespace host) throws IOException, InterruptedException {
-        namespace.run("ip link add $1 type veth peer name eth0 netns $2; ip link set $1 master lan up", port, host.pid());
+        namespace.run("ip link add $1 type veth peer name eth0 netns $2; ip link set $1 master lan up", port,
+                host.pid());
     }
 
     /** Delays the packets of a port in both directions. They take a way through VDE's wirefilter, since not every kernel has netem. */
@@ -54,7 +61,8 @@ final class Switch implements AutoCloseable {
     }
 
     private void startDelayer(String script) throws IOException {
-        delayers.add(new ProcessBuilder(namespace.entering(List.of("sh", "-ec", "cd \"$1\"; " + script, "sh", directory.toString())))
+        delayers.add(new ProcessBuilder(
+                namespace.entering(List.of("sh", "-ec", "cd \"$1\"; " + script, "sh", directory.toString())))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("vde.log").toFile()))
                 .start());
@@ -62,7 +70,8 @@ final class Switch implements AutoCloseable {
 
     void endDelay(String port) throws IOException, InterruptedException {
         stopDelayers();
-        namespace.run("ip link set $1 master lan; ip link delete detour; ip link delete near; ip link delete far", port);
+        namespace.run("ip link set $1 master lan; ip link delete detour; ip link delete near; ip link delete far",
+                port);
     }
 
     private void stopDelayers() throws InterruptedException {

@@ -1,7 +1,6 @@
 package io.millrace.clustertests.load;
 
 import io.millrace.clustertests.history.Anomaly;
-import java.net.URI;
 import io.millrace.clustertests.history.Call;
 import io.millrace.clustertests.history.History;
 import io.millrace.clustertests.history.HistoryChecker;
@@ -14,6 +13,7 @@ import io.millrace.clustertests.sql.Answer;
 import io.millrace.clustertests.sql.SqlClient;
 import io.millrace.clustertests.sql.SqlException;
 import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,11 +37,11 @@ import org.apache.kafka.common.serialization.StringSerializer;
 public final class RecordedLoad implements AutoCloseable {
     public static final String DATABASE = "recorded";
     /** The caller creates both topics: this one with {@link #PARTITIONS} topic partitions, and the other with one. */
-public static final String INPUT = "recorded_in";
+    public static final String INPUT = "recorded_in";
     public static final String OUTPUT = "recorded_out";
-public static final int PARTITIONS = 3;
+    public static final int PARTITIONS = 3;
 
-private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final List<String> TABLES = List.of("events", "copies");
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
     private static final int UNKNOWN_STATUS_OF_INSERT = 319;
@@ -49,9 +49,9 @@ private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private final History history = new History();
 
     private final String bootstrap;
-private final List<Member> members;
-/** Guarded by this. */
-private long producedCount;
+    private final List<Member> members;
+    /** Guarded by this. */
+    private long producedCount;
     private final long originNs = System.nanoTime();
     private final AtomicLong ids = new AtomicLong();
     private final AtomicLong acknowledgedCount = new AtomicLong();
@@ -60,25 +60,27 @@ private long producedCount;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Future<?>> clients = new ArrayList<>();
     private volatile boolean isStopping;
-/** Guarded by this. */
-private boolean isProducing = true;
+    /** Guarded by this. */
+    private boolean isProducing = true;
     /** A restore takes back the hashes of later blocks, so a repeat across it is a new INSERT. It counts up before and after each. */
     private final AtomicLong restoreEdges = new AtomicLong();
 
     /** A running node, whose macro {@code broker} names the brokers. */
-public record Member(String name, String shard, URI http) {
- SqlClient sql(String database) {
-  return new SqlClient(http, database);
- }
-}
+    public record Member(String name, String shard, URI http) {
+        SqlClient sql(String database) {
+            return new SqlClient(http, database);
+        }
+    }
 
-/** @param kafkaSettings the SETTINGS clause of the Kafka table, or nothing */
-public RecordedLoad(String bootstrap, List<Member> members, String kafkaSettings) throws Exception {
- this.bootstrap = bootstrap;
- this.members = List.copyOf(members);
- members.forEach(member -> history.addShard(member.shard()));
- createPipeline(kafkaSettings);
- producer = new KafkaProducer<>(Map.of("bootstrap.servers", bootstrap, "request.timeout.ms", 5_000, "delivery.timeout.ms", 600_000), new StringSerializer(),
+    /** @param kafkaSettings the SETTINGS clause of the Kafka table, or nothing */
+    public RecordedLoad(String bootstrap, List<Member> members, String kafkaSettings) throws Exception {
+        this.bootstrap = bootstrap;
+        this.members = List.copyOf(members);
+        members.forEach(member -> history.addShard(member.shard()));
+        createPipeline(kafkaSettings);
+        producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", bootstrap, "request.timeout.ms", 5_000, "delivery.timeout.ms", 600_000),
+                new StringSerializer(),
                 new StringSerializer());
         repeat(100, this::produce);
         repeat(300, this::insert);
@@ -86,8 +88,8 @@ public RecordedLoad(String bootstrap, List<Member> members, String kafkaSettings
     }
 
     private void createPipeline(String kafkaSettings) throws IOException, InterruptedException {
-Member first = members.getFirst();
-first.sql("default").run("CREATE DATABASE " + DATABASE);
+        Member first = members.getFirst();
+        first.sql("default").run("CREATE DATABASE " + DATABASE);
         SqlClient sql = first.sql(DATABASE);
         sql.run("CREATE TABLE queue (id UInt64) ENGINE = Kafka('{broker}', '" + INPUT + "', 'recorded', 'CSV')"
                 + kafkaSettings);
@@ -129,33 +131,34 @@ first.sql("default").run("CREATE DATABASE " + DATABASE);
     }
 
     private Member anyNode() {
-return members.get(ThreadLocalRandom.current().nextInt(members.size()));
+        return members.get(ThreadLocalRandom.current().nextInt(members.size()));
     }
 
     /** It does not wait for the answer, so a topic partition without a leader holds up no other. */
-private synchronized void produce() {
- if (!isProducing) {
-  return;
- }
- long id = ids.incrementAndGet();
- int partition = (int) (id % PARTITIONS);
- long startNs = nowNs();
- producedCount++;
- var _ = producer.send(new ProducerRecord<>(INPUT, partition, null, Long.toString(id)), (sent, failure) -> history.produced(id, partition, sent.offset(),
-   failure == null ? Call.ok(startNs, nowNs()) : Call.unknown(startNs, Call.NEVER)));
-}
+    private synchronized void produce() {
+        if (!isProducing) {
+            return;
+        }
+        long id = ids.incrementAndGet();
+        int partition = (int) (id % PARTITIONS);
+        long startNs = nowNs();
+        producedCount++;
+        var _ = producer.send(new ProducerRecord<>(INPUT, partition, null, Long.toString(id)),
+                (sent, failure) -> history.produced(id, partition, sent.offset(),
+                        failure == null ? Call.ok(startNs, nowNs()) : Call.unknown(startNs, Call.NEVER)));
+    }
 
-/** The table {@code events} is to get so many rows with {@code n = 1}, whose ids are at most {@code lastId}. */
-public record Produced(long count, long lastId) {}
+    /** The table {@code events} is to get so many rows with {@code n = 1}, whose ids are at most {@code lastId}. */
+    public record Produced(long count, long lastId) {}
 
-public synchronized Produced produced() {
- return new Produced(producedCount, ids.get());
-}
+    public synchronized Produced produced() {
+        return new Produced(producedCount, ids.get());
+    }
 
-/** Stops or resumes the messages. INSERTs and queries go on. */
-public synchronized void setProducing(boolean producing) {
- isProducing = producing;
-}
+    /** Stops or resumes the messages. INSERTs and queries go on. */
+    public synchronized void setProducing(boolean producing) {
+        isProducing = producing;
+    }
 
     /** After an error it sends the block once more, with its token. */
     private void insert() throws InterruptedException {
@@ -238,25 +241,25 @@ public synchronized void setProducing(boolean producing) {
     }
 
     /** Stops the clients, and throws what has ended one. Then fails unless the history comes to have no anomaly while the cluster catches up. */
-public void stopAndJudge() throws InterruptedException, ExecutionException {
- isStopping = true;
- for (Future<?> client : clients) {
-  client.get();
- }
- producer.flush();
- Await.nothingWrong("the history has no anomaly", TIMEOUT, () -> {
-  Verdict verdict = judge();
-  System.out.println("history: " + verdict.rowCount() + " rows read, " + verdict.partlyShownCount()
-    + " of them in only some targets of a query, " + verdict.anomalies().size() + " anomalies");
-  if (!verdict.anomalies().isEmpty()) {
-   Thread.sleep(3_000);
-  }
-  return verdict.anomalies().stream().map(Anomaly::toString).limit(10).reduce((a, b) -> a + "\n" + b);
- });
-}
+    public void stopAndJudge() throws InterruptedException, ExecutionException {
+        isStopping = true;
+        for (Future<?> client : clients) {
+            client.get();
+        }
+        producer.flush();
+        Await.nothingWrong("the history has no anomaly", TIMEOUT, () -> {
+            Verdict verdict = judge();
+            System.out.println("history: " + verdict.rowCount() + " rows read, " + verdict.partlyShownCount()
+                    + " of them in only some targets of a query, " + verdict.anomalies().size() + " anomalies");
+            if (!verdict.anomalies().isEmpty()) {
+                Thread.sleep(3_000);
+            }
+            return verdict.anomalies().stream().map(Anomaly::toString).limit(10).reduce((a, b) -> a + "\n" + b);
+        });
+    }
 
-/** Reads both tables on every node, and the output topic, and judges the whole history. */
-private Verdict judge() throws IOException, InterruptedException {
+    /** Reads both tables on every node, and the output topic, and judges the whole history. */
+    private Verdict judge() throws IOException, InterruptedException {
         List<Read> reads = new ArrayList<>();
         for (Member node : members) {
             reads.add(read(node, Read.Scope.OWN_SHARD, true));

@@ -77,7 +77,7 @@ final class SurvivingTree {
     private Map<String, String> syncedEntries(String inode) throws IOException {
         Path record = records.resolve(inode);
         Map<String, String> entries = new HashMap<>();
-        for (String line : Files.exists(record) ? Files.readAllLines(record) : List.<String>of()) {
+        for (String line : Files.exists(record) ? Files.readAllLines(record) : List.<String> of()) {
             int space = line.indexOf(' ');
             entries.put(line.substring(space + 1), line.substring(0, space));
         }

@@ -68,8 +68,10 @@ public record Series(String command, String shortForm, Setup shortFormSetup) {
             assertThat(faults).as("faults of " + cell.name()).isPositive();
         } catch (Exception | AssertionError failed) {
             report.add(cell.name(), setup.toString(), faults + rig.takeFiredCount(), 0, "FAILED: " + failed);
-            throw new AssertionError(cell.name() + " failed; again: cluster-tests/run " + command + " --only " + cell.name()
-                    + " --seed " + seed() + " --setup " + setup + "\n" + failed, failed);
+            throw new AssertionError(
+                    cell.name() + " failed; again: cluster-tests/run " + command + " --only " + cell.name()
+                            + " --seed " + seed() + " --setup " + setup + "\n" + failed,
+                    failed);
         }
         long rows = rig.comparedRowCount() - rowsBefore;
         report.add(cell.name(), setup.toString(), faults, rows, "passed");

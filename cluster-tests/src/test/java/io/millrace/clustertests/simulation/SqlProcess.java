@@ -239,7 +239,8 @@ final class SqlProcess implements AutoCloseable {
                 new DdlApplier.Hooks(Runnable::run, _ -> {}, topologies::enter, orders::lastDdlIndex), node.threads(),
                 node.faults(), node.failpoints());
         ddl = new DdlService(process.node(), log, node.members(), new ClusterLevel(node.znodes()), catalog,
-                lifecycle, applier, node.ticker(), node.clock(), node.threads()::newUuid, node.faults(), node.failpoints());
+                lifecycle, applier, node.ticker(), node.clock(), node.threads()::newUuid, node.faults(),
+                node.failpoints());
         node.znodes().addSessionListener(applier::sessionChanged);
         untilDone.accept(orders::lookForBacklog);
         calls.addGate(service -> FragmentService.NAMES.contains(service) ? Optional.empty() : orders.backlog());

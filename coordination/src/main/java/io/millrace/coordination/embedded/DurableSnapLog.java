@@ -12,18 +12,18 @@ import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 
 /**
- * ZooKeeper's files, with the syncs that a server without an ensemble needs. ZooKeeper itself syncs only the bytes of its transaction
+ * ZooKeeper's files, with the syncs that are needed if all servers lose power at once. ZooKeeper itself syncs only the bytes of its transaction
  * logs. After a power failure it could miss a whole log, or refuse to start because its only snapshot is empty.
  */
-final class DurableSnapLog extends FileTxnSnapLog {
+public final class DurableSnapLog extends FileTxnSnapLog {
     private static final int LOG_HEADER_BYTES = 16;
 
     private final Path directory;
-    /** Whether the next transaction begins a log file. Only the thread that writes the log uses this field and the next. */
-    private boolean beginsLog = true;
-    private boolean hasUnsyncedName;
+    /** Whether the next transaction begins a log file. Only one thread at a time writes the log. */
+    private volatile boolean beginsLog = true;
+    private volatile boolean hasUnsyncedName;
 
-    DurableSnapLog(Path root) throws IOException {
+    public DurableSnapLog(Path root) throws IOException {
         super(root.toFile(), root.toFile());
         directory = getSnapDir().toPath();
         DurableFiles.forceParents(directory);
@@ -52,6 +52,13 @@ final class DurableSnapLog extends FileTxnSnapLog {
     public void rollLog() throws IOException {
         super.rollLog();
         beginsLog = true;
+    }
+
+    /** A follower that is ahead of its leader cuts its log, and then begins a new file. */
+    @Override
+    public boolean truncateLog(long zxid) {
+        beginsLog = true;
+        return super.truncateLog(zxid);
     }
 
     @Override

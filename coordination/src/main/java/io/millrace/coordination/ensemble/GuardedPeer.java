@@ -1,5 +1,6 @@
 package io.millrace.coordination.ensemble;
 
+import io.millrace.coordination.embedded.DurableSnapLog;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -7,6 +8,7 @@ import java.lang.reflect.Field;
 import java.net.Socket;
 import java.util.Optional;
 import javax.security.sasl.SaslException;
+import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.quorum.QuorumCnxManager;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.auth.QuorumAuthLearner;
@@ -32,6 +34,17 @@ final class GuardedPeer extends QuorumPeer {
         replace("authServer", acceptor());
         replace("authLearner", connector());
         tls.ifPresent(sockets -> replace("x509Util", sockets));
+    }
+
+    /** Replaces ZooKeeper's own handling of its files, before that has read or written one. */
+    @Override
+    public void setTxnFactory(FileTxnSnapLog unused) {
+        try {
+            unused.close();
+            super.setTxnFactory(new DurableSnapLog(settings.directory()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** ZooKeeper would put its own authentication back here. */

@@ -35,7 +35,8 @@ final class PeerLaunch extends QuorumPeerMain {
     @Override
     protected QuorumPeer getQuorumPeer() {
         ((ClientKeyCheck) ProviderRegistry.getProvider(EnsembleSecret.SCHEME)).use(settings.secret());
-        tls.ifPresent(files -> ((ClientPortTls) ProviderRegistry.getProvider(ClientPortTls.SCHEME)).use(files.accepting()));
+        tls.ifPresent(
+                files -> ((ClientPortTls) ProviderRegistry.getProvider(ClientPortTls.SCHEME)).use(files.accepting()));
         return peer;
     }
 

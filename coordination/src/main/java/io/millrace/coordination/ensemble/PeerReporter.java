@@ -40,7 +40,8 @@ final class PeerReporter {
         }
         measureFsync();
         return new EnsembleStatus(role,
-                role.isServing() ? "" : PeerAnswer.describeWait(role == EnsembleRole.ELECTING, answers, settings.servers()),
+                role.isServing() ? ""
+                        : PeerAnswer.describeWait(role == EnsembleRole.ELECTING, answers, settings.servers()),
                 answers.stream()
                         .filter(answer -> answer instanceof PeerAnswer.Given given && !given.isNodeNew())
                         .map(PeerAnswer::serverId)

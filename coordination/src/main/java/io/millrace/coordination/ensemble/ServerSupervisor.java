@@ -100,7 +100,8 @@ public final class ServerSupervisor implements AutoCloseable {
                 });
         meters.gauge("millrace_zookeeper_server_serving", "1 while this node's ZooKeeper server is part of a quorum.",
                 () -> status.role().isServing() ? 1 : 0);
-        meters.gauge("millrace_zookeeper_server_znodes", "Znodes that this node's ZooKeeper server has, while it serves.",
+        meters.gauge("millrace_zookeeper_server_znodes",
+                "Znodes that this node's ZooKeeper server has, while it serves.",
                 () -> status.role().isServing() ? (double) status.znodeCount() : Double.NaN);
         meters.gauge("millrace_zookeeper_server_fsync_seconds",
                 "Mean time of the latest writes of this node's ZooKeeper server to its log.",

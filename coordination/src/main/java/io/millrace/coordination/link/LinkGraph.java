@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 /**
  * Step 2: finds the nodes that should leave their work to others. Not thread-safe.
  *
@@ -47,12 +48,15 @@ public final class LinkGraph {
         if (report.disk() != LinkReport.Disk.WELL) {
             return diskTroubleOf(report).filter(_ -> successorsOf(node).anyMatch(this::isFit));
         }
-        List<String> others = workingBeside(node).stream().filter(other -> !other.equals(node) && isWilling(other)).toList();
+        List<String> others = workingBeside(node).stream()
+                .filter(other -> !other.equals(node) && isWilling(other))
+                .toList();
         if (others.isEmpty()) {
             return Optional.empty();
         }
         if (!isWorking(node)) {
-            return Optional.of(new Trouble(Trouble.Kind.PEERS, "cannot exchange parts with " + String.join(", ", others)));
+            return Optional
+                    .of(new Trouble(Trouble.Kind.PEERS, "cannot exchange parts with " + String.join(", ", others)));
         }
         List<String> reachingAll = others.stream().filter(other -> missedShardOf(other).isEmpty()).toList();
         Optional<Shard> missed = missedShardOf(node).filter(_ -> !reachingAll.isEmpty());
@@ -61,7 +65,8 @@ public final class LinkGraph {
         }
         boolean hasBetter = !report.silentBrokers().isEmpty() && reachingAll.stream()
                 .map(reports::get)
-                .anyMatch(other -> other.silentBrokers().isEmpty() && other.reachedBrokers().containsAll(report.silentBrokers()));
+                .anyMatch(other -> other.silentBrokers().isEmpty()
+                        && other.reachedBrokers().containsAll(report.silentBrokers()));
         return hasBetter ? Optional.of(brokerTroubleOf(report.silentBrokers())) : Optional.empty();
     }
 
@@ -84,14 +89,18 @@ public final class LinkGraph {
     /** Returns one sentence for each node whose links or disk fail, and for each that has drained itself. */
     public List<String> failures() {
         List<String> sentences = new ArrayList<>();
-        Set<String> reached = reports.values().stream().flatMap(each -> each.reachedBrokers().stream()).collect(Collectors.toSet());
+        Set<String> reached = reports.values()
+                .stream()
+                .flatMap(each -> each.reachedBrokers().stream())
+                .collect(Collectors.toSet());
         new TreeMap<>(reports).forEach((node, report) -> {
             if (!report.unreachable().isEmpty()) {
                 sentences.add(unreachableText(node, report.unreachable()));
             }
             // A broker that no node reaches has stopped, and its consumers say so.
             List<String> silent = report.silentBrokers().stream().filter(reached::contains).toList();
-            Stream.concat(silent.isEmpty() ? Stream.empty() : Stream.of(brokerTroubleOf(silent)), diskTroubleOf(report).stream())
+            Stream.concat(silent.isEmpty() ? Stream.empty() : Stream.of(brokerTroubleOf(silent)),
+                    diskTroubleOf(report).stream())
                     .forEach(trouble -> sentences.add("Node " + node + " " + trouble.text() + "."));
             if (report.isDrained()) {
                 sentences.add("Node " + node + " has left its work to the other nodes, and comes back by itself.");
@@ -133,7 +142,8 @@ public final class LinkGraph {
 
     /** Whether the node adds to the size of its component. */
     private boolean counts(String node) {
-        return hasGoodDisk(node) && Optional.ofNullable(reports.get(node)).filter(LinkReport::isDrainedByOperator).isEmpty();
+        return hasGoodDisk(node)
+                && Optional.ofNullable(reports.get(node)).filter(LinkReport::isDrainedByOperator).isEmpty();
     }
 
     private boolean hasGoodDisk(String node) {
@@ -148,7 +158,8 @@ public final class LinkGraph {
     private Optional<Shard> missedShardOf(String node) {
         return topology.shards()
                 .stream()
-                .filter(shard -> !shard.liveNodes().isEmpty() && liveNamesOf(shard).stream().noneMatch(other -> reaches(node, other)))
+                .filter(shard -> !shard.liveNodes().isEmpty()
+                        && liveNamesOf(shard).stream().noneMatch(other -> reaches(node, other)))
                 .findFirst();
     }
 
@@ -165,15 +176,19 @@ public final class LinkGraph {
     /** Among equally large ones, that wins whose parts reach most nodes, and then the one that is at work already. */
     private Set<String> largestComponent(List<String> live) {
         List<String> nodes = live.stream().filter(this::hasGoodDisk).sorted().toList();
-        Map<String, Set<String>> sources = nodes.stream().collect(Collectors.toMap(node -> node, node -> sourcesOf(node, nodes)));
+        Map<String, Set<String>> sources = nodes.stream()
+                .collect(Collectors.toMap(node -> node, node -> sourcesOf(node, nodes)));
         BiPredicate<String, String> getsPartsOf = (node, other) -> sources.getOrDefault(node, Set.of()).contains(other);
         return nodes.stream()
                 .map(node -> nodes.stream()
                         .filter(other -> getsPartsOf.test(node, other) && getsPartsOf.test(other, node))
                         .collect(Collectors.toCollection(TreeSet::new)))
                 .distinct()
-                .max(Comparator.comparingLong((TreeSet<String> component) -> component.stream().filter(this::counts).count())
-                        .thenComparingLong(component -> nodes.stream().filter(node -> getsPartsOf.test(node, component.first())).count())
+                .max(Comparator
+                        .comparingLong((TreeSet<String> component) -> component.stream().filter(this::counts).count())
+                        .thenComparingLong(component -> nodes.stream()
+                                .filter(node -> getsPartsOf.test(node, component.first()))
+                                .count())
                         .thenComparingLong(component -> component.stream().filter(node -> !isDrained(node)).count())
                         .thenComparing(TreeSet::first, Comparator.reverseOrder()))
                 .orElseGet(TreeSet::new);

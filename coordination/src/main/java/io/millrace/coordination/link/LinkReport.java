@@ -1,6 +1,7 @@
 package io.millrace.coordination.link;
 
 import java.util.List;
+
 /**
  * What one node has found out about its links and itself.
  *
@@ -25,6 +26,7 @@ public record LinkReport(String instanceId, List<String> unreachable, List<Strin
     }
 
     public LinkReport drained(boolean drained) {
-        return new LinkReport(instanceId, unreachable, silentBrokers, reachedBrokers, disk, isDrainedByOperator, drained);
+        return new LinkReport(instanceId, unreachable, silentBrokers, reachedBrokers, disk, isDrainedByOperator,
+                drained);
     }
 }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+
 /**
  * The reports of all nodes, as one read of their znode has found them.
  *
@@ -33,15 +34,16 @@ public record LinkReports(Map<String, LinkReport> byNode, Optional<Integer> vers
     /** @throws RetriableException ZooKeeper cannot be asked */
     public static LinkReports read(Znodes znodes) {
         Optional<Znode> found = znodes.read(PATH);
-        return new LinkReports(found.<Map<String, LinkReport>> map(znode -> CODEC.parse(znode.text(), PATH).nodes()).orElse(Map.of()),
+        return new LinkReports(
+                found.<Map<String, LinkReport>> map(znode -> CODEC.parse(znode.text(), PATH).nodes()).orElse(Map.of()),
                 found.map(Znode::version));
     }
 
     /** Reads the clock of ZooKeeper's leader, by writing the reports as they are. It throws as {@link #write} does. */
-public static long zooKeeperTimeMs(Znodes znodes) {
- read(znodes).write(znodes);
- return znodes.read(PATH).orElseThrow(() -> new RetriableException(PATH + " was deleted")).writtenAtMs();
-}
+    public static long zooKeeperTimeMs(Znodes znodes) {
+        read(znodes).write(znodes);
+        return znodes.read(PATH).orElseThrow(() -> new RetriableException(PATH + " was deleted")).writtenAtMs();
+    }
 
     /** See {@link Znodes#watch}. */
     public static Watch watch(Znodes znodes, Runnable onChange) {

@@ -3,6 +3,7 @@ package io.millrace.coordination.link;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+
 /**
  * What one node knows about the links of the cluster at one moment. The sets have names of other nodes.
  *

@@ -2,6 +2,7 @@ package io.millrace.coordination.link;
 
 import io.millrace.coordination.time.Ticker;
 import java.time.InstantSource;
+
 /** What the components of one node share about the links and clocks of the cluster. One thread keeps it current, and any may read. */
 public final class Links {
     private final MedianClock clock;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.LongStream;
+
 /**
  * The time by which rows and files expire: the median of the nodes' clocks, and of two the slower. So one wrong clock deletes nothing early.
  * What another clock showed is carried forward by this node's ticker, so a jump of the own clock is outvoted at once. Thread-safe.
@@ -60,7 +61,8 @@ public final class MedianClock implements InstantSource {
 
     private Instant choose(Instant mine, IntUnaryOperator placeAmong) {
         long nowNs = ticker.nanoTime();
-        long[] times = LongStream.concat(LongStream.of(mine.toEpochMilli()), others.stream().mapToLong(each -> each.unixMsAt(nowNs)))
+        long[] times = LongStream
+                .concat(LongStream.of(mine.toEpochMilli()), others.stream().mapToLong(each -> each.unixMsAt(nowNs)))
                 .sorted()
                 .toArray();
         long chosenMs = times[placeAmong.applyAsInt(times.length)];

@@ -3,6 +3,7 @@ package io.millrace.coordination.link;
 import io.millrace.coordination.time.Retry;
 import java.time.Duration;
 import java.util.Optional;
+
 /**
  * Step 3: when a node drains itself, and when it comes back. Short trouble drains nobody. A node that is drained again and again rests
  * longer each time before it comes back, so that a link which comes and goes does not keep the consumer groups rebalancing. Pure.
@@ -36,13 +37,15 @@ public record SelfDrain(Phase phase, Optional<Trouble> trouble, long sinceNs, in
             return switch (phase) {
                 case AT_WORK -> this;
                 case DOUBTING -> atWork;
-                case DRAINED -> new SelfDrain(Phase.RESTING, trouble, nowNs, 0, drainCount).next(found, isReplaced, nowNs);
+                case DRAINED ->
+                    new SelfDrain(Phase.RESTING, trouble, nowNs, 0, drainCount).next(found, isReplaced, nowNs);
                 case RESTING -> isReplaced && elapsed.compareTo(rest()) < 0 ? this : atWork;
             };
         }
         Duration patience = found.get().kind() == Trouble.Kind.ZOOKEEPER ? ZOOKEEPER_PATIENCE : PATIENCE;
         return switch (phase) {
-            case AT_WORK -> new SelfDrain(Phase.DOUBTING, found, nowNs, 1, elapsed.compareTo(MEMORY) > 0 ? 0 : drainCount);
+            case AT_WORK ->
+                new SelfDrain(Phase.DOUBTING, found, nowNs, 1, elapsed.compareTo(MEMORY) > 0 ? 0 : drainCount);
             case DOUBTING -> isReplaced && lookCount + 1 >= LOOKS && elapsed.compareTo(patience) >= 0
                     ? new SelfDrain(Phase.DRAINED, found, nowNs, 0, drainCount + 1)
                     : new SelfDrain(Phase.DOUBTING, found, sinceNs, Math.min(LOOKS, lookCount + 1), drainCount);
@@ -71,11 +74,13 @@ public record SelfDrain(Phase phase, Optional<Trouble> trouble, long sinceNs, in
     public Optional<String> whyUnready(Optional<String> connectedPeer) {
         return trouble.filter(each -> isDrained() && each.kind() != Trouble.Kind.BROKERS).flatMap(each -> {
             if (phase == Phase.RESTING) {
-                return Optional.of("this node was drained " + drainCount + " times lately, and waits " + rest().toSeconds()
-                        + " s for its links to hold");
+                return Optional
+                        .of("this node was drained " + drainCount + " times lately, and waits " + rest().toSeconds()
+                                + " s for its links to hold");
             }
             return each.kind() == Trouble.Kind.ZOOKEEPER
-                    ? connectedPeer.map(peer -> "this node " + each.text() + ", and node " + peer + " goes on without it")
+                    ? connectedPeer
+                            .map(peer -> "this node " + each.text() + ", and node " + peer + " goes on without it")
                     : Optional.of("this node " + each.text() + ", and has left its work to the other nodes");
         });
     }

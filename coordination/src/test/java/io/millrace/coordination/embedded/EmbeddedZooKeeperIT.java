@@ -1,9 +1,5 @@
 package io.millrace.coordination.embedded;
 
-import java.nio.file.Files;
-import java.util.Arrays;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,13 +9,17 @@ import io.millrace.coordination.znode.ZnodeOp.CreateMode;
 import io.millrace.coordination.zookeeper.CuratorZnodes;
 import io.millrace.coordination.zookeeper.ZooKeeperConfig;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EmbeddedZooKeeperIT {
     @TempDir

@@ -1,5 +1,8 @@
 package io.millrace.coordination.link;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.shard.Shard;
@@ -20,8 +23,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 final class LinkGraphTest {
     private static final String BROKER = "kafka-2:9092";
 
@@ -35,7 +37,8 @@ final class LinkGraphTest {
         for (String names : nodesByShard) {
             String shard = "0" + (shards.size() + 1);
             List<ShardNode> nodes = Stream.of(names.split(" "))
-                    .map(name -> new ShardNode(name, Optional.of(NodeInfo.of(name, name, name, "", 0, Map.of(), Map.of("shard", shard)))))
+                    .map(name -> new ShardNode(name,
+                            Optional.of(NodeInfo.of(name, name, name, "", 0, Map.of(), Map.of("shard", shard)))))
                     .toList();
             nodes.forEach(node -> cut(node.name()));
             shards.add(new Shard(shard, shards.size() + 1, 1, ShardState.ACTIVE, nodes));
@@ -44,7 +47,8 @@ final class LinkGraphTest {
     }
 
     private void cut(String node, String... unreachable) {
-        reports.put(node, new LinkReport(node, List.of(unreachable), List.of(), List.of(), LinkReport.Disk.WELL, false, false));
+        reports.put(node,
+                new LinkReport(node, List.of(unreachable), List.of(), List.of(), LinkReport.Disk.WELL, false, false));
     }
 
     private void report(String node, LinkReport.Disk disk, List<String> silentBrokers, List<String> reachedBrokers) {
@@ -147,14 +151,17 @@ final class LinkGraphTest {
             for (int change = 0; change < 3; change++) {
                 double loss = random.nextDouble();
                 nodes.forEach(node -> reports.put(node, new LinkReport(node,
-                        nodes.stream().filter(other -> !other.equals(node) && random.nextDouble() < loss).toList(), List.of(), List.of(),
-                        random.nextInt(8) == 0 ? LinkReport.Disk.FULL : LinkReport.Disk.WELL, false, graph().isDrained(node))));
+                        nodes.stream().filter(other -> !other.equals(node) && random.nextDouble() < loss).toList(),
+                        List.of(), List.of(),
+                        random.nextInt(8) == 0 ? LinkReport.Disk.FULL : LinkReport.Disk.WELL, false,
+                        graph().isDrained(node))));
                 for (int round = 0; round < 30; round++) {
                     nowNs += Duration.ofSeconds(3).toNanos();
                     step(nodes, drains, nowNs, random);
                     assertThat(nodes).as("seed %d", seed).anyMatch(node -> !graph().isDrained(node));
                 }
-                assertThat(nodes.stream().filter(graph()::isDrained)).as("seed %d: %s", seed, reports).isEqualTo(troubled());
+                assertThat(nodes.stream().filter(graph()::isDrained)).as("seed %d: %s", seed, reports)
+                        .isEqualTo(troubled());
             }
         }
     }
@@ -163,7 +170,8 @@ final class LinkGraphTest {
         List<String> order = new ArrayList<>(nodes);
         Collections.shuffle(order, random);
         for (String node : order) {
-            SelfDrain next = drains.getOrDefault(node, SelfDrain.NONE).next(graph().troubleOf(node), graph().isReplaced(node), nowNs);
+            SelfDrain next = drains.getOrDefault(node, SelfDrain.NONE)
+                    .next(graph().troubleOf(node), graph().isReplaced(node), nowNs);
             drains.put(node, next);
             reports.computeIfPresent(node, (_, report) -> report.drained(next.isDrained()));
         }
@@ -174,10 +182,12 @@ final class LinkGraphTest {
         try (Znodes znodes = new MemoryZooKeeper(InstantSource.system()).connect()) {
             cut("a", "b");
             LinkReports empty = LinkReports.read(znodes);
-            LinkReport ofFormerProcess = new LinkReport("former", List.of(), List.of(BROKER), List.of(), LinkReport.Disk.FULL, false, true);
+            LinkReport ofFormerProcess = new LinkReport("former", List.of(), List.of(BROKER), List.of(),
+                    LinkReport.Disk.FULL, false, true);
             empty.with("a", reports.get("a")).with("b", ofFormerProcess).write(znodes);
 
-            assertThatThrownBy(() -> empty.with("c", reports.get("c")).write(znodes)).isInstanceOf(ZnodeConflictException.class);
+            assertThatThrownBy(() -> empty.with("c", reports.get("c")).write(znodes))
+                    .isInstanceOf(ZnodeConflictException.class);
             assertThat(LinkReports.read(znodes).byNode()).containsEntry("b", ofFormerProcess);
             assertThat(LinkReports.read(znodes).ofLive(topology).byNode()).isEqualTo(Map.of("a", reports.get("a")));
         }

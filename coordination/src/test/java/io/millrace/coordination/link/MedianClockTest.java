@@ -1,5 +1,7 @@
 package io.millrace.coordination.link;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.coordination.memory.ManualTicker;
 import java.time.Duration;
 import java.time.Instant;
@@ -7,7 +9,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.assertj.core.api.Assertions.assertThat;
+
 final class MedianClockTest {
     private static final Instant NOON = Instant.parse("2027-01-05T12:00:00Z");
 

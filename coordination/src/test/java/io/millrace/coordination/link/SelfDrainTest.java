@@ -1,12 +1,15 @@
 package io.millrace.coordination.link;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+
 final class SelfDrainTest {
-    private static final Optional<Trouble> CUT = Optional.of(new Trouble(Trouble.Kind.PEERS, "cannot exchange parts with b"));
+    private static final Optional<Trouble> CUT = Optional
+            .of(new Trouble(Trouble.Kind.PEERS, "cannot exchange parts with b"));
     private static final Optional<Trouble> WELL = Optional.empty();
 
     private SelfDrain drain = SelfDrain.NONE;
@@ -47,9 +50,11 @@ final class SelfDrainTest {
 
     @Test
     void neitherLeavesNorRestsWithoutAnotherNodeAtWork() {
-        assertThat(List.of(look(CUT, 6), look(WELL, 1), look(CUT, 6), look(WELL, 1))).containsExactly(true, false, true, true);
+        assertThat(List.of(look(CUT, 6), look(WELL, 1), look(CUT, 6), look(WELL, 1))).containsExactly(true, false, true,
+                true);
         assertThat(drain.insertRefusal()).isEmpty();
-        assertThat(drain.whyUnready(Optional.empty())).hasValueSatisfying(why -> assertThat(why).contains("waits 10 s"));
+        assertThat(drain.whyUnready(Optional.empty()))
+                .hasValueSatisfying(why -> assertThat(why).contains("waits 10 s"));
 
         isReplaced = false;
         assertThat(look(WELL, 1)).isFalse();
@@ -62,6 +67,7 @@ final class SelfDrainTest {
         assertThat(look(Optional.of(Trouble.NO_ZOOKEEPER), 1)).isTrue();
 
         assertThat(drain.whyUnready(Optional.empty())).isEmpty();
-        assertThat(drain.whyUnready(Optional.of("b"))).contains("this node cannot reach ZooKeeper, and node b goes on without it");
+        assertThat(drain.whyUnready(Optional.of("b")))
+                .contains("this node cannot reach ZooKeeper, and node b goes on without it");
     }
 }

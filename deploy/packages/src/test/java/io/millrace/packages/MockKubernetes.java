@@ -36,7 +36,8 @@ final class MockKubernetes implements AutoCloseable {
         Map<String, String> pages = new HashMap<>();
         pages.put(path, new Gson().toJson(Map.of("kind", "APIResourceList", "apiVersion", "v1", "groupVersion", version,
                 "resources", kinds.stream()
-                        .map(kind -> Map.of("name", plural(kind), "namespaced", true, "kind", kind, "verbs", List.of("get")))
+                        .map(kind -> Map.of("name", plural(kind), "namespaced", true, "kind", kind, "verbs",
+                                List.of("get")))
                         .toList())));
         for (Map<String, Object> object : objects) {
             if (object.get("kind") instanceof String kind && kinds.contains(kind)

@@ -74,13 +74,14 @@ public final class Broker implements AutoCloseable {
     }
 
     /** Brokers that are to form a cluster are given the same {@code cluster.id}. */
-private static void format(Path directory, Properties properties) throws IOException {
+    private static void format(Path directory, Properties properties) throws IOException {
         if (Files.exists(directory.resolve("meta.properties"))) {
             return;
         }
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         try {
-            new Formatter().setNodeId(Integer.parseInt(properties.getProperty("node.id"))).setClusterId(properties.getProperty("cluster.id", Uuid.randomUuid().toString()))
+            new Formatter().setNodeId(Integer.parseInt(properties.getProperty("node.id")))
+                    .setClusterId(properties.getProperty("cluster.id", Uuid.randomUuid().toString()))
                     .setControllerListenerName("CONTROLLER")
                     .setMetadataLogDirectory(directory.toString())
                     .addDirectory(directory.toString())

@@ -41,7 +41,8 @@ final class DefaultHeapTest {
                 .results()
                 .map(MatchResult::group)
                 .collect(Collectors.joining("\n"));
-        Process shell = new ProcessBuilder("sh", "-uc", functions + "\n" + assignments + "\ndefault_heap \"$0\"; echo $heap $buffers",
+        Process shell = new ProcessBuilder("sh", "-uc",
+                functions + "\n" + assignments + "\ndefault_heap \"$0\"; echo $heap $buffers",
                 root.toString()).redirectErrorStream(true).start();
         return new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
     }

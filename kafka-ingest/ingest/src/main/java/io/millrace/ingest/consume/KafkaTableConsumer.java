@@ -1,6 +1,5 @@
 package io.millrace.ingest.consume;
 
-import java.util.Set;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.log.SourceRange;
@@ -41,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.TopicPartition;
@@ -280,11 +280,11 @@ public final class KafkaTableConsumer implements AutoCloseable {
     }
 
     /** The brokers that lead topic partitions of this node and do not tell where they end, as {@code host:port}. */
-public Set<String> silentLeaders() {
- return stalls.map(StallReport::silentLeaders).orElse(Set.of());
-}
+    public Set<String> silentLeaders() {
+        return stalls.map(StallReport::silentLeaders).orElse(Set.of());
+    }
 
-/** Returns at once; each consumer follows after its present poll. */
+    /** Returns at once; each consumer follows after its present poll. */
     public void give(ConsumerCommand command) {
         setup.pauses().give(command);
         rouse();

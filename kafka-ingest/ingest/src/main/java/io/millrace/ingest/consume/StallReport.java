@@ -53,7 +53,7 @@ final class StallReport implements AutoCloseable {
 
     private volatile Set<String> silentLeaders = Set.of();
 
-private record Found(Stall stall, long sinceMs) {}
+    private record Found(Stall stall, long sinceMs) {}
 
     /** Takes ownership of the view. {@code rejoin} starts a rebalance. */
     StallReport(ConsumerSetup setup, OutsideView view, Runnable rejoin) {
@@ -83,12 +83,14 @@ private record Found(Stall stall, long sinceMs) {}
         Set<TopicPartition> elsewhere = new HashSet<>(seen.keySet());
         elsewhere.removeAll(held.keySet());
         seen.keySet().removeIf(setup.pauses()::isPaused);
-        silentLeaders = held.keySet().stream().map(seen::get)
- .filter(observed -> observed != null && observed.endOffsetExclusive() == ObservedPartition.NO_END)
- .flatMap(observed -> observed.leader().stream())
- .map(leader -> leader.host() + ":" + leader.port())
- .collect(Collectors.toUnmodifiableSet());
- List<Stall> now = stalls.look(seen, held, nowMs);
+        silentLeaders = held.keySet()
+                .stream()
+                .map(seen::get)
+                .filter(observed -> observed != null && observed.endOffsetExclusive() == ObservedPartition.NO_END)
+                .flatMap(observed -> observed.leader().stream())
+                .map(leader -> leader.host() + ":" + leader.port())
+                .collect(Collectors.toUnmodifiableSet());
+        List<Stall> now = stalls.look(seen, held, nowMs);
         publish(now, held);
         if (now.stream().anyMatch(stall -> elsewhere.contains(stall.partition()))) {
             owners.doubt();
@@ -107,11 +109,11 @@ private record Found(Stall stall, long sinceMs) {}
     }
 
     /** Any thread. */
-Set<String> silentLeaders() {
- return silentLeaders;
-}
+    Set<String> silentLeaders() {
+        return silentLeaders;
+    }
 
-private Map<TopicPartition, ObservedPartition> observations() {
+    private Map<TopicPartition, ObservedPartition> observations() {
         try {
             // The first time, names are resolved and a login may be made.
             var seen = isConnected ? view.partitions() : setup.threads().callHeavy("kafka-watch", view::partitions);

@@ -42,7 +42,8 @@ public final class BackupScheduler implements AutoCloseable {
                 .create(LoopSpec.of("backup-schedule", "making scheduled backups", OnFailure.RETRY, LONGEST_PAUSE)
                         .startingAtOnce()
                         .endingWhen(node.fence().rescue()::isOn), self -> self.pauseFor(step()));
-        this.round = new ScheduleRound(ScheduleState.znode(node.fence()), site, node.fence().node(), node.links().clock(),
+        this.round = new ScheduleRound(ScheduleState.znode(node.fence()), site, node.fence().node(),
+                node.links().clock(),
                 loop::isStopping);
     }
 

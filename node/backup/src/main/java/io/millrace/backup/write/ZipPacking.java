@@ -1,8 +1,8 @@
 package io.millrace.backup.write;
 
-import io.millrace.coordination.disk.DurableFiles;
 import io.millrace.backup.format.BackupHead;
 import io.millrace.backup.format.BackupSite;
+import io.millrace.coordination.disk.DurableFiles;
 import io.millrace.storage.object.ObjectWriter;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

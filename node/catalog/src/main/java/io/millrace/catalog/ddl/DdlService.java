@@ -1,7 +1,5 @@
 package io.millrace.catalog.ddl;
 
-import io.millrace.catalog.definition.FillingViews;
-import java.time.InstantSource;
 import io.millrace.catalog.access.change.AccessChange;
 import io.millrace.catalog.deadletter.DeadLetterTables;
 import io.millrace.catalog.definition.Catalog;
@@ -10,6 +8,7 @@ import io.millrace.catalog.definition.CatalogStep;
 import io.millrace.catalog.definition.ColumnTypes;
 import io.millrace.catalog.definition.Completion;
 import io.millrace.catalog.definition.DroppedTable;
+import io.millrace.catalog.definition.FillingViews;
 import io.millrace.catalog.definition.ShadowStep;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.namedcollection.NamedCollection;
@@ -40,6 +39,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -74,7 +74,7 @@ public final class DdlService {
     private final TableHost host;
     private final DdlApplier applier;
     private final Ticker ticker;
- private final InstantSource clock;
+    private final InstantSource clock;
     private final Supplier<UUID> newTableIds;
     private final FaultHandler faults;
     private final Failpoints failpoints;
@@ -82,7 +82,8 @@ public final class DdlService {
     public DdlService(String node, DdlLog log, Members members, ClusterLevel level, CatalogHolder holder,
             TableHost host,
             DdlApplier applier,
-            Ticker ticker, InstantSource clock, Supplier<UUID> newTableIds, FaultHandler faults, Failpoints failpoints) {
+            Ticker ticker, InstantSource clock, Supplier<UUID> newTableIds, FaultHandler faults,
+            Failpoints failpoints) {
         this.node = node;
         this.log = log;
         this.members = members;
@@ -91,7 +92,7 @@ public final class DdlService {
         this.host = host;
         this.applier = applier;
         this.ticker = ticker;
- this.clock = clock;
+        this.clock = clock;
         this.newTableIds = newTableIds;
         this.faults = faults;
         this.failpoints = failpoints;

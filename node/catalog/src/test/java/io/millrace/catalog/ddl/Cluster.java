@@ -1,6 +1,5 @@
 package io.millrace.catalog.ddl;
 
-import java.time.InstantSource;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.CatalogCodec;
 import io.millrace.catalog.definition.CatalogStep;
@@ -32,6 +31,7 @@ import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.TypeName;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

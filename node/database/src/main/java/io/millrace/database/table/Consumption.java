@@ -258,11 +258,14 @@ public final class Consumption implements AutoCloseable {
     }
 
     /** See {@link KafkaTableConsumer#silentLeaders}. */
-public Set<String> silentLeaders() {
- return running.values().stream().flatMap(r -> r.consumer().silentLeaders().stream()).collect(Collectors.toSet());
-}
+    public Set<String> silentLeaders() {
+        return running.values()
+                .stream()
+                .flatMap(r -> r.consumer().silentLeaders().stream())
+                .collect(Collectors.toSet());
+    }
 
-BlockSink sinkOf(TableEntry table) {
+    BlockSink sinkOf(TableEntry table) {
         return new DeduplicatingSink(
                 new ViewSink(table.name().toString(), () -> planOf(table), () -> planNamed(DeadLetterTables.LETTERS),
                         inserts.shards(), services.kafka().maxPartitions(), services.contexts(),
@@ -296,7 +299,7 @@ BlockSink sinkOf(TableEntry table) {
     /** SYSTEM REPLAY DEAD LETTERS. */
     public LetterReplay.Report replayLetters(QualifiedName table, LetterReplay.Terms terms, Allowance allowance) {
         services.storage().requireAtWork();
- services.storage().awaitDefinitions();
+        services.storage().awaitDefinitions();
         long replayed = 0;
         long readAgain = 0;
         while (true) {

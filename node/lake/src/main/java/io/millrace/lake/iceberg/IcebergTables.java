@@ -111,11 +111,11 @@ public final class IcebergTables {
     }
 
     /**
- * @param clock by which snapshots and the files of abandoned commits expire
- * @throws UserException UNKNOWN_TABLE if there is none
- */
+    * @param clock by which snapshots and the files of abandoned commits expire
+    * @throws UserException UNKNOWN_TABLE if there is none
+    */
     public static LakeTable open(LakeDescription description, LakeAccess access, InstantSource clock) {
- return open(description, access, clock, KnownTable::find);
+        return open(description, access, clock, KnownTable::find);
     }
 
     static LakeTable open(LakeDescription description, LakeAccess access, InstantSource clock,

@@ -30,7 +30,8 @@ final class Diagnosis {
             Diagnosis::waitingPartition, Diagnosis::fullLake, Diagnosis::failingBlock, Diagnosis::stall,
             Diagnosis::unreadTopic,
             Diagnosis::lag,
-            Diagnosis::failingLink, Diagnosis::start, Diagnosis::lateLake, Diagnosis::outbox, Diagnosis::anyFlaw, Diagnosis::letters,
+            Diagnosis::failingLink, Diagnosis::start, Diagnosis::lateLake, Diagnosis::outbox, Diagnosis::anyFlaw,
+            Diagnosis::letters,
             Diagnosis::nodesAway, Diagnosis::heldBack);
 
     private Diagnosis() {}
@@ -58,8 +59,9 @@ final class Diagnosis {
             return Optional.empty();
         }
         List<String> cutOff = nodesThatAre(NodeShares.Condition.WITHOUT_ZOOKEEPER, facts).stream()
- .filter(node -> facts.consumers().isEmpty() || facts.consumers().stream().anyMatch(each -> each.node().equals(node)))
- .toList();
+                .filter(node -> facts.consumers().isEmpty()
+                        || facts.consumers().stream().anyMatch(each -> each.node().equals(node)))
+                .toList();
         if (!cutOff.isEmpty()) {
             return Optional.of(PipelineVerdict.of(State.STALLED, Severity.ERROR,
                     "Nothing can be committed on " + nodes(cutOff) + ", since ZooKeeper cannot be reached.",
@@ -67,11 +69,11 @@ final class Diagnosis {
         }
         if (!facts.consumers().isEmpty()) {
             return Optional.empty(); // the other nodes have taken over
-}
-Optional<PipelineVerdict> link = failingLink(facts);
-if (link.isPresent()) {
- return link;
-}
+        }
+        Optional<PipelineVerdict> link = failingLink(facts);
+        if (link.isPresent()) {
+            return link;
+        }
         List<String> rescued = nodesThatAre(NodeShares.Condition.IN_RESCUE_MODE, facts);
         return Optional.of(rescued.isEmpty()
                 ? PipelineVerdict.of(State.PAUSED, Severity.WARNING,
@@ -263,13 +265,18 @@ if (link.isPresent()) {
     }
 
     private static Optional<PipelineVerdict> failingLink(PipelineFacts facts) {
- boolean isSeen = !facts.partitions().isEmpty() && facts.links().unseen().isEmpty();
- return facts.links().failures().stream().findFirst().map(first -> PipelineVerdict.of(isSeen ? State.RUNNING : State.UNKNOWN, Severity.WARNING, first,
-   "Mend that; system.warnings lists all such failures. The healthy nodes go on meanwhile"
-     + (isSeen ? "." : ", but this node cannot ask them all, so its figures lack a share.")));
-}
+        boolean isSeen = !facts.partitions().isEmpty() && facts.links().unseen().isEmpty();
+        return facts.links()
+                .failures()
+                .stream()
+                .findFirst()
+                .map(first -> PipelineVerdict.of(isSeen ? State.RUNNING : State.UNKNOWN, Severity.WARNING, first,
+                        "Mend that; system.warnings lists all such failures. The healthy nodes go on meanwhile"
+                                + (isSeen ? "."
+                                        : ", but this node cannot ask them all, so its figures lack a share.")));
+    }
 
-private static Optional<PipelineVerdict> start(PipelineFacts facts) {
+    private static Optional<PipelineVerdict> start(PipelineFacts facts) {
         if (!facts.partitions().isEmpty()) {
             return Optional.empty();
         }

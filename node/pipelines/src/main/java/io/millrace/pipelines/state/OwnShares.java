@@ -134,9 +134,9 @@ final class OwnShares {
             return NodeShares.Condition.IN_RESCUE_MODE;
         }
         if (!storage.context().znodes().sessionState().isConnected()) {
- return NodeShares.Condition.WITHOUT_ZOOKEEPER;
-}
-return tables.consumption().isDrained() ? NodeShares.Condition.DRAINED : NodeShares.Condition.WELL;
+            return NodeShares.Condition.WITHOUT_ZOOKEEPER;
+        }
+        return tables.consumption().isDrained() ? NodeShares.Condition.DRAINED : NodeShares.Condition.WELL;
     }
 
     List<Trace> histories(List<UUID> ids) {

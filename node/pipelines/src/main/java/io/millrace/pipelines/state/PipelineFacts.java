@@ -1,7 +1,7 @@
 package io.millrace.pipelines.state;
 
-import io.millrace.coordination.link.LinkState;
 import io.millrace.coordination.ledger.Counters;
+import io.millrace.coordination.link.LinkState;
 import io.millrace.ingest.consume.ConsumerState;
 import io.millrace.ingest.consume.PartitionPhase;
 import io.millrace.sql.syntax.QualifiedName;
@@ -23,7 +23,8 @@ import java.util.Optional;
  */
 record PipelineFacts(QualifiedName table, List<String> topics, Duration flushInterval, Optional<Flaw> flaw,
         List<ConsumerShare> consumers, List<PartitionShare> partitions, Map<String, NodeShares.Condition> hindered,
-        List<String> nodesAway, Optional<Long> lettersWaiting, OutboxShare outboxes, boolean isClustered, LinkState links) {
+        List<String> nodesAway, Optional<Long> lettersWaiting, OutboxShare outboxes, boolean isClustered,
+        LinkState links) {
     private static final Comparator<PartitionShare> BY_NAME = Comparator.comparing(PartitionShare::topic)
             .thenComparingInt(PartitionShare::id);
     /** A node that holds the ledger comes before one that only watches, and a later owner before an earlier one. */
@@ -65,10 +66,10 @@ record PipelineFacts(QualifiedName table, List<String> topics, Duration flushInt
     }
 
     /** While a node may be reading that cannot be asked, a lag of zero on the others says nothing, and the lag is unknown. */
-Lag lag() {
- Lag known = Lag.of(partitions);
- return links.unseen().isEmpty() || known.messages() > 0 ? known : Lag.of(List.of());
-}
+    Lag lag() {
+        Lag known = Lag.of(partitions);
+        return links.unseen().isEmpty() || known.messages() > 0 ? known : Lag.of(List.of());
+    }
 
     /** Empty unless the ledgers of all listed topic partitions are held, since a part of the sum would mislead. */
     Optional<Counters> balance() {

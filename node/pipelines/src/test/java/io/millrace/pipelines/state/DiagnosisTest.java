@@ -1,10 +1,9 @@
 package io.millrace.pipelines.state;
 
-import java.util.Set;
-import io.millrace.coordination.link.LinkState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.ledger.Counters;
+import io.millrace.coordination.link.LinkState;
 import io.millrace.ingest.consume.ConsumerState;
 import io.millrace.ingest.consume.PartitionPhase;
 import io.millrace.pipelines.state.NodeShares.Condition;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class DiagnosisTest {
@@ -30,7 +30,7 @@ final class DiagnosisTest {
     private Map<String, Condition> hindered = Map.of();
     private List<String> away = List.of();
     private LinkState links = LinkState.WELL;
- private long letters;
+    private long letters;
     private OutboxShare outboxes = OutboxShare.NONE;
 
     private static ConsumerShare consumer(String node, ConsumerState state, String reason) {
@@ -47,30 +47,32 @@ final class DiagnosisTest {
 
     private PipelineVerdict verdict() {
         return Diagnosis.of(facts());
-}
+    }
 
-private PipelineFacts facts() {
-return new PipelineFacts(TABLE, topics, Duration.ofSeconds(10), flaw, consumers, partitions, hindered, away,
-                        Optional.of(letters), outboxes, consumers.size() > 1, links);
+    private PipelineFacts facts() {
+        return new PipelineFacts(TABLE, topics, Duration.ofSeconds(10), flaw, consumers, partitions, hindered, away,
+                Optional.of(letters), outboxes, consumers.size() > 1, links);
     }
 
     @Test
-void aFailingLinkIsNamedAndALagOfZeroIsNotClaimedForANodeThatCannotBeAsked() {
- List<String> failures = List.of("Node b runs, but cannot reach ZooKeeper.");
- links = new LinkState(Set.of(), Set.of(), Set.of(), Set.of("b"), false, Optional.empty(), Optional.empty(), failures);
- assertThat(verdict().state()).isEqualTo(State.UNKNOWN);
- assertThat(verdict().problem()).isEqualTo(failures.getFirst());
- assertThat(facts().lag().messages()).isNaN();
+    void aFailingLinkIsNamedAndALagOfZeroIsNotClaimedForANodeThatCannotBeAsked() {
+        List<String> failures = List.of("Node b runs, but cannot reach ZooKeeper.");
+        links = new LinkState(Set.of(), Set.of(), Set.of(), Set.of("b"), false, Optional.empty(), Optional.empty(),
+                failures);
+        assertThat(verdict().state()).isEqualTo(State.UNKNOWN);
+        assertThat(verdict().problem()).isEqualTo(failures.getFirst());
+        assertThat(facts().lag().messages()).isNaN();
 
- links = new LinkState(Set.of(), Set.of(), Set.of("b"), Set.of(), false, Optional.empty(), Optional.empty(), failures);
- hindered = Map.of("b", Condition.WITHOUT_ZOOKEEPER);
- assertThat(verdict().state()).as("b has left its group").isEqualTo(State.RUNNING);
- assertThat(verdict().problem()).isEqualTo(failures.getFirst());
- assertThat(facts().lag().messages()).isZero();
-}
+        links = new LinkState(Set.of(), Set.of(), Set.of("b"), Set.of(), false, Optional.empty(), Optional.empty(),
+                failures);
+        hindered = Map.of("b", Condition.WITHOUT_ZOOKEEPER);
+        assertThat(verdict().state()).as("b has left its group").isEqualTo(State.RUNNING);
+        assertThat(verdict().problem()).isEqualTo(failures.getFirst());
+        assertThat(facts().lag().messages()).isZero();
+    }
 
-@Test
-void lagMattersOnlyWhileMessagesWaitAndMoreWhenRetentionIsNear() {
+    @Test
+    void lagMattersOnlyWhileMessagesWaitAndMoreWhenRetentionIsNear() {
         partitions = List.of(partition(PartitionPhase.RUNNING, 7, 0, 500));
         assertThat(verdict()).isEqualTo(PipelineVerdict.WELL);
         partitions = List.of(partition(PartitionPhase.RUNNING, 7, 9, 80));

@@ -1,9 +1,8 @@
 package io.millrace.rebalance.run;
 
-import io.millrace.catalog.definition.DroppedTable;
-import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.catalog.ddl.CurrentCatalog;
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.DroppedTable;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.RetriableException;
@@ -18,6 +17,7 @@ import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.database.table.distributed.ShardRemains;
 import io.millrace.database.table.distributed.TablePlacements;
 import io.millrace.rebalance.move.MoveRequest;
@@ -234,11 +234,18 @@ final class ClusterSite implements RebalanceSite {
     public RemovedShard remove(String name, ZnodeOp... conditions) {
         Shard shard = shard(name);
         Catalog now = catalog.get();
-ShardRemains remains = new ShardRemains(storage.context().znodes(), storage.placements(), storage.macros(), now, name);
-// A dropped table is closed, so its rows cannot move. UNDROP would bring it back without them.
-ShardRemains.named(now.dropped().stream().map(DroppedTable::table).filter(table -> table.kind() == TableKind.MERGE_TREE && ShardPaths.isSharded(table) && remains.mayHaveRowsOf(table))).ifPresent(tables -> {
- throw new RetriableException("shard " + name + " has rows of the dropped " + tables + ", which UNDROP can bring back for some minutes. To skip the wait, UNDROP it and drop it with SYNC");
-});
+        ShardRemains remains = new ShardRemains(storage.context().znodes(), storage.placements(), storage.macros(), now,
+                name);
+        // A dropped table is closed, so its rows cannot move. UNDROP would bring it back without them.
+        ShardRemains.named(now.dropped()
+                .stream()
+                .map(DroppedTable::table)
+                .filter(table -> table.kind() == TableKind.MERGE_TREE && ShardPaths.isSharded(table)
+                        && remains.mayHaveRowsOf(table)))
+                .ifPresent(tables -> {
+                    throw new RetriableException("shard " + name + " has rows of the dropped " + tables
+                            + ", which UNDROP can bring back for some minutes. To skip the wait, UNDROP it and drop it with SYNC");
+                });
         storage.topologies()
                 .current()
                 .shards()

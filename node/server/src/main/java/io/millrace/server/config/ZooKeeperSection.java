@@ -64,7 +64,8 @@ public record ZooKeeperSection(List<String> servers, String root, Duration sessi
         return new ZooKeeperSection(servers, root,
                 Duration.ofMillis(NodeConfigParser.number("zookeeper.session_timeout_ms",
                         section.value("session_timeout_ms").orElse("10000"), 1000, 3_600_000)),
-                identity, closesZnodes(section, identity), isSecure(section, nodes), ownServer(section, servers, ownHost));
+                identity, closesZnodes(section, identity), isSecure(section, nodes),
+                ownServer(section, servers, ownHost));
     }
 
     private static Optional<OwnServer> ownServer(ConfigNode section, List<String> servers, Optional<String> ownHost) {
@@ -88,9 +89,10 @@ public record ZooKeeperSection(List<String> servers, String root, Duration sessi
 
     private static int place(String id, List<String> servers) {
         if (!id.matches("[1-9][0-9]{0,2}") || Integer.parseInt(id) > servers.size()) {
-            throw new ConfigException("zookeeper.server_id is '" + id + "', but must be auto or this node's place in the"
-                    + " list zookeeper.node, from 1 to " + servers.size()
-                    + ". Leave it out on a node that is only a client");
+            throw new ConfigException(
+                    "zookeeper.server_id is '" + id + "', but must be auto or this node's place in the"
+                            + " list zookeeper.node, from 1 to " + servers.size()
+                            + ". Leave it out on a node that is only a client");
         }
         return Integer.parseInt(id);
     }

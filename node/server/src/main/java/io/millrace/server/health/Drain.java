@@ -48,8 +48,8 @@ public final class Drain implements DrainControl, AutoCloseable {
     private @Nullable Work work;
     private @Nullable Task thread;
     private boolean isWanted;
- /** Whether the node has decided so itself. No operator can undo that. */
- private boolean isSelfDrained;
+    /** Whether the node has decided so itself. No operator can undo that. */
+    private boolean isSelfDrained;
     private boolean isClosed;
     private DrainStatus.Builder status = inState(DrainState.DRAIN_STATE_NONE);
 
@@ -95,23 +95,23 @@ public final class Drain implements DrainControl, AutoCloseable {
         changes.raise();
         status = inState(DrainState.DRAIN_STATE_RUNNING);
         startThread(opened);
-}
+    }
 
-/** Follows the node's own decision. Before the tables are open it does nothing, so the caller repeats it. Never blocks. */
-public synchronized void followLinks(boolean isDrained) {
- Work opened = work;
- if (opened != null && !isClosed && isDrained != isSelfDrained) {
-  isSelfDrained = isDrained;
-  changes.raise();
-  startThread(opened);
- }
-}
+    /** Follows the node's own decision. Before the tables are open it does nothing, so the caller repeats it. Never blocks. */
+    public synchronized void followLinks(boolean isDrained) {
+        Work opened = work;
+        if (opened != null && !isClosed && isDrained != isSelfDrained) {
+            isSelfDrained = isDrained;
+            changes.raise();
+            startThread(opened);
+        }
+    }
 
-private void startThread(Work opened) {
- if (thread == null) {
-  thread = Threads.PLATFORM.start("drain", () -> run(opened));
- }
-}
+    private void startThread(Work opened) {
+        if (thread == null) {
+            thread = Threads.PLATFORM.start("drain", () -> run(opened));
+        }
+    }
 
     @Override
     public synchronized void undo() {
@@ -162,18 +162,18 @@ private void startThread(Work opened) {
     private DrainStatus.Builder step(Work opened) {
         DrainSteps now = steps;
         boolean isByOperator = isWanted();
- if (isByOperator || isSelfDrained()) {
-  if (now == null) {
-   LOG.info("Draining");
-   now = new DrainSteps(opened);
-   steps = now;
-  }
-  if (isByOperator) {
-   return now.look();
-  }
-  now.leaveWork();
-  return inState(DrainState.DRAIN_STATE_NONE);
- }
+        if (isByOperator || isSelfDrained()) {
+            if (now == null) {
+                LOG.info("Draining");
+                now = new DrainSteps(opened);
+                steps = now;
+            }
+            if (isByOperator) {
+                return now.look();
+            }
+            now.leaveWork();
+            return inState(DrainState.DRAIN_STATE_NONE);
+        }
         if (now != null) {
             now.undo();
             steps = null;
@@ -183,13 +183,13 @@ private void startThread(Work opened) {
     }
 
     /** Whether an operator has asked for the drain. */
-public synchronized boolean isWanted() {
- return isWanted;
-}
+    public synchronized boolean isWanted() {
+        return isWanted;
+    }
 
-private synchronized boolean isSelfDrained() {
- return isSelfDrained;
-}
+    private synchronized boolean isSelfDrained() {
+        return isSelfDrained;
+    }
 
     /** Returns whether the thread goes on. */
     private synchronized boolean publish(DrainStatus.Builder found, long seen) {

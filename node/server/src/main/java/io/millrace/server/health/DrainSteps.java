@@ -34,7 +34,7 @@ final class DrainSteps {
     /** The statements that ran when the handover ended. Later ones, from direct clients, must not delay the drain. */
     private @Nullable Set<String> statements;
     private boolean isBegun;
- private boolean isByOperator;
+    private boolean isByOperator;
     private boolean areInsertsFlushed;
     private volatile boolean isReplaced;
 
@@ -59,37 +59,37 @@ final class DrainSteps {
             mark = null;
         }
         setByOperator(false);
- setDrained(false);
-}
+        setDrained(false);
+    }
 
-/** A node that has drained itself is not ready for reasons of its own, and some of them leave it ready. */
-private void setByOperator(boolean byOperator) {
- if (byOperator != isByOperator) {
-  work.readiness().drain(byOperator);
-  isByOperator = byOperator;
-  statements = null;
-  areInsertsFlushed = false;
- }
-}
+    /** A node that has drained itself is not ready for reasons of its own, and some of them leave it ready. */
+    private void setByOperator(boolean byOperator) {
+        if (byOperator != isByOperator) {
+            work.readiness().drain(byOperator);
+            isByOperator = byOperator;
+            statements = null;
+            areInsertsFlushed = false;
+        }
+    }
 
-private void begin() {
- if (!isBegun) {
-  setDrained(true);
-  isBegun = true;
- }
-}
+    private void begin() {
+        if (!isBegun) {
+            setDrained(true);
+            isBegun = true;
+        }
+    }
 
-/** Does what is due for a node that has drained itself. It is not about to stop, so it waits for nothing. */
-void leaveWork() {
- setByOperator(false);
- begin();
- if (node.znodes().sessionState().isConnected()) { // else its leases end with its session
-  var _ = ask(this::duties);
- }
-}
+    /** Does what is due for a node that has drained itself. It is not about to stop, so it waits for nothing. */
+    void leaveWork() {
+        setByOperator(false);
+        begin();
+        if (node.znodes().sessionState().isConnected()) { // else its leases end with its session
+            var _ = ask(this::duties);
+        }
+    }
 
     private void setDrained(boolean isDrained) {
-        
+
         work.merges().holdBack(isDrained);
         work.tables().consumption().drain(isDrained);
         work.followConsumers().run();
@@ -103,8 +103,8 @@ void leaveWork() {
     /** Does what is due. The steps are checked again each time, since rows may still come, and other replicas may go. */
     DrainStatus.Builder look() {
         setByOperator(true);
- begin();
- DrainStatus.Builder status = DrainStatus.newBuilder().setState(DrainState.DRAIN_STATE_RUNNING);
+        begin();
+        DrainStatus.Builder status = DrainStatus.newBuilder().setState(DrainState.DRAIN_STATE_RUNNING);
         for (Step step : List.of(new Step("The node is not ready, and starts no merges", this::handover),
                 new Step("Its consumers have committed and left their groups", this::consumers),
                 new Step("It leaves leases and calls to the other replicas, if there are any", this::duties),

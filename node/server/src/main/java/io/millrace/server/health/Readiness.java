@@ -1,7 +1,5 @@
 package io.millrace.server.health;
 
-import io.millrace.coordination.link.LinkState;
-import io.millrace.coordination.link.Links;
 import io.millrace.catalog.ddl.CatalogHolder;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
@@ -9,6 +7,8 @@ import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.link.LinkState;
+import io.millrace.coordination.link.Links;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.time.Deadline;
@@ -50,8 +50,8 @@ public final class Readiness implements NodeHealth {
     /** The usual fetch delay: blocks come all the time, and each is here a moment after it was committed elsewhere. */
     private static final long USUAL_NS = TimeUnit.SECONDS.toNanos(10);
     /** A node that starts waits so long for the replica that has its missing parts, which may be starting too. */
-private static final long HOLDER_WAIT_NS = TimeUnit.SECONDS.toNanos(30);
-private static final Duration PAUSE = Duration.ofMillis(20);
+    private static final long HOLDER_WAIT_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final Duration PAUSE = Duration.ofMillis(20);
     private static final Duration TABLE_TIMEOUT = Duration.ofSeconds(10);
 
     private final Ticker ticker;
@@ -63,7 +63,7 @@ private static final Duration PAUSE = Duration.ofMillis(20);
     private volatile OptionalLong drainedAtNs = OptionalLong.empty();
     private volatile Optional<String> rescue = Optional.empty();
     private volatile Supplier<Optional<String>> writeStop = Optional::empty;
- private volatile Supplier<LinkState> links = () -> LinkState.WELL;
+    private volatile Supplier<LinkState> links = () -> LinkState.WELL;
     /** Whether the table that was waited for last has an error of its own. Owned by the thread that calls {@link #learn}. */
     private boolean isStuck;
     /** How long tables without a replica are waited for. Owned by the same thread. */
@@ -94,20 +94,20 @@ private static final Duration PAUSE = Duration.ofMillis(20);
     }
 
     public boolean isStoreStopped() {
- return writeStop.get().isPresent();
-}
+        return writeStop.get().isPresent();
+    }
 
-public void followLinks(Links ofNode) {
- links = ofNode::state;
-}
+    public void followLinks(Links ofNode) {
+        links = ofNode::state;
+    }
 
-/** The node starts again within its process. For the thread that calls {@link #learn}. */
+    /** The node starts again within its process. For the thread that calls {@link #learn}. */
     public void beginAnew() {
         waitingFor = "the node is starting";
         known = null;
         wasReady = false;
- links = () -> LinkState.WELL;
- drainedAtNs = OptionalLong.empty();
+        links = () -> LinkState.WELL;
+        drainedAtNs = OptionalLong.empty();
         rescue = Optional.empty();
     }
 
@@ -220,15 +220,16 @@ public void followLinks(Links ofNode) {
             return List.of("Not ready: the node is drained; 'millrace admin drain --undo' takes that back");
         }
         LinkState linked = links.get();
- if (linked.whyUnready().isPresent()) {
-  return List.of("Not ready: " + linked.whyUnready().get());
- }
- Known now = known;
- if (now == null) {
-  return List.of("Not ready: " + waitingFor);
- }
+        if (linked.whyUnready().isPresent()) {
+            return List.of("Not ready: " + linked.whyUnready().get());
+        }
+        Known now = known;
+        if (now == null) {
+            return List.of("Not ready: " + waitingFor);
+        }
         List<String> reasons = new ArrayList<>();
-        Map<UUID, Missing> missing = missingParts(now, fetch -> !fetch.isAbsent() && !isBeyondReach(fetch) && !(wasReady && linked.isSettling()), true);
+        Map<UUID, Missing> missing = missingParts(now,
+                fetch -> !fetch.isAbsent() && !isBeyondReach(fetch) && !(wasReady && linked.isSettling()), true);
         int tolerated = toleratedParts.getAsInt();
         if (missing.values().stream().mapToInt(Missing::partCount).sum() > tolerated) {
             missing.forEach((table, parts) -> reasons
@@ -270,16 +271,17 @@ public void followLinks(Links ofNode) {
         if (now != null) {
             missingParts(now, Fetch::isAbsent, false).forEach((table, parts) -> lines
                     .add("Ready, except for " + name(now.catalog.catalog(), table) + ": " + parts + " on no replica"));
-  missingParts(now, fetch -> !fetch.isAbsent() && isBeyondReach(fetch), false).forEach((table, parts) -> lines
-    .add("Ready, except for " + name(now.catalog.catalog(), table) + ": " + parts + " on no replica that can be reached"));
- }
- return lines;
-}
+            missingParts(now, fetch -> !fetch.isAbsent() && isBeyondReach(fetch), false).forEach((table, parts) -> lines
+                    .add("Ready, except for " + name(now.catalog.catalog(), table) + ": " + parts
+                            + " on no replica that can be reached"));
+        }
+        return lines;
+    }
 
-/** Whether the part can only be on a replica that is stopped or cut off. No node that takes queries could answer better then. */
-private boolean isBeyondReach(Fetch fetch) {
- return fetch.isUnavailable() && (wasReady || ticker.nanoTime() - fetch.queuedAtNs() > HOLDER_WAIT_NS);
-}
+    /** Whether the part can only be on a replica that is stopped or cut off. No node that takes queries could answer better then. */
+    private boolean isBeyondReach(Fetch fetch) {
+        return fetch.isUnavailable() && (wasReady || ticker.nanoTime() - fetch.queuedAtNs() > HOLDER_WAIT_NS);
+    }
 
     @Override
     public List<ReplicaDelay> replicas() {

@@ -1,7 +1,7 @@
 package io.millrace.server.identity;
 
-import io.millrace.coordination.disk.DurableFiles;
 import io.millrace.api.configfile.ConfigException;
+import io.millrace.coordination.disk.DurableFiles;
 import io.millrace.server.config.PathProblem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /**
  * Finds out whether a broker is silent for this node only. A consumer that reaches its group's coordinator keeps its topic partitions, even
  * if it cannot reach their leader. Nothing is probed while all leaders answer. Owned by the thread {@code links}.
@@ -56,7 +57,8 @@ final class BrokerProbes {
     private static boolean takesConnection(String broker) {
         int colon = broker.lastIndexOf(':');
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(broker.substring(0, colon), Integer.parseInt(broker.substring(colon + 1))),
+            socket.connect(
+                    new InetSocketAddress(broker.substring(0, colon), Integer.parseInt(broker.substring(colon + 1))),
                     (int) PeerProbes.TIMEOUT.toMillis() / 2);
             return true;
         } catch (IOException e) {

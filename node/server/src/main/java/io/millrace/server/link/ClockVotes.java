@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+
 /** Gives the node's {@link MedianClock} the readings of the other clocks. Owned by the thread {@code links}. */
 final class ClockVotes {
     private static final Duration ZOOKEEPER_INTERVAL = Duration.ofMinutes(1);
@@ -34,9 +35,12 @@ final class ClockVotes {
             clock.follow(ofPeers.values());
             return;
         }
-        boolean isRecent = ofZooKeeper.filter(last -> context.ticker().nanoTime() - last.atNs() < ZOOKEEPER_INTERVAL.toNanos()).isPresent();
+        boolean isRecent = ofZooKeeper
+                .filter(last -> context.ticker().nanoTime() - last.atNs() < ZOOKEEPER_INTERVAL.toNanos())
+                .isPresent();
         if (!isRecent && context.znodes().sessionState().isConnected()) {
-            MedianClock.Reading reading = new MedianClock.Reading(LinkReports.zooKeeperTimeMs(context.znodes()), context.ticker().nanoTime());
+            MedianClock.Reading reading = new MedianClock.Reading(LinkReports.zooKeeperTimeMs(context.znodes()),
+                    context.ticker().nanoTime());
             ofZooKeeper = Optional.of(reading);
             clock.follow(List.of(reading));
         }
@@ -52,7 +56,8 @@ final class ClockVotes {
                 .stream()
                 .filter(each -> Math.abs(each.getValue()) > REPORTED_SKEW.toMillis())
                 .map(each -> "The clock of node " + each.getKey() + " is more than " + REPORTED_SKEW.toSeconds() + " s "
-                        + (each.getValue() > 0 ? "ahead of" : "behind") + " the cluster's. Rows expire by the cluster's.")
+                        + (each.getValue() > 0 ? "ahead of" : "behind")
+                        + " the cluster's. Rows expire by the cluster's.")
                 .toList();
     }
 }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /** Finds out whether the disk takes new rows. The thread {@code disk-probe} writes to it, and may hang with it. Any thread may ask. */
 final class DiskProbe {
     private static final Logger LOG = LoggerFactory.getLogger(DiskProbe.class);
@@ -39,16 +40,18 @@ final class DiskProbe {
 
     /** @param isNeeded whether there is another node that could take over */
     Loop start(Loops loops, BooleanSupplier isNeeded) {
-        return loops.create(LoopSpec.of("disk-probe", "checking that the disk finishes writes", OnFailure.RETRY, INTERVAL), _ -> {
-            wasFull = isNeeded.getAsBoolean() && probe();
-        }).start();
+        return loops.create(
+                LoopSpec.of("disk-probe", "checking that the disk finishes writes", OnFailure.RETRY, INTERVAL), _ -> {
+                    wasFull = isNeeded.getAsBoolean() && probe();
+                }).start();
     }
 
     /** Returns whether the disk is full. A write that fails says as much about new rows. */
     private boolean probe() {
         write = Optional.of(Deadline.after(ticker, LONGEST_WRITE));
         try {
-            Files.write(file, new byte[1], StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.DSYNC,
+            Files.write(file, new byte[1], StandardOpenOption.CREATE, StandardOpenOption.WRITE,
+                    StandardOpenOption.DSYNC,
                     StandardOpenOption.DELETE_ON_CLOSE);
             return isFull.getAsBoolean();
         } catch (IOException e) {

@@ -35,6 +35,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /** Runs the steps of {@link io.millrace.coordination.link} for this node. Owned by the thread {@code links} once it is started. */
 public final class LinkWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LinkWatch.class);
@@ -85,7 +86,8 @@ public final class LinkWatch implements AutoCloseable {
         this.clocks = new ClockVotes(context);
         this.reread = after(Duration.ZERO);
         this.settled = after(Duration.ZERO);
-        PeerProbes.serve(calls, () -> PeerProbes.Answer.of(context.clock().millis(), connectedForMs(), drain.isDrained()));
+        PeerProbes.serve(calls,
+                () -> PeerProbes.Answer.of(context.clock().millis(), connectedForMs(), drain.isDrained()));
     }
 
     /**
@@ -96,11 +98,12 @@ public final class LinkWatch implements AutoCloseable {
     public LinkWatch start() {
         Topology topology = topologies.current();
         probePeers(topology);
- clocks.follow(peers.clocks(), hasPeers);
+        clocks.follow(peers.clocks(), hasPeers);
         started.add(LinkReports.watch(context.znodes(), () -> mayHaveChanged = true));
         started.add(disk.start(context.loops(), () -> hasPeers));
         started.add(context.loops()
-                .create(LoopSpec.of("links", "checking the links to other nodes", OnFailure.RETRY, INTERVAL).startingAtOnce(), this::look)
+                .create(LoopSpec.of("links", "checking the links to other nodes", OnFailure.RETRY, INTERVAL)
+                        .startingAtOnce(), this::look)
                 .start());
         return this;
     }
@@ -109,8 +112,8 @@ public final class LinkWatch implements AutoCloseable {
         if (context.fence().rescue().isOn()) { // the node belongs to no cluster
             connectedAtNs = OptionalLong.empty();
             drain = SelfDrain.NONE;
- work.drain().accept(false);
- context.links().follow(LinkState.WELL);
+            work.drain().accept(false);
+            context.links().follow(LinkState.WELL);
             return;
         }
         Deadline next = after(INTERVAL);
@@ -122,12 +125,12 @@ public final class LinkWatch implements AutoCloseable {
             connectedAtNs = isConnected ? OptionalLong.of(context.ticker().nanoTime()) : OptionalLong.empty();
         }
         try {
- clocks.follow(peers.clocks(), hasPeers);
- if (isConnected) {
-  decide(topology);
- } else {
-  decideWithoutZooKeeper(topology);
- }
+            clocks.follow(peers.clocks(), hasPeers);
+            if (isConnected) {
+                decide(topology);
+            } else {
+                decideWithoutZooKeeper(topology);
+            }
         } catch (ZnodeConflictException | UnknownOutcomeException | RetriableException e) {
             LOG.debug("The report of this node's links is not written; the next round tries again: {}", e.getMessage());
             mayHaveChanged = true;
@@ -138,21 +141,22 @@ public final class LinkWatch implements AutoCloseable {
     }
 
     private void probePeers(Topology topology) {
- hasPeers = otherCountIn(topology) > 0;
- peers.look(topology);
-}
+        hasPeers = otherCountIn(topology) > 0;
+        peers.look(topology);
+    }
 
-private static int otherCountIn(Topology topology) {
- return topology.withEmptied().mapToInt(shard -> shard.nodes().size()).sum() - 1;
-}
+    private static int otherCountIn(Topology topology) {
+        return topology.withEmptied().mapToInt(shard -> shard.nodes().size()).sum() - 1;
+    }
 
-/** The consumers stay if all other nodes say that they lack ZooKeeper too. They go on measuring the lag then. */
-private void decideWithoutZooKeeper(Topology topology) {
- boolean mayOthersGoOn = peers.answering(answer -> answer.connectedForMs() < 0).size() < otherCountIn(topology);
- drain = drain.next(Optional.of(Trouble.NO_ZOOKEEPER).filter(_ -> mayOthersGoOn), mayOthersGoOn, context.ticker().nanoTime());
-}
+    /** The consumers stay if all other nodes say that they lack ZooKeeper too. They go on measuring the lag then. */
+    private void decideWithoutZooKeeper(Topology topology) {
+        boolean mayOthersGoOn = peers.answering(answer -> answer.connectedForMs() < 0).size() < otherCountIn(topology);
+        drain = drain.next(Optional.of(Trouble.NO_ZOOKEEPER).filter(_ -> mayOthersGoOn), mayOthersGoOn,
+                context.ticker().nanoTime());
+    }
 
-private Set<String> silentBrokersOfOthers() {
+    private Set<String> silentBrokersOfOthers() {
         return reports.byNode()
                 .entrySet()
                 .stream()
@@ -167,7 +171,8 @@ private Set<String> silentBrokersOfOthers() {
             reread = after(REREAD);
             reports = LinkReports.read(context.znodes());
         }
-        LinkReport own = new LinkReport(context.fence().instanceId(), peers.unreachable(), brokers.silent(), brokers.reached(),
+        LinkReport own = new LinkReport(context.fence().instanceId(), peers.unreachable(), brokers.silent(),
+                brokers.reached(),
                 disk.state(), work.isDrainedByOperator().getAsBoolean(), drain.isDrained());
         LinkReports live = reports.with(node, own).ofLive(topology);
         if (!live.byNode().containsKey(node)) {
@@ -176,12 +181,12 @@ private Set<String> silentBrokersOfOthers() {
         LinkGraph graph = new LinkGraph(topology, live.byNode()); // step 2
         SelfDrain next = drain.next(graph.troubleOf(node), graph.isReplaced(node), context.ticker().nanoTime()); // step 3
         LinkReport wanted = own.drained(next.isDrained());
- if (!wanted.equals(reports.byNode().get(node))) {
-  LinkReports written = live.with(node, wanted);
-  written.write(context.znodes()); // step 4
-  reports = written;
-  mayHaveChanged = true;
- }
+        if (!wanted.equals(reports.byNode().get(node))) {
+            LinkReports written = live.with(node, wanted);
+            written.write(context.znodes()); // step 4
+            reports = written;
+            mayHaveChanged = true;
+        }
         drain = next;
     }
 
@@ -189,13 +194,19 @@ private Set<String> silentBrokersOfOthers() {
     private void publish(Topology topology, boolean isConnected) {
         LinkGraph graph = new LinkGraph(topology, isConnected ? reports.ofLive(topology).byNode() : Map.of());
         List<String> unreachable = peers.unreachable();
-        List<String> others = topology.withEmptied().flatMap(shard -> shard.liveNodes().stream()).map(NodeInfo::name)
-                .filter(name -> !name.equals(node)).toList();
+        List<String> others = topology.withEmptied()
+                .flatMap(shard -> shard.liveNodes().stream())
+                .map(NodeInfo::name)
+                .filter(name -> !name.equals(node))
+                .toList();
         List<String> failures = new ArrayList<>(graph.failures());
         if (!isConnected && !unreachable.isEmpty()) {
             failures.add(LinkGraph.unreachableText(node, unreachable));
         }
-        List<String> cutOff = peers.answering(answer -> answer.connectedForMs() < 0).stream().filter(name -> !others.contains(name)).toList();
+        List<String> cutOff = peers.answering(answer -> answer.connectedForMs() < 0)
+                .stream()
+                .filter(name -> !others.contains(name))
+                .toList();
         Stream.concat(cutOff.stream(), Stream.of(node).filter(_ -> !isConnected && drain.isDrained()))
                 .forEach(name -> failures.add("Node " + name + " runs, but " + Trouble.NO_ZOOKEEPER.text() + "."));
         failures.addAll(clocks.failures(peers.clocks()));
@@ -205,15 +216,24 @@ private Set<String> silentBrokersOfOthers() {
         peers.answering(PeerProbes.Answer::isDrained).forEach(unseen::remove);
 
         LinkState before = context.links().state();
-        if (topology.own().nodes().stream().anyMatch(each -> before.unreachable().contains(each.name()) != unreachable.contains(each.name()))) {
+        if (topology.own()
+                .nodes()
+                .stream()
+                .anyMatch(each -> before.unreachable().contains(each.name()) != unreachable.contains(each.name()))) {
             settled = after(SETTLING);
         }
-        context.links().follow(new LinkState(Set.copyOf(unreachable),
-                others.stream().filter(other -> graph.isAway(other, node)).collect(Collectors.toSet()),
-                others.stream().filter(graph::isDrained).collect(Collectors.toSet()), unseen, !settled.isPassed(), drain.insertRefusal(),
-                drain.whyUnready(peers.answering(answer -> answer.connectedForMs() >= HEAD_START.toMillis()).stream().findFirst()),
-                failures));
-        failures.stream().filter(failure -> !before.failures().contains(failure)).forEach(failure -> LOG.warn("{}", failure));
+        context.links()
+                .follow(new LinkState(Set.copyOf(unreachable),
+                        others.stream().filter(other -> graph.isAway(other, node)).collect(Collectors.toSet()),
+                        others.stream().filter(graph::isDrained).collect(Collectors.toSet()), unseen,
+                        !settled.isPassed(), drain.insertRefusal(),
+                        drain.whyUnready(peers.answering(answer -> answer.connectedForMs() >= HEAD_START.toMillis())
+                                .stream()
+                                .findFirst()),
+                        failures));
+        failures.stream()
+                .filter(failure -> !before.failures().contains(failure))
+                .forEach(failure -> LOG.warn("{}", failure));
         if (failures.isEmpty() && !before.failures().isEmpty()) {
             LOG.info("No link, disk or clock of a live node fails any more");
         }
@@ -221,7 +241,8 @@ private Set<String> silentBrokersOfOthers() {
 
     private long connectedForMs() {
         OptionalLong sinceNs = connectedAtNs;
-        return sinceNs.isEmpty() ? -1 : TimeUnit.NANOSECONDS.toMillis(context.ticker().nanoTime() - sinceNs.getAsLong());
+        return sinceNs.isEmpty() ? -1
+                : TimeUnit.NANOSECONDS.toMillis(context.ticker().nanoTime() - sinceNs.getAsLong());
     }
 
     private Deadline after(Duration time) {

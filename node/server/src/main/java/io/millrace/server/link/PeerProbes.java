@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+
 /** Asks the other nodes for a sign of life and for their time, through their interserver ports. Owned by the thread {@code links}. */
 final class PeerProbes {
     static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -81,7 +82,8 @@ final class PeerProbes {
         follow(topology);
         List<Peer> asked = turns.next(peers.values(),
                 peer -> peer.score > 0 || peer.info.shard().equals(topology.ownShard()));
-        Replies<Answer> replies = SERVICE.askAll(calls, asked.stream().map(peer -> peer.info).toList(), new Question(PADDING),
+        Replies<Answer> replies = SERVICE.askAll(calls, asked.stream().map(peer -> peer.info).toList(),
+                new Question(PADDING),
                 TIMEOUT, () -> {});
         long nowNs = calls.ticker().nanoTime();
         for (Peer peer : asked) {
@@ -94,13 +96,18 @@ final class PeerProbes {
     /** A node that ZooKeeper no longer lists is asked for as long as it answers, because it may have lost only ZooKeeper. */
     private void follow(Topology topology) {
         Set<String> kept = new HashSet<>();
-        topology.withEmptied().flatMap(shard -> shard.nodes().stream()).filter(each -> !each.name().equals(node)).forEach(each -> {
-            each.live().ifPresent(live -> peers.compute(each.name(), (_, known) -> known != null && known.info.equals(live) ? known : new Peer(live)));
-            Peer peer = peers.get(each.name());
-            if (each.live().isPresent() || (peer != null && peer.answer.isPresent())) {
-                kept.add(each.name());
-            }
-        });
+        topology.withEmptied()
+                .flatMap(shard -> shard.nodes().stream())
+                .filter(each -> !each.name().equals(node))
+                .forEach(each -> {
+                    each.live()
+                            .ifPresent(live -> peers.compute(each.name(),
+                                    (_, known) -> known != null && known.info.equals(live) ? known : new Peer(live)));
+                    Peer peer = peers.get(each.name());
+                    if (each.live().isPresent() || (peer != null && peer.answer.isPresent())) {
+                        kept.add(each.name());
+                    }
+                });
         peers.keySet().retainAll(kept);
     }
 
@@ -110,7 +117,11 @@ final class PeerProbes {
 
     /** The nodes whose last answer fits, by name. */
     List<String> answering(Predicate<Answer> test) {
-        return peers.values().stream().filter(peer -> peer.answer.filter(test).isPresent()).map(peer -> peer.info.name()).toList();
+        return peers.values()
+                .stream()
+                .filter(peer -> peer.answer.filter(test).isPresent())
+                .map(peer -> peer.info.name())
+                .toList();
     }
 
     /** By node, its clock as it was last read. */

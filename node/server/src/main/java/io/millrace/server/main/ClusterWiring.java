@@ -1,10 +1,10 @@
 package io.millrace.server.main;
 
-import io.millrace.coordination.link.Links;
 import io.millrace.catalog.ddl.StoredCatalog;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.ephemeral.Ephemerals;
 import io.millrace.coordination.fence.WriterFence;
+import io.millrace.coordination.link.Links;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.RetiredLevels;
 import io.millrace.coordination.time.Ticker;
@@ -41,7 +41,7 @@ final class ClusterWiring {
 
     final RescueMode rescue = new RescueMode();
     final Links links = new Links(InstantSource.system(), Ticker.SYSTEM);
- final Znodes znodes;
+    final Znodes znodes;
     final ZooKeeperInspector inspector;
     final WriterFence fence;
     final Ephemerals ephemerals;
@@ -108,7 +108,8 @@ final class ClusterWiring {
         // In rescue mode the node belongs to no cluster, and exchanges parts with nobody.
         clusterId = unlessRescued(() -> check.join(members)).orElseGet(() -> UUID.randomUUID().toString());
         if (!rescue.isOn()) {
-            start.keep(new JournalKeeper(journal, znodes, fence, clusterId, links.clock(), JournalLimits.DEFAULT, () -> Outbox.senderIdPaths(start.store(), macros.shard())))
+            start.keep(new JournalKeeper(journal, znodes, fence, clusterId, links.clock(), JournalLimits.DEFAULT,
+                    () -> Outbox.senderIdPaths(start.store(), macros.shard())))
                     .start(start.loops());
         }
     }

@@ -76,14 +76,16 @@ final class EnsembleWiring implements AutoCloseable {
         InetAddress bound = new InetSocketAddress(config.listenHost(), 0).getAddress();
         if (bound != null && !bound.isLoopbackAddress() && !section.isSecure()
                 && ZooKeeperConnection.secret(config).allowsNone()) {
-            LOG.warn("Whoever reaches the ports of this node's ZooKeeper server can read and change the cluster's state."
-                    + " Set interserver_http_credentials, without allow_empty");
+            LOG.warn(
+                    "Whoever reaches the ports of this node's ZooKeeper server can read and change the cluster's state."
+                            + " Set interserver_http_credentials, without allow_empty");
         }
     }
 
     private static TlsSettings usable(TlsSettings tls) {
         if (tls.certificate() == null || tls.authorities() == null) {
-            throw new ConfigException((tls.certificate() == null ? tls.names().certificate() : tls.names().authorities())
+            throw new ConfigException((tls.certificate() == null ? tls.names().certificate()
+                    : tls.names().authorities())
                     + " is missing: zookeeper.secure and zookeeper.server_id are set, and the servers and their clients"
                     + " authenticate each other with certificates. docs/operate/security.md shows how to make them");
         }

@@ -1,11 +1,11 @@
 package io.millrace.server.main;
 
-import io.millrace.catalog.ddl.StoredCatalog;
-import io.millrace.catalog.definition.Catalog;
-import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.catalog.access.Directory;
 import io.millrace.catalog.access.Principals;
+import io.millrace.catalog.ddl.StoredCatalog;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.loop.Loops;
@@ -164,9 +164,10 @@ final class NodeServer implements AutoCloseable {
             Consumer<StartedComponents> run = pieces -> {
                 if (ensemble.isEmpty() || ensemble.get().awaitServing(pieces::isStopping, readiness::waitingFor, end)) {
                     new NodeWiring(new Startup(inForce, inForce.get(), store,
-                    certificates, meters, failpoints, readiness, end, pieces, runs, audit, loops), endpoints, schemas,
-                    features)
-                    .start(servers, installationId, initial);
+                            certificates, meters, failpoints, readiness, end, pieces, runs, audit, loops), endpoints,
+                            schemas,
+                            features)
+                            .start(servers, installationId, initial);
                 }
             };
             return new NodeServer(inForce, readiness, http, tcp, started, runs, Thread.ofPlatform()

@@ -1,6 +1,5 @@
 package io.millrace.server.main;
 
-import io.millrace.server.link.LinkWatch;
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.rpc.DrainAccess;
 import io.millrace.backup.operation.BackupOperations;
@@ -34,6 +33,7 @@ import io.millrace.server.health.AwaitedQueries;
 import io.millrace.server.health.Drain;
 import io.millrace.server.initial.FirstStart;
 import io.millrace.server.initial.InitialStatement;
+import io.millrace.server.link.LinkWatch;
 import io.millrace.server.login.Authentication;
 import io.millrace.server.rpc.AdminServer;
 import io.millrace.server.rpc.BackupService;
@@ -106,7 +106,7 @@ final class NodeWiring {
                                     port -> openAdminPort(port, zkRecovery, tables)));
             start.failpoints().reach(StartFailpoints.AFTER_REGISTRATION);
             watchLinks(cluster, storage, tables);
- TableWiring.Opened opened = tables.open(); // step 5
+            TableWiring.Opened opened = tables.open(); // step 5
             start.keep(drain)
                     .opened(new Drain.Work(start.readiness(), () -> start.inForce().get().availability().handover(),
                             tables.catalog::catalog, tables.live, tables.services.storage(),
@@ -135,18 +135,23 @@ final class NodeWiring {
     }
 
     private void watchLinks(ClusterWiring cluster, StorageWiring storage, TableWiring tables) {
- LinkWatch watch = new LinkWatch(storage.context(), storage.calls(), tables.topologies,
-   new LinkWatch.Work(config.path(), () -> start.readiness().isStoreStopped() || start.store().room().isFull(),
-     tables.live.consumption()::silentLeaders, drain::isWanted, drain::followLinks));
- start.readiness().followLinks(cluster.links);
- cluster.unlessRescued(watch::start).ifPresent(start::keep);
- start.meters().gauge("millrace_link_failures", "Failing links, disks and clocks of the cluster that this node knows of; system.warnings names them.",
-   () -> cluster.links.state().failures().size());
- start.meters().gauge("millrace_clock_lead_seconds", "How far this node's clock is ahead of the median of all nodes; 0 within 3 s.",
-   () -> cluster.links.clock().ownLead().toSeconds());
-}
+        LinkWatch watch = new LinkWatch(storage.context(), storage.calls(), tables.topologies,
+                new LinkWatch.Work(config.path(),
+                        () -> start.readiness().isStoreStopped() || start.store().room().isFull(),
+                        tables.live.consumption()::silentLeaders, drain::isWanted, drain::followLinks));
+        start.readiness().followLinks(cluster.links);
+        cluster.unlessRescued(watch::start).ifPresent(start::keep);
+        start.meters()
+                .gauge("millrace_link_failures",
+                        "Failing links, disks and clocks of the cluster that this node knows of; system.warnings names them.",
+                        () -> cluster.links.state().failures().size());
+        start.meters()
+                .gauge("millrace_clock_lead_seconds",
+                        "How far this node's clock is ahead of the median of all nodes; 0 within 3 s.",
+                        () -> cluster.links.clock().ownLead().toSeconds());
+    }
 
-private static void enterShard(ClusterWiring cluster, TableWiring tables) {
+    private static void enterShard(ClusterWiring cluster, TableWiring tables) {
         var _ = cluster.unlessRescued(() -> {
             tables.topologies.enter();
             return tables.topologies.current();

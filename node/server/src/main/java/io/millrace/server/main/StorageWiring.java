@@ -38,7 +38,8 @@ record StorageWiring(ReplicaContext context, Replicas replicas, TransferPorts tr
                 start.failpoints());
         ReplicaContext context = new ReplicaContext(start.store(), cluster.znodes, cluster.fence, committer,
                 cluster.ephemerals, cluster.members, client, Ticker.SYSTEM, Threads.PLATFORM, InstantSource.system(),
-                TableStorage.randomPartIds(), start.failpoints(), start.end(), new ReplicaMeters(start.meters()), start.loops(), cluster.links);
+                TableStorage.randomPartIds(), start.failpoints(), start.end(), new ReplicaMeters(start.meters()),
+                start.loops(), cluster.links);
         Replicas replicas = start.keep(new Replicas(context));
         NodeCalls calls = calls(start, cluster, cluster.clusterId);
         NodeCalls rescueCalls = calls(start, cluster, RescueAcceptor.CLUSTER);

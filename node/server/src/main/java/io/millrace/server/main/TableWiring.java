@@ -238,11 +238,11 @@ final class TableWiring {
     }
 
     private List<ShardWarning> warnings() {
- return Stream.of(cluster.links.state().failures().stream().map(failure -> ShardWarning.of("{}", failure)),
-   registry.warnings().stream(), WeakOutputs.warningsIn(catalog.catalog())).flatMap(some -> some).toList();
-}
+        return Stream.of(cluster.links.state().failures().stream().map(failure -> ShardWarning.of("{}", failure)),
+                registry.warnings().stream(), WeakOutputs.warningsIn(catalog.catalog())).flatMap(some -> some).toList();
+    }
 
-private TableServices services(NodeSchemas schemas) {
+    private TableServices services(NodeSchemas schemas) {
         MergeServices merging = MergeServices.of(storage.merges(), storage.mergeLimits(), start.meters())
                 .withDefaults(config.merges().tableDefaults());
         Ledgers ledgers = new Ledgers(cluster.znodes, cluster.fence, ClusterWiring.OPERATION_TIMEOUT,
@@ -284,7 +284,8 @@ private TableServices services(NodeSchemas schemas) {
         DdlApplier applier = new DdlApplier(config.nodeName(), log, progress, catalog, cluster.stored, lifecycle,
                 position, hooks, Threads.PLATFORM, start.end(), start.failpoints());
         DdlService ddl = new DdlService(config.nodeName(), log, cluster.members, new ClusterLevel(cluster.znodes),
-                catalog, lifecycle, applier, Ticker.SYSTEM, cluster.links.clock()::latest, UUID::randomUUID, start.end(), start.failpoints());
+                catalog, lifecycle, applier, Ticker.SYSTEM, cluster.links.clock()::latest, UUID::randomUUID,
+                start.end(), start.failpoints());
         staging.complete(new StagingLog(ddl, log, cluster.fence, cluster.members, catalog));
         cluster.rescue.whenEntered(applier::configurationChanged); // stops the consumers
         cluster.znodes.addSessionListener(applier::sessionChanged);

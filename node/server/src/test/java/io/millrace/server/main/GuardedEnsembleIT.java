@@ -78,7 +78,8 @@ final class GuardedEnsembleIT {
 
     @Test
     void aStrangerNeitherJoinsNorReads() throws Exception {
-        try (EnsembleNodes ports = new EnsembleNodes(directory); ServerSupervisor first = server(ports, 1, SECRET, own)) {
+        try (EnsembleNodes ports = new EnsembleNodes(directory);
+                ServerSupervisor first = server(ports, 1, SECRET, own)) {
             // Both strangers would accept the first server, so it is that one which refuses.
             try (ServerSupervisor stranger = server(ports, 2, new EnsembleSecret(List.of("wrong"), true), own)) {
                 EnsembleNodes.await(() -> stranger.status().waitsFor(), "different interserver_http_credentials");
@@ -93,7 +94,8 @@ final class GuardedEnsembleIT {
                 try (CuratorZnodes member = client(ports.clientPort(1), SECRET, own)) {
                     EnsembleNodes.await(() -> tryToRead(member), "has read");
                 }
-                try (CuratorZnodes stranger = client(ports.clientPort(1), new EnsembleSecret(List.of("wrong"), false), own)) {
+                try (CuratorZnodes stranger = client(ports.clientPort(1), new EnsembleSecret(List.of("wrong"), false),
+                        own)) {
                     EnsembleNodes.await(() -> tryToRead(stranger), "ZooKeeper demands a login");
                     assertThatThrownBy(() -> stranger.exists("/")).isInstanceOf(RetriableException.class);
                 }

@@ -40,7 +40,7 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
     private final Map<String, Handler> services = new ConcurrentHashMap<>();
     private final List<CallGate> gates = new CopyOnWriteArrayList<>();
     private final Set<String> ungated = ConcurrentHashMap.newKeySet();
- private volatile LongSupplier ddlIndex = () -> 0;
+    private volatile LongSupplier ddlIndex = () -> 0;
     // Guarded by this.
     private final Map<CallEnd.Inbox, Task> served = new LinkedHashMap<>();
     private boolean isClosed;
@@ -65,11 +65,11 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
     }
 
     /** Calls of this service wait neither at the gates nor for the DDL log. */
-public void openGatesFor(String service) {
- ungated.add(service);
-}
+    public void openGatesFor(String service) {
+        ungated.add(service);
+    }
 
-/** @param applied the index of the last statement that this node's tables have followed */
+    /** @param applied the index of the last statement that this node's tables have followed */
     public void followDdl(LongSupplier applied) {
         ddlIndex = applied;
     }
@@ -179,9 +179,9 @@ public void openGatesFor(String service) {
     }
 
     private Optional<String> whyClosed(CallRequest request) {
- if (ungated.contains(request.service())) {
-  return Optional.empty();
- }
+        if (ungated.contains(request.service())) {
+            return Optional.empty();
+        }
         for (CallGate gate : gates) {
             Optional<String> why = gate.whyClosed(request.service());
             if (why.isPresent()) {

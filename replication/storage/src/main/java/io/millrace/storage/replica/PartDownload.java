@@ -46,10 +46,10 @@ final class PartDownload {
 
     /** Empty if the peer gave no good copy, or if the transfer {@link #hasGivenWay}. */
     Optional<PartImports.Verified> from(Peers.Peer peer) {
- if (context.links().state().unreachable().contains(peer.node().name())) {
-  note(peer.replica(), new IOException("its interserver port cannot be reached")); // no wait, since another replica may relay
-  return Optional.empty();
- }
+        if (context.links().state().unreachable().contains(peer.node().name())) {
+            note(peer.replica(), new IOException("its interserver port cannot be reached")); // no wait, since another replica may relay
+            return Optional.empty();
+        }
         try (IncomingFile file = context.store().receive(part.partId())) {
             transfer(peer, file);
         } catch (DownloadTurn.OverException e) {

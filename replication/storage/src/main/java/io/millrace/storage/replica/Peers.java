@@ -48,14 +48,14 @@ final class Peers {
         List<Peer> peers = fresh(known, FRESH_NS, table.tableId(), () -> read(table));
         if (peers.isEmpty()) {
             known.remove(table.tableId());
-}
-return peers.stream().filter(peer -> !isAway(peer)).toList();
-}
+        }
+        return peers.stream().filter(peer -> !isAway(peer)).toList();
+    }
 
-/** A live replica counts as stopped while the working replicas cannot fetch from it. */
-private boolean isAway(Peer peer) {
- return context.links().state().away().contains(peer.node().name());
-}
+    /** A live replica counts as stopped while the working replicas cannot fetch from it. */
+    private boolean isAway(Peer peer) {
+        return context.links().state().away().contains(peer.node().name());
+    }
 
     /**
      * The replica that wrote a part, if it is another one and lives. One that has just come back is only among {@link #of}.
@@ -72,7 +72,10 @@ private boolean isAway(Peer peer) {
                         .filter(ReplicaStatus::isAlive)
                         .flatMap(this::peer)
                         .stream()
-                        .toList()).stream().filter(peer -> !isAway(peer)).findFirst();
+                        .toList())
+                .stream()
+                .filter(peer -> !isAway(peer))
+                .findFirst();
     }
 
     private <K> List<Peer> fresh(Map<K, Known> cache, long freshNs, K key, Supplier<List<Peer>> read) {

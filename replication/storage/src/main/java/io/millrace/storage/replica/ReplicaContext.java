@@ -1,11 +1,11 @@
 package io.millrace.storage.replica;
 
-import io.millrace.coordination.link.Links;
 import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.ephemeral.Ephemerals;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.FaultHandler;
 import io.millrace.coordination.fence.WriterFence;
+import io.millrace.coordination.link.Links;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.loop.Loops;
 import io.millrace.coordination.member.Members;
@@ -34,7 +34,8 @@ public record ReplicaContext(PartStore store, Znodes znodes, WriterFence fence, 
             Ephemerals ephemerals, Members members, PartTransfers transfers, Ticker ticker, Threads threads,
             InstantSource clock, Supplier<PartId> partIds, Failpoints failpoints, FaultHandler faults) {
         this(store, znodes, fence, committer, ephemerals, members, transfers, ticker, threads, clock, partIds,
-                failpoints, faults, new ReplicaMeters(Meters.NONE), new Loops(threads, clock, faults), new Links(clock, ticker));
+                failpoints, faults, new ReplicaMeters(Meters.NONE), new Loops(threads, clock, faults),
+                new Links(clock, ticker));
     }
 
     /** A random one, of version 4. */

@@ -1,19 +1,18 @@
 package io.millrace.storage.shardcommit;
 
-import io.millrace.coordination.link.LinkState;
-import io.millrace.storage.replica.HeldParts;
-import java.util.Comparator;
 import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.commit.TargetCommit;
 import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.FenceToken;
+import io.millrace.coordination.link.LinkState;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.storage.call.PeerCall;
 import io.millrace.storage.call.PeerCalls;
 import io.millrace.storage.call.PeerLostException;
+import io.millrace.storage.replica.HeldParts;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.UserException;
@@ -21,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
@@ -84,8 +84,8 @@ final class Participant {
         List<NodeInfo> replicas = new ArrayList<>(rows.replicas());
         // Start at a replica that is chosen by the insert's random id, so that the replicas share the work.
         Collections.rotate(replicas, token.hashCode());
- LinkState links = context.links().state();
- replicas.sort(Comparator.comparing(replica -> links.isAskedLast(replica.name())));
+        LinkState links = context.links().state();
+        replicas.sort(Comparator.comparing(replica -> links.isAskedLast(replica.name())));
         this.untried = new ArrayDeque<>(replicas);
     }
 

@@ -12,7 +12,7 @@ public final class DiskRoom {
 
     private final Medium medium;
     private volatile long keepFreeBytes;
- private volatile long refusedBytes;
+    private volatile long refusedBytes;
 
     DiskRoom(Medium medium) {
         this.medium = medium;
@@ -44,26 +44,26 @@ public final class DiskRoom {
      */
     public Optional<String> refusal(long sizeBytes, long minFreeBytes) {
         long neededBytes = Math.max(minFreeBytes, withReserve(sizeBytes));
- long freeBytes = freeBytes();
- if (freeBytes >= neededBytes) {
-  return Optional.empty();
- }
- refusedBytes = Math.min(sizeBytes, defaultReserveBytes());
- return Optional.of("No space left in " + medium.place() + ": " + freeBytes + " bytes are free"
-                        + (keepFreeBytes == 0 ? "" : " besides keep_free_space_bytes") + ", and " + neededBytes
-                        + " are needed");
+        long freeBytes = freeBytes();
+        if (freeBytes >= neededBytes) {
+            return Optional.empty();
+        }
+        refusedBytes = Math.min(sizeBytes, defaultReserveBytes());
+        return Optional.of("No space left in " + medium.place() + ": " + freeBytes + " bytes are free"
+                + (keepFreeBytes == 0 ? "" : " besides keep_free_space_bytes") + ", and " + neededBytes
+                + " are needed");
     }
 
-/** Whether the rows that were last refused would still be. One very large part does not make the disk full. */
-public boolean isFull() {
- return freeBytes() <= withReserve(refusedBytes);
-}
+    /** Whether the rows that were last refused would still be. One very large part does not make the disk full. */
+    public boolean isFull() {
+        return freeBytes() <= withReserve(refusedBytes);
+    }
 
-private long withReserve(long sizeBytes) {
- return sizeBytes + Math.max(0, defaultReserveBytes() - keepFreeBytes);
-}
+    private long withReserve(long sizeBytes) {
+        return sizeBytes + Math.max(0, defaultReserveBytes() - keepFreeBytes);
+    }
 
-private long defaultReserveBytes() {
- return Math.min(LARGEST_DEFAULT_RESERVE_BYTES, medium.totalBytes() / 100);
-}
+    private long defaultReserveBytes() {
+        return Math.min(LARGEST_DEFAULT_RESERVE_BYTES, medium.totalBytes() / 100);
+    }
 }

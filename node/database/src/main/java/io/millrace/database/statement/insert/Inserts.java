@@ -189,7 +189,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
     private TableEntry target(QualifiedName name) {
         if (!TableKind.WITHOUT_ZOOKEEPER.contains(catalog.catalog().require(name).kind())) {
             storage.requireAtWork();
- storage.awaitDefinitions(); // a missed view would never get the rows
+            storage.awaitDefinitions(); // a missed view would never get the rows
         }
         return catalog.catalog().require(name);
     }

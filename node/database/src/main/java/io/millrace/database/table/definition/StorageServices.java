@@ -62,13 +62,14 @@ public record StorageServices(Replicas replicas, BlockInserter inserter, MergeSe
     }
 
     /** @throws UserException TABLE_IS_READ_ONLY (242) if this node has drained itself, and new rows would be stuck on it */
-public void requireAtWork() {
- context().links().state().insertRefusal().ifPresent(trouble -> {
-  throw new UserException(ErrorCode.TABLE_IS_READ_ONLY, "The rows were not inserted. Send them to another node: node " + nodeName() + " " + trouble.text());
- });
-}
+    public void requireAtWork() {
+        context().links().state().insertRefusal().ifPresent(trouble -> {
+            throw new UserException(ErrorCode.TABLE_IS_READ_ONLY,
+                    "The rows were not inserted. Send them to another node: node " + nodeName() + " " + trouble.text());
+        });
+    }
 
-public ClusterQueue orders() {
+    public ClusterQueue orders() {
         return new ClusterQueue(context().znodes(), context().fence());
     }
 

@@ -1,15 +1,15 @@
 package io.millrace.database.table.outbox;
 
-import io.millrace.coordination.log.TableGoneException;
-import io.millrace.coordination.table.JobMarks;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.replica.ReplicaRegistry;
 import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.shard.Topology;
+import io.millrace.coordination.table.JobMarks;
 import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.Tables;
@@ -149,14 +149,14 @@ public final class OutboxFreeze implements AutoCloseable {
     }
 
     private boolean mayHaveParts(ShardOutbox outbox) {
- try {
-  return new ReplicaRegistry(znodes, outbox.path()).mayHaveParts();
- } catch (TableGoneException deletedMeanwhile) {
-  return false; // the transaction then fails on its head, and the statement is checked again
- }
-}
+        try {
+            return new ReplicaRegistry(znodes, outbox.path()).mayHaveParts();
+        } catch (TableGoneException deletedMeanwhile) {
+            return false; // the transaction then fails on its head, and the statement is checked again
+        }
+    }
 
-private static UserException refusal(TableEntry table, Shard shard) {
+    private static UserException refusal(TableEntry table, Shard shard) {
         OutboxKind kind = table.kind() == TableKind.KAFKA ? OutboxKind.TOPIC : OutboxKind.LAKE;
         String name = SqlText.name(table.name());
         String unsent = "unsent " + kind.items + " of table " + name;

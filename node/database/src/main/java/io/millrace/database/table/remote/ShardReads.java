@@ -1,12 +1,12 @@
 package io.millrace.database.table.remote;
 
-import io.millrace.coordination.link.LinkState;
 import io.millrace.catalog.ddl.LoggedCatalog;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.CatalogColumn;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.link.LinkState;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.shard.ShardNode;
 import io.millrace.coordination.shard.Topology;
@@ -239,8 +239,9 @@ public final class ShardReads implements ClusterTables {
     List<List<NodeInfo>> replicasOf(List<AskedShard> shards, SettingValues settings) {
         NodeInfo self = initiator.self();
         LinkState links = storage.context().links().state();
- ReplicaOrder order = new ReplicaOrder(self.name(), settings,
-                node -> links.isAskedLast(node) ? Integer.MAX_VALUE : health().errors(node) + health().slowdowns(node), turns.getAndIncrement(),
+        ReplicaOrder order = new ReplicaOrder(self.name(), settings,
+                node -> links.isAskedLast(node) ? Integer.MAX_VALUE : health().errors(node) + health().slowdowns(node),
+                turns.getAndIncrement(),
                 storage.context().threads().random());
         return shards.stream().map(shard -> {
             Map<String, NodeInfo> running = new LinkedHashMap<>();

@@ -95,17 +95,18 @@ final class LeavingShardJobsIT {
     }
 
     @Test
-void aDroppedTableHoldsTheRemovalUpAndComesBackWhole() throws Exception {
- staying.run("CREATE TABLE kept (n UInt32) ORDER BY n", "INSERT INTO kept SELECT number FROM numbers(10)");
- leaving.run("INSERT INTO kept SELECT number FROM numbers(10, 10)", "DROP TABLE kept", "SYSTEM START SHARD REBALANCE REMOVE SHARD '02'");
- staying.await("SELECT waiting_for LIKE '%dropped default.kept%' FROM system.rebalance", "1");
+    void aDroppedTableHoldsTheRemovalUpAndComesBackWhole() throws Exception {
+        staying.run("CREATE TABLE kept (n UInt32) ORDER BY n", "INSERT INTO kept SELECT number FROM numbers(10)");
+        leaving.run("INSERT INTO kept SELECT number FROM numbers(10, 10)", "DROP TABLE kept",
+                "SYSTEM START SHARD REBALANCE REMOVE SHARD '02'");
+        staying.await("SELECT waiting_for LIKE '%dropped default.kept%' FROM system.rebalance", "1");
 
- staying.run("UNDROP TABLE kept");
- staying.await("SELECT state, length(removed_shards) FROM system.rebalance", "DONE\t1");
- staying.await("SELECT count(), sum(n) FROM kept", "20\t190");
-}
+        staying.run("UNDROP TABLE kept");
+        staying.await("SELECT state, length(removed_shards) FROM system.rebalance", "DONE\t1");
+        staying.await("SELECT count(), sum(n) FROM kept", "20\t190");
+    }
 
-private void startJob(String statement) throws Exception {
+    private void startJob(String statement) throws Exception {
         assertThat(leaving.ask("wait_for_job=0", statement)).isEmpty();
         cluster.awaitPaused("s2r1", BATCH, ++jobCount);
     }
