@@ -1,5 +1,8 @@
 package io.millrace.coordination.commit;
 
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.table.LogHead;
+import io.millrace.coordination.znode.Versioned;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,7 +44,30 @@ final class SpreadCommitTest extends MemoryCommitFixture {
     }
 
     @Test
-    void aRepeatInAnotherShardIsADuplicate() {
+void aGuardThatExpectsAHashIsNotSatisfiedByTheOneThatTheCommitCreates() {
+ String token = newToken();
+ CommitGuard expectsRepeat = new CommitGuard() {
+  @Override
+  public List<ZnodeOp> ops(Map<TablePath, Versioned<LogHead>> heads) {
+   return List.of(new ZnodeOp.Check(BlockRecord.path(T1, HASH), 0));
+  }
+
+  @Override
+  public void failed(String path) {
+   throw new RetriableException("no longer a repeat");
+  }
+ };
+ BlockCommit commit = new BlockCommit(token, List.of(), List.of(target(token, T1, 1)), List::of, expectsRepeat, Map.of());
+
+ assertThatThrownBy(() -> committer.commit(commit)).hasMessage("no longer a repeat");
+ assertThat(log(T1)).isEmpty();
+
+ writeHash(T1, List.of());
+ assertThat(committer.commit(commit)).isInstanceOf(CommitOutcome.Duplicate.class);
+}
+
+@Test
+void aRepeatInAnotherShardIsADuplicate() {
         BlockCommit first = insertInto(T2);
         assertAppliedOnce(first, committer.commit(first));
 
