@@ -35,7 +35,9 @@ final class ShardAnswers implements TableSpread.Answers {
     /** All buffers together take about this part of the query's memory at most. */
     private static final int MEMORY_DIVISOR = 8;
     private static final Duration AGREEMENT_TIMEOUT = Duration.ofSeconds(30);
-    /** The poll interval: cancelling a query raises no signal. */
+    /** If the shards read different tables so many times in a row, the query makes them do so. */
+private static final int ATTEMPTS_WITH_OTHER_TABLES = 3;
+/** The poll interval: cancelling a query raises no signal. */
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
 
     private final FragmentCaller initiator;
@@ -92,7 +94,7 @@ final class ShardAnswers implements TableSpread.Answers {
     private void askUntilAgreed() {
         Deadline deadline = Deadline.after(initiator.ticker(), AGREEMENT_TIMEOUT);
         Retry retry = Retry.doubling(Duration.ofMillis(1), Duration.ofMillis(100));
-        for (int attempt = 0; !askAll(rounds.apply(attempt)); attempt++) {
+        for (int attempt = 0; !askAll(rounds.apply(attempt), attempt); attempt++) {
             close();
             if (!retry.pause(deadline)) {
                 throw new UserException(ErrorCode.TIMEOUT_EXCEEDED, "Rows moved between the shards during each of "
@@ -103,7 +105,7 @@ final class ShardAnswers implements TableSpread.Answers {
         tellClient();
     }
 
-    private boolean askAll(Round round) {
+    private boolean askAll(Round round, int attempt) {
         shards = round.shards();
         streams.clear();
         absent.clear();
@@ -127,7 +129,8 @@ final class ShardAnswers implements TableSpread.Answers {
                                 + String.join(". ", stale.notices()));
             }
         }
-        return agree(answers) && round.holds().test(answers);
+        boolean mayHaveMissedMove = attempt < ATTEMPTS_WITH_OTHER_TABLES && answers.stream().anyMatch(one -> answers.stream().anyMatch(one::mayHaveMissedMoveOf));
+return !mayHaveMissedMove && agree(answers) && round.holds().test(answers);
     }
 
     private static boolean agree(List<Opened> answers) {
