@@ -1,5 +1,6 @@
 package io.millrace.jobs.decision;
 
+import java.util.Collection;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.jobs.state.Job;
@@ -29,7 +30,7 @@ public record TopicDecision(Job job, String ownShard, List<String> shards,
      *     which the job reads topic partitions
      */
     public JobStep next() {
-        requireReadingShards();
+        requireReadingShards(job, shards);
         TopicShare share = job.shareOf(ownShard);
         if (!share.isBetweenRounds()) {
             return new JobStep.CopyMessages();
@@ -54,10 +55,10 @@ public record TopicDecision(Job job, String ownShard, List<String> shards,
     }
 
     /**
-     * No other shard can go on with those topic partitions. The rows that the job has written for them may be lost with the shard, or may
-     * have gone to other shards through a Distributed table.
+     * Fails a POPULATE or REPROCESS that reads topic partitions in a shard that is not among these. No other shard can go on with them. The
+ * rows that the job has written for them may be lost with the shard, or may have gone to other shards through a Distributed table.
      */
-    private void requireReadingShards() {
+    public static void requireReadingShards(Job job, Collection<String> shards) {
         job.progress().shares().forEach((shard, share) -> {
             if (!shards.contains(shard) && !share.cursors().isEmpty()) {
                 throw new UserException(ErrorCode.UNFINISHED, "Shard " + shard

@@ -1,5 +1,7 @@
 package io.millrace.jobs.runner;
 
+import io.millrace.coordination.shard.Shard;
+import io.millrace.jobs.decision.TopicDecision;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.commit.JointCommit;
 import io.millrace.coordination.ledger.LedgerState;
@@ -50,6 +52,9 @@ record ReprocessSteps(JobServices services, LogSteps log, TopicBatches topics) {
         Optional<JobCursor> ownCursor = running.readsTopics() ? Optional.empty()
                 : log.ownPosition(running).marks().cursorOf(job.mark());
         Topology topology = services.storage().topologies().current();
+ if (!namesOf(topology).containsAll(job.progress().shares().keySet())) { // a new shard must not be taken for one that is gone
+  TopicDecision.requireReadingShards(job, namesOf(services.storage().topologies().fresh()));
+ }
         return services.znodes()
                 .read(job.id())
                 .filter(now -> now.version() == running.stored().version())
@@ -58,7 +63,11 @@ record ReprocessSteps(JobServices services, LogSteps log, TopicBatches topics) {
                         targets, sources, ownCursor));
     }
 
-    private ReprocessDecision.Logs withHeads(Job job, List<TablePath> logs) {
+    private static List<String> namesOf(Topology topology) {
+ return topology.withEmptied().map(Shard::name).toList();
+}
+
+private ReprocessDecision.Logs withHeads(Job job, List<TablePath> logs) {
         return new ReprocessDecision.Logs(logs, services.znodes().heads(job.id(), logs));
     }
 
