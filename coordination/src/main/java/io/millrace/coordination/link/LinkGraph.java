@@ -143,7 +143,7 @@ public final class LinkGraph {
     /** Whether the node adds to the size of its component. */
     private boolean counts(String node) {
         return hasGoodDisk(node)
-                && Optional.ofNullable(reports.get(node)).filter(LinkReport::isDrainedByOperator).isEmpty();
+                && Optional.ofNullable(reports.get(node)).filter(LinkReport::declinesWork).isEmpty();
     }
 
     private boolean hasGoodDisk(String node) {
@@ -173,7 +173,7 @@ public final class LinkGraph {
                 .orElse(Set.of());
     }
 
-    /** Among equally large ones, that wins whose parts reach most nodes, and then the one that is at work already. */
+    /** Among equally large ones, that wins which is at work and so has the newest rows, and then the one whose parts reach most nodes. */
     private Set<String> largestComponent(List<String> live) {
         List<String> nodes = live.stream().filter(this::hasGoodDisk).sorted().toList();
         Map<String, Set<String>> sources = nodes.stream()
@@ -186,10 +186,8 @@ public final class LinkGraph {
                 .distinct()
                 .max(Comparator
                         .comparingLong((TreeSet<String> component) -> component.stream().filter(this::counts).count())
-                        .thenComparingLong(component -> nodes.stream()
-                                .filter(node -> getsPartsOf.test(node, component.first()))
-                                .count())
                         .thenComparingLong(component -> component.stream().filter(node -> !isDrained(node)).count())
+.thenComparingLong(component -> nodes.stream().filter(node -> getsPartsOf.test(node, component.first())).count())
                         .thenComparing(TreeSet::first, Comparator.reverseOrder()))
                 .orElseGet(TreeSet::new);
     }

@@ -9,11 +9,11 @@ import java.util.List;
  * @param unreachable    the nodes whose interserver port does not answer
  * @param silentBrokers  the brokers that lead its topic partitions and take no connection from it, as {@code host:port}
  * @param reachedBrokers those silent brokers of other nodes that take a connection from it
- * @param isDrainedByOperator whether an operator has drained it
+ * @param declinesWork whether it cannot take the work of others, because an operator has drained it or it has not been ready yet
  * @param isDrained      whether it has drained itself
  */
 public record LinkReport(String instanceId, List<String> unreachable, List<String> silentBrokers,
-        List<String> reachedBrokers, Disk disk, boolean isDrainedByOperator, boolean isDrained) {
+        List<String> reachedBrokers, Disk disk, boolean declinesWork, boolean isDrained) {
     /** Whether the node's disk takes new rows. */
     public enum Disk {
         WELL, FULL, HANGING
@@ -26,7 +26,7 @@ public record LinkReport(String instanceId, List<String> unreachable, List<Strin
     }
 
     public LinkReport drained(boolean drained) {
-        return new LinkReport(instanceId, unreachable, silentBrokers, reachedBrokers, disk, isDrainedByOperator,
+        return new LinkReport(instanceId, unreachable, silentBrokers, reachedBrokers, disk, declinesWork,
                 drained);
     }
 }

@@ -93,7 +93,12 @@ public final class Readiness implements NodeHealth {
         writeStop = why;
     }
 
-    public boolean isStoreStopped() {
+    /** Until then the node may lack most rows. */
+public boolean hasBeenReady() {
+ return wasReady || missing().isEmpty();
+}
+
+public boolean isStoreStopped() {
         return writeStop.get().isPresent();
     }
 

@@ -69,10 +69,11 @@ public final class LinkWatch implements AutoCloseable {
      * What the rest of the node tells and does. None of them but {@code isDiskFull} may block.
      *
      * @param doubtedBrokers the leaders of this node's topic partitions that do not answer, as {@code host:port}
-     * @param drain          hands the node's work to the others, or takes it back
+     * @param declinesWork   see {@link LinkReport}
+ * @param drain          hands the node's work to the others, or takes it back
      */
     public record Work(Path directory, BooleanSupplier isDiskFull, Supplier<Set<String>> doubtedBrokers,
-            BooleanSupplier isDrainedByOperator, Consumer<Boolean> drain) {}
+            BooleanSupplier declinesWork, Consumer<Boolean> drain) {}
 
     /** The node answers the probes of others from now on. */
     public LinkWatch(ReplicaContext context, NodeCalls calls, Topologies topologies, Work work) {
@@ -173,7 +174,7 @@ public final class LinkWatch implements AutoCloseable {
         }
         LinkReport own = new LinkReport(context.fence().instanceId(), peers.unreachable(), brokers.silent(),
                 brokers.reached(),
-                disk.state(), work.isDrainedByOperator().getAsBoolean(), drain.isDrained());
+                disk.state(), work.declinesWork().getAsBoolean(), drain.isDrained());
         LinkReports live = reports.with(node, own).ofLive(topology);
         if (!live.byNode().containsKey(node)) {
             return; // this node is not listed again yet, after the loss of its session
