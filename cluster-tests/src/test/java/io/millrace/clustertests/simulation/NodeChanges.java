@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 final class NodeChanges {
     static final String FIRST_SHARD = "01";
     private static final int MAX_NODES = 4;
-private static final int LOOKS_WHILE_TABLES_ARE_KEPT = 20;
+    private static final int LOOKS_WHILE_TABLES_ARE_KEPT = 20;
 
     private final World world;
     private final StatementClient client;
@@ -206,12 +206,12 @@ private static final int LOOKS_WHILE_TABLES_ARE_KEPT = 20;
 
     /** Returns whether it has removed a shard. */
     private boolean awaitRebalance() {
- for (int looks = 1;; looks++) {
-  client.pause(500, 1_500);
-  // The removal of a shard waits for its dropped tables. No user may be about to bring one back.
-  if (looks > LOOKS_WHILE_TABLES_ARE_KEPT && tables.closedCount == 0) {
-   client.anyNode().ifUp(process -> process.sql().freeDroppedTables());
-  }
+        for (int looks = 1;; looks++) {
+            client.pause(500, 1_500);
+            // The removal of a shard waits for its dropped tables. No user may be about to bring one back.
+            if (looks > LOOKS_WHILE_TABLES_ARE_KEPT && tables.closedCount == 0) {
+                client.anyNode().ifUp(process -> process.sql().freeDroppedTables());
+            }
             SqlAnswer answer = client.clients()
                     .ask(client.anyNode(),
                             "SELECT countIf(state = 'RUNNING'), sum(length(removed_shards)) FROM system.rebalance");

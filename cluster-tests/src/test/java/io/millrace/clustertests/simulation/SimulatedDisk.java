@@ -159,7 +159,8 @@ final class SimulatedDisk {
         for (PartRecord record : process.store().records()) {
             if (record.state() != PartState.LOCAL) {
                 throw new Violation(Kind.UNBOUNDED, process.process() + ": part " + record.partId() + " is "
-                        + record.state() + " when all is quiet, in table " + record.tableId() + " with the token " + record.token());
+                        + record.state() + " when all is quiet, in table " + record.tableId() + " with the token "
+                        + record.token());
             }
             if (record.fact().isCold()) {
                 tails.add(record.partId());

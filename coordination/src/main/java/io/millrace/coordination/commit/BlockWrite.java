@@ -70,8 +70,8 @@ final class BlockWrite implements FencedWrite<List<TargetResult.Logged>> {
     private final Runnable beforeEachTry;
     private final Failpoints failpoints;
     /** How many checks of the guard come before {@link #ops} in the transaction. */
-private int leadingCount;
-private boolean isAnswered;
+    private int leadingCount;
+    private boolean isAnswered;
 
     /**
      * Builds the ZooKeeper operations that advance the block's Kafka offsets and add its parts to the log of each target table.
@@ -132,19 +132,20 @@ private boolean isAnswered;
 
     Role role(int opIndex) {
         int index = opIndex - leadingCount;
-return index >= 0 && index < roles.size() ? roles.get(index) : new Role.Other();
+        return index >= 0 && index < roles.size() ? roles.get(index) : new Role.Other();
     }
 
     @Override
     public List<ZnodeOp> ops() {
         List<ZnodeOp> all = new ArrayList<>(ops);
-all.addAll(commit.others().get());
-leadingCount = 0;
-for (ZnodeOp op : commit.guard().ops(heads)) {
- // After the creation of a block hash, a check that it exists would always pass.
- boolean isOfOwnHash = op instanceof ZnodeOp.Check && ops.stream().anyMatch(own -> own instanceof ZnodeOp.Create && own.path().equals(op.path()));
- all.add(isOfOwnHash ? leadingCount++ : all.size(), op);
-}
+        all.addAll(commit.others().get());
+        leadingCount = 0;
+        for (ZnodeOp op : commit.guard().ops(heads)) {
+            // After the creation of a block hash, a check that it exists would always pass.
+            boolean isOfOwnHash = op instanceof ZnodeOp.Check
+                    && ops.stream().anyMatch(own -> own instanceof ZnodeOp.Create && own.path().equals(op.path()));
+            all.add(isOfOwnHash ? leadingCount++ : all.size(), op);
+        }
         beforeEachTry.run();
         failpoints.reach(CommitFailpoints.BEFORE_MULTI);
         return all;
@@ -156,7 +157,8 @@ for (ZnodeOp op : commit.guard().ops(heads)) {
         List<TargetResult.Logged> indexes = new ArrayList<>();
         for (int i = 0; i < roles.size(); i++) {
             if (roles.get(i) instanceof Role.Entry) {
-                indexes.add(new TargetResult.Logged(LogIndexes.parse(generations.get(indexes.size()), paths.get(leadingCount + i))));
+                indexes.add(new TargetResult.Logged(
+                        LogIndexes.parse(generations.get(indexes.size()), paths.get(leadingCount + i))));
             }
         }
         return indexes;

@@ -187,7 +187,9 @@ public final class LinkGraph {
                 .max(Comparator
                         .comparingLong((TreeSet<String> component) -> component.stream().filter(this::counts).count())
                         .thenComparingLong(component -> component.stream().filter(node -> !isDrained(node)).count())
-.thenComparingLong(component -> nodes.stream().filter(node -> getsPartsOf.test(node, component.first())).count())
+                        .thenComparingLong(component -> nodes.stream()
+                                .filter(node -> getsPartsOf.test(node, component.first()))
+                                .count())
                         .thenComparing(TreeSet::first, Comparator.reverseOrder()))
                 .orElseGet(TreeSet::new);
     }

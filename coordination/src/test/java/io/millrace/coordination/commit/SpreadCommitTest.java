@@ -1,20 +1,20 @@
 package io.millrace.coordination.commit;
 
-import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.table.LogHead;
-import io.millrace.coordination.znode.Versioned;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.commit.CommitOutcome.Committed;
 import io.millrace.coordination.commit.CommitOutcome.Duplicate;
 import io.millrace.coordination.commit.TargetResult.AlreadyThere;
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.log.ContentChecksum;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeOp;
 import java.util.List;
 import java.util.Map;
@@ -44,30 +44,31 @@ final class SpreadCommitTest extends MemoryCommitFixture {
     }
 
     @Test
-void aGuardThatExpectsAHashIsNotSatisfiedByTheOneThatTheCommitCreates() {
- String token = newToken();
- CommitGuard expectsRepeat = new CommitGuard() {
-  @Override
-  public List<ZnodeOp> ops(Map<TablePath, Versioned<LogHead>> heads) {
-   return List.of(new ZnodeOp.Check(BlockRecord.path(T1, HASH), 0));
-  }
+    void aGuardThatExpectsAHashIsNotSatisfiedByTheOneThatTheCommitCreates() {
+        String token = newToken();
+        CommitGuard expectsRepeat = new CommitGuard() {
+            @Override
+            public List<ZnodeOp> ops(Map<TablePath, Versioned<LogHead>> heads) {
+                return List.of(new ZnodeOp.Check(BlockRecord.path(T1, HASH), 0));
+            }
 
-  @Override
-  public void failed(String path) {
-   throw new RetriableException("no longer a repeat");
-  }
- };
- BlockCommit commit = new BlockCommit(token, List.of(), List.of(target(token, T1, 1)), List::of, expectsRepeat, Map.of());
+            @Override
+            public void failed(String path) {
+                throw new RetriableException("no longer a repeat");
+            }
+        };
+        BlockCommit commit = new BlockCommit(token, List.of(), List.of(target(token, T1, 1)), List::of, expectsRepeat,
+                Map.of());
 
- assertThatThrownBy(() -> committer.commit(commit)).hasMessage("no longer a repeat");
- assertThat(log(T1)).isEmpty();
+        assertThatThrownBy(() -> committer.commit(commit)).hasMessage("no longer a repeat");
+        assertThat(log(T1)).isEmpty();
 
- writeHash(T1, List.of());
- assertThat(committer.commit(commit)).isInstanceOf(CommitOutcome.Duplicate.class);
-}
+        writeHash(T1, List.of());
+        assertThat(committer.commit(commit)).isInstanceOf(CommitOutcome.Duplicate.class);
+    }
 
-@Test
-void aRepeatInAnotherShardIsADuplicate() {
+    @Test
+    void aRepeatInAnotherShardIsADuplicate() {
         BlockCommit first = insertInto(T2);
         assertAppliedOnce(first, committer.commit(first));
 

@@ -93,8 +93,9 @@ final class LinkGraphTest {
 
         reports.put("a", new LinkReport("a", List.of("b"), List.of(), List.of(), LinkReport.Disk.WELL, false, true));
         assertThat(troubled()).as("the one that is at work already").containsExactly("a");
-cut("b");
-assertThat(troubled()).as("also if the other could pass its parts on, since it lacks the newest").containsExactly("a");
+        cut("b");
+        assertThat(troubled()).as("also if the other could pass its parts on, since it lacks the newest")
+                .containsExactly("a");
     }
 
     @Test

@@ -1,13 +1,18 @@
 package io.millrace.jmh.cluster;
 
+import io.millrace.api.terminal.Within;
+import io.millrace.deploy.cli.Tool;
+import io.millrace.jmh.measure.Distribution;
 import io.millrace.jmh.measure.MeasuredProcess;
 import io.millrace.jmh.measure.NodeSql;
 import io.millrace.jmh.measure.Percentiles;
+import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Spread;
 import io.millrace.jmh.measure.Teardown;
 import io.millrace.jmh.measure.Verdicts;
 import io.millrace.jmh.measure.Wait;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
@@ -26,13 +31,9 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import java.net.ConnectException;
-import io.millrace.jmh.measure.Scratch;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Command;
-import io.millrace.api.terminal.Within;
-import io.millrace.deploy.cli.Tool;
-import io.millrace.jmh.measure.Distribution;
+import picocli.CommandLine.Option;
+
 /** Measures the delay of a commit beside merges, with ZooKeeper inside three nodes and beside them. See {@code jmh/README.md}. */
 public final class EnsembleCost {
     private static final int NODES = 3;
@@ -92,16 +93,20 @@ public final class EnsembleCost {
         }
         Verdicts verdicts = new Verdicts();
         for (int percent : List.of(50, 99)) {
-            verdicts.add("p" + percent + " ms, inside", Spread.of(rounds, round -> round.inside().at(percent) / 1e6).median());
-            verdicts.add("p" + percent + " ms, beside", Spread.of(rounds, round -> round.beside().at(percent) / 1e6).median());
+            verdicts.add("p" + percent + " ms, inside",
+                    Spread.of(rounds, round -> round.inside().at(percent) / 1e6).median());
+            verdicts.add("p" + percent + " ms, beside",
+                    Spread.of(rounds, round -> round.beside().at(percent) / 1e6).median());
         }
-        verdicts.atMost("ratio of the medians", Spread.of(rounds, round -> (double) round.inside().at(50) / round.beside().at(50)).median(), TARGET);
+        verdicts.atMost("ratio of the medians",
+                Spread.of(rounds, round -> (double) round.inside().at(50) / round.beside().at(50)).median(), TARGET);
         return verdicts.print();
     }
 
     private static Percentiles measure(Options options, boolean isInside) throws IOException, InterruptedException {
         try (Teardown teardown = new Teardown()) {
-            EnsembleCost cluster = new EnsembleCost(Distribution.at(options.distribution), teardown.add(Scratch.of(null)).directory(), teardown);
+            EnsembleCost cluster = new EnsembleCost(Distribution.at(options.distribution),
+                    teardown.add(Scratch.of(null)).directory(), teardown);
             cluster.start(isInside);
             Percentiles delays = cluster.insertBesideMerges(Duration.ofSeconds(options.seconds));
             System.err.printf(Locale.ROOT, "%s: median %.1f ms%n", isInside ? "inside" : "beside", delays.at(50) / 1e6);
@@ -110,16 +115,20 @@ public final class EnsembleCost {
     }
 
     private void start(boolean isInside) throws IOException, InterruptedException {
-        String servers = ofEach(id -> host(id) + ":" + (firstPort + 2) + ":" + (firstPort + 3) + ";" + host(id) + ":" + (firstPort + 1));
+        String servers = ofEach(id -> host(id) + ":" + (firstPort + 2) + ":" + (firstPort + 3) + ";" + host(id) + ":"
+                + (firstPort + 1));
         for (int id = 1; id <= NODES && !isInside; id++) {
-            launch("zookeeper" + id, "zookeeper", "--id", Integer.toString(id), "--servers", servers, "--dir", directory.resolve("zookeeper" + id).toString());
+            launch("zookeeper" + id, "zookeeper", "--id", Integer.toString(id), "--servers", servers, "--dir",
+                    directory.resolve("zookeeper" + id).toString());
         }
         for (int id = 1; id <= NODES; id++) {
-            Path config = Files.writeString(directory.resolve("node" + id + ".yaml"), """
+            Path config = Files.writeString(directory.resolve("node" + id + ".yaml"),
+                    """
                     {display_name: node%d, path: "%s", listen_host: %s, interserver_http_host: %s, http_port: %d, tcp_port: 0, rpc_port: 0,
                      interserver_http_port: 0, zookeeper: {%s node: [%s]}}
-                    """.formatted(id, directory.resolve("node" + id), host(id), host(id), firstPort, isInside ? "server_id: " + id + "," : "",
-                    ofEach(each -> "{host: " + host(each) + ", port: " + (firstPort + 1) + "}")));
+                    """.formatted(id, directory.resolve("node" + id), host(id), host(id), firstPort,
+                            isInside ? "server_id: " + id + "," : "",
+                            ofEach(each -> "{host: " + host(each) + ", port: " + (firstPort + 1) + "}")));
             launch("node" + id, "server", "--config", config.toString());
         }
         for (int id = 1; id <= NODES; id++) {
@@ -135,8 +144,10 @@ public final class EnsembleCost {
     }
 
     private void launch(String name, String... arguments) throws IOException {
-        teardown.add(MeasuredProcess.startSilent(name, Stream.concat(Stream.of(distribution.script().toString()), Stream.of(arguments)).toList(),
-                Map.of("JAVA_HOME", System.getProperty("java.home"), "MILLRACE_HEAP", "1g"), directory.resolve(name + ".out")));
+        teardown.add(MeasuredProcess.startSilent(name,
+                Stream.concat(Stream.of(distribution.script().toString()), Stream.of(arguments)).toList(),
+                Map.of("JAVA_HOME", System.getProperty("java.home"), "MILLRACE_HEAP", "1g"),
+                directory.resolve(name + ".out")));
     }
 
     private Percentiles insertBesideMerges(Duration time) throws IOException, InterruptedException {

@@ -1,6 +1,5 @@
 package io.millrace.jobs.decision;
 
-import java.util.Collection;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.jobs.state.Job;
@@ -8,6 +7,7 @@ import io.millrace.jobs.state.JobPhase;
 import io.millrace.jobs.state.TopicShare;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -56,7 +56,7 @@ public record TopicDecision(Job job, String ownShard, List<String> shards,
 
     /**
      * Fails a POPULATE or REPROCESS that reads topic partitions in a shard that is not among these. No other shard can go on with them. The
- * rows that the job has written for them may be lost with the shard, or may have gone to other shards through a Distributed table.
+    * rows that the job has written for them may be lost with the shard, or may have gone to other shards through a Distributed table.
      */
     public static void requireReadingShards(Job job, Collection<String> shards) {
         job.progress().shares().forEach((shard, share) -> {

@@ -1,11 +1,10 @@
 package io.millrace.jobs.runner;
 
-import io.millrace.coordination.shard.Shard;
-import io.millrace.jobs.decision.TopicDecision;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.commit.JointCommit;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.log.LogEntry;
+import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.table.CursorPhase;
 import io.millrace.coordination.table.JobCursor;
@@ -15,6 +14,7 @@ import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.jobs.decision.ReprocessDecision;
+import io.millrace.jobs.decision.TopicDecision;
 import io.millrace.jobs.state.Job;
 import io.millrace.jobs.state.JobHeads;
 import io.millrace.jobs.state.JobPhase;
@@ -52,9 +52,9 @@ record ReprocessSteps(JobServices services, LogSteps log, TopicBatches topics) {
         Optional<JobCursor> ownCursor = running.readsTopics() ? Optional.empty()
                 : log.ownPosition(running).marks().cursorOf(job.mark());
         Topology topology = services.storage().topologies().current();
- if (!namesOf(topology).containsAll(job.progress().shares().keySet())) { // a new shard must not be taken for one that is gone
-  TopicDecision.requireReadingShards(job, namesOf(services.storage().topologies().fresh()));
- }
+        if (!namesOf(topology).containsAll(job.progress().shares().keySet())) { // a new shard must not be taken for one that is gone
+            TopicDecision.requireReadingShards(job, namesOf(services.storage().topologies().fresh()));
+        }
         return services.znodes()
                 .read(job.id())
                 .filter(now -> now.version() == running.stored().version())
@@ -64,10 +64,10 @@ record ReprocessSteps(JobServices services, LogSteps log, TopicBatches topics) {
     }
 
     private static List<String> namesOf(Topology topology) {
- return topology.withEmptied().map(Shard::name).toList();
-}
+        return topology.withEmptied().map(Shard::name).toList();
+    }
 
-private ReprocessDecision.Logs withHeads(Job job, List<TablePath> logs) {
+    private ReprocessDecision.Logs withHeads(Job job, List<TablePath> logs) {
         return new ReprocessDecision.Logs(logs, services.znodes().heads(job.id(), logs));
     }
 

@@ -94,11 +94,11 @@ public final class Readiness implements NodeHealth {
     }
 
     /** Until then the node may lack most rows. */
-public boolean hasBeenReady() {
- return wasReady || missing().isEmpty();
-}
+    public boolean hasBeenReady() {
+        return wasReady || missing().isEmpty();
+    }
 
-public boolean isStoreStopped() {
+    public boolean isStoreStopped() {
         return writeStop.get().isPresent();
     }
 

@@ -70,7 +70,7 @@ public final class LinkWatch implements AutoCloseable {
      *
      * @param doubtedBrokers the leaders of this node's topic partitions that do not answer, as {@code host:port}
      * @param declinesWork   see {@link LinkReport}
- * @param drain          hands the node's work to the others, or takes it back
+    * @param drain          hands the node's work to the others, or takes it back
      */
     public record Work(Path directory, BooleanSupplier isDiskFull, Supplier<Set<String>> doubtedBrokers,
             BooleanSupplier declinesWork, Consumer<Boolean> drain) {}

@@ -138,7 +138,8 @@ final class NodeWiring {
         LinkWatch watch = new LinkWatch(storage.context(), storage.calls(), tables.topologies,
                 new LinkWatch.Work(config.path(),
                         () -> start.readiness().isStoreStopped() || start.store().room().isFull(),
-                        tables.live.consumption()::silentLeaders, () -> drain.isWanted() || !start.readiness().hasBeenReady(), drain::followLinks));
+                        tables.live.consumption()::silentLeaders,
+                        () -> drain.isWanted() || !start.readiness().hasBeenReady(), drain::followLinks));
         start.readiness().followLinks(cluster.links);
         cluster.unlessRescued(watch::start).ifPresent(start::keep);
         start.meters()

@@ -107,8 +107,9 @@ final class DocumentedStepsTest {
     private static final Map<String, String> WHOLE = Map.ofEntries(
             Map.entry("coordination/ephemeral", "a round is a look and one write, and no decision rests on it"),
             Map.entry("coordination/link", "a round is a look and one write, and only progress rests on it"),
-Map.entry("coordination/ensemble", "its steps are in another process, and ServerDirectoryTest makes what a crash leaves"),
-Map.entry("node/rebalance/run",
+            Map.entry("coordination/ensemble",
+                    "its steps are in another process, and ServerDirectoryTest makes what a crash leaves"),
+            Map.entry("node/rebalance/run",
                     "each round plans anew from what is there, and its moves have the failpoints"),
             Map.entry("node/pipelines/state", "it only reads, and its history is in memory"),
             Map.entry("node/file", "a start undoes what any step has left, and NodeFilesTest makes each such state"),

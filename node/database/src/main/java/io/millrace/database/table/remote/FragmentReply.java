@@ -1,7 +1,5 @@
 package io.millrace.database.table.remote;
 
-import java.util.Set;
-import java.util.stream.Collectors;
 import io.millrace.coordination.codec.Stored;
 import io.millrace.coordination.codec.StoredAs;
 import io.millrace.storage.part.BinaryCodec;
@@ -13,7 +11,9 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /** A replica's reply: {@link Stale} alone, or {@link Opened}, any {@link Rows} and {@link End}, with {@link Progress} in between. */
 sealed interface FragmentReply {
@@ -56,27 +56,32 @@ sealed interface FragmentReply {
 
         /** Whether both have seen the same moves of the tables that both have read. */
         boolean agreesWith(Opened other) {
-            return !mayRepeatRowsOf(other) && !other.mayRepeatRowsOf(this) && !mayHaveMissedMoveOf(other) && placements.entrySet()
-                    .stream()
-                    .allMatch(own -> other.placements.getOrDefault(own.getKey(), own.getValue())
-                            .moves() == own.getValue().moves());
+            return !mayRepeatRowsOf(other) && !other.mayRepeatRowsOf(this) && !mayHaveMissedMoveOf(other)
+                    && placements.entrySet()
+                            .stream()
+                            .allMatch(own -> other.placements.getOrDefault(own.getKey(), own.getValue())
+                                    .moves() == own.getValue().moves());
         }
 
         /**
- * Whether each has read a table that the other has not, and those differ in their moves. One name has probably gone from one table to the
- * other between the snapshots, as in a REBUILD, and rows have moved too.
- */
-boolean mayHaveMissedMoveOf(Opened other) {
- Set<Long> own = movesOfTablesUnknownTo(other);
- Set<Long> theirs = other.movesOfTablesUnknownTo(this);
- return !own.isEmpty() && !theirs.isEmpty() && !own.equals(theirs);
-}
+        * Whether each has read a table that the other has not, and those differ in their moves. One name has probably gone from one table to the
+        * other between the snapshots, as in a REBUILD, and rows have moved too.
+        */
+        boolean mayHaveMissedMoveOf(Opened other) {
+            Set<Long> own = movesOfTablesUnknownTo(other);
+            Set<Long> theirs = other.movesOfTablesUnknownTo(this);
+            return !own.isEmpty() && !theirs.isEmpty() && !own.equals(theirs);
+        }
 
-private Set<Long> movesOfTablesUnknownTo(Opened other) {
- return placements.entrySet().stream().filter(mark -> !other.placements.containsKey(mark.getKey())).map(mark -> mark.getValue().moves()).collect(Collectors.toSet());
-}
+        private Set<Long> movesOfTablesUnknownTo(Opened other) {
+            return placements.entrySet()
+                    .stream()
+                    .filter(mark -> !other.placements.containsKey(mark.getKey()))
+                    .map(mark -> mark.getValue().moves())
+                    .collect(Collectors.toSet());
+        }
 
-/** Whether this replica answers without the log of a table that the other knows as reprocessed. It may have missed the swap. */
+        /** Whether this replica answers without the log of a table that the other knows as reprocessed. It may have missed the swap. */
         boolean mayRepeatRowsOf(Opened other) {
             return !notices.isEmpty() && other.placements.entrySet()
                     .stream()

@@ -36,8 +36,8 @@ final class ShardAnswers implements TableSpread.Answers {
     private static final int MEMORY_DIVISOR = 8;
     private static final Duration AGREEMENT_TIMEOUT = Duration.ofSeconds(30);
     /** If the shards read different tables so many times in a row, the query makes them do so. */
-private static final int ATTEMPTS_WITH_OTHER_TABLES = 3;
-/** The poll interval: cancelling a query raises no signal. */
+    private static final int ATTEMPTS_WITH_OTHER_TABLES = 3;
+    /** The poll interval: cancelling a query raises no signal. */
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
 
     private final FragmentCaller initiator;
@@ -129,8 +129,9 @@ private static final int ATTEMPTS_WITH_OTHER_TABLES = 3;
                                 + String.join(". ", stale.notices()));
             }
         }
-        boolean mayHaveMissedMove = attempt < ATTEMPTS_WITH_OTHER_TABLES && answers.stream().anyMatch(one -> answers.stream().anyMatch(one::mayHaveMissedMoveOf));
-return !mayHaveMissedMove && agree(answers) && round.holds().test(answers);
+        boolean mayHaveMissedMove = attempt < ATTEMPTS_WITH_OTHER_TABLES
+                && answers.stream().anyMatch(one -> answers.stream().anyMatch(one::mayHaveMissedMoveOf));
+        return !mayHaveMissedMove && agree(answers) && round.holds().test(answers);
     }
 
     private static boolean agree(List<Opened> answers) {
