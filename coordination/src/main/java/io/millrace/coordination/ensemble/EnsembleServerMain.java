@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.zookeeper.server.admin.AdminServer.AdminServerException;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
@@ -20,6 +21,9 @@ public final class EnsembleServerMain {
     private static final Duration REPORT_INTERVAL = Duration.ofMillis(500);
     private static final Duration RESERVE_INTERVAL = Duration.ofMillis(100);
     private static final Duration UPKEEP_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
+    /** These take about 15 s. Looks are counted in place of the time, so that a pause of the process does not end it. */
+    private static final int LOOKS_OF_HANGING_DISK = 7;
 
     private interface Chore {
         void run() throws IOException;
@@ -77,8 +81,29 @@ public final class EnsembleServerMain {
             tls.ifPresent(PeerTls::renew);
             directory.purge();
         });
+        haltIfDiskHangs(directory);
         launch.serve();
         NodePipe.halt("ZooKeeper has stopped");
+    }
+
+    /**
+    * A server whose disk hangs still answers pings. Its clients would stay with it, and their writes would never end. The watch has a thread
+    * of its own, because the one that writes hangs too.
+    */
+    private static void haltIfDiskHangs(ServerDirectory directory) {
+        AtomicInteger looksSinceWrite = new AtomicInteger();
+        repeat("disk-probe", PROBE_INTERVAL, () -> {
+            try {
+                directory.probe();
+            } finally {
+                looksSinceWrite.set(0);
+            }
+        });
+        repeat("disk-watch", PROBE_INTERVAL, () -> {
+            if (looksSinceWrite.incrementAndGet() > LOOKS_OF_HANGING_DISK) {
+                NodePipe.halt("its disk does not finish a write");
+            }
+        });
     }
 
     /** A chore that fails on the disk is tried again, since the server may still be able to serve. */

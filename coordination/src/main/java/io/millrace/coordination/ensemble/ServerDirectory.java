@@ -74,6 +74,12 @@ record ServerDirectory(Path path) {
         Files.write(path.resolve("initialize"), new byte[0]);
     }
 
+    /** Returns when the disk has finished a write. The file keeps its block, so this works on a full disk too. */
+    void probe() throws IOException {
+        Files.write(path.resolve("probe"), new byte[1], StandardOpenOption.CREATE, StandardOpenOption.WRITE,
+                StandardOpenOption.DSYNC);
+    }
+
     /** Deletes all but the newest snapshots, and the logs that only the deleted ones needed. */
     void purge() throws IOException {
         PurgeTxnLog.purge(path.toFile(), path.toFile(), SNAPSHOTS_KEPT);

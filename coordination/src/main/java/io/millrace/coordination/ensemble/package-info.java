@@ -15,6 +15,7 @@
  * zookeeper-server/myid        the id, for ZooKeeper
  * zookeeper-server/initialize  makes a founder; ZooKeeper replaces it by an empty snapshot
  * zookeeper-server/reserve     filler that is given up when the disk is full
+ * zookeeper-server/probe       written every two seconds; the child halts if that hangs
  * zookeeper-server/version-2/  ZooKeeper's snapshots, logs and epochs; currentEpoch is -1 without a vote, and 0 for a founder
  * </pre>
  *

@@ -8,7 +8,8 @@ package io.millrace.coordination.link;
 public record Trouble(Kind kind, String text) {
     public static final Trouble NO_ZOOKEEPER = new Trouble(Kind.ZOOKEEPER, "cannot reach ZooKeeper");
     static final Trouble FULL_DISK = new Trouble(Kind.FULL_DISK, "has a full disk");
-    static final Trouble HANGING_DISK = new Trouble(Kind.HANGING_DISK, "has a disk that does not finish a write");
+    public static final Trouble HANGING_DISK = new Trouble(Kind.HANGING_DISK,
+            "has a disk that does not finish a write");
 
     /** What fails. */
     public enum Kind {

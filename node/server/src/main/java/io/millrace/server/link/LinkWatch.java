@@ -62,6 +62,8 @@ public final class LinkWatch implements AutoCloseable {
     private volatile OptionalLong connectedAtNs = OptionalLong.empty();
     private volatile SelfDrain drain = SelfDrain.NONE;
     private LinkReports reports = new LinkReports(Map.of(), Optional.empty());
+    /** Whether ZooKeeper has failed to answer in the last round. */
+    private boolean hasTimedOut;
     private Deadline reread;
     private Deadline settled;
 
@@ -118,23 +120,30 @@ public final class LinkWatch implements AutoCloseable {
             return;
         }
         Deadline next = after(INTERVAL);
-        Topology topology = topologies.current();
+        // A new connection is compared with the disk before it is used. So with a hanging disk, each request waits for its whole timeout.
+        boolean isBlocked = hasTimedOut && disk.state() == LinkReport.Disk.HANGING;
+        hasTimedOut = isBlocked;
+        Topology topology = topologies.lastSeen().filter(_ -> isBlocked).orElseGet(topologies::current);
         probePeers(topology); // step 1
         brokers.look(hasPeers ? work.doubtedBrokers().get() : Set.of(), silentBrokersOfOthers(), drain.isDrained());
-        boolean isConnected = context.znodes().sessionState().isConnected();
+        boolean isConnected = !isBlocked && context.znodes().sessionState().isConnected();
         if (isConnected != connectedAtNs.isPresent()) {
             connectedAtNs = isConnected ? OptionalLong.of(context.ticker().nanoTime()) : OptionalLong.empty();
         }
         try {
-            clocks.follow(peers.clocks(), hasPeers);
             if (isConnected) {
+                clocks.follow(peers.clocks(), hasPeers);
                 decide(topology);
             } else {
                 decideWithoutZooKeeper(topology);
             }
-        } catch (ZnodeConflictException | UnknownOutcomeException | RetriableException e) {
-            LOG.debug("The report of this node's links is not written; the next round tries again: {}", e.getMessage());
+        } catch (ZnodeConflictException anotherNodeCameFirst) {
             mayHaveChanged = true;
+        } catch (UnknownOutcomeException | RetriableException e) {
+            LOG.debug("The report of this node's links is not written: {}", e.getMessage());
+            mayHaveChanged = true;
+            hasTimedOut = true;
+            decideWithoutZooKeeper(topology); // a server may keep the connection, and answer nothing
         }
         work.drain().accept(drain.isDrained());
         publish(topology, isConnected);
@@ -201,6 +210,9 @@ public final class LinkWatch implements AutoCloseable {
                 .filter(name -> !name.equals(node))
                 .toList();
         List<String> failures = new ArrayList<>(graph.failures());
+        if (!isConnected && disk.state() == LinkReport.Disk.HANGING) {
+            failures.add("Node " + node + " " + Trouble.HANGING_DISK.text() + ".");
+        }
         if (!isConnected && !unreachable.isEmpty()) {
             failures.add(LinkGraph.unreachableText(node, unreachable));
         }
