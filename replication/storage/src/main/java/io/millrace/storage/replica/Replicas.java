@@ -27,6 +27,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
@@ -48,11 +49,14 @@ public final class Replicas implements AutoCloseable {
     private final Map<UUID, Running> tables = new ConcurrentHashMap<>();
     private final Map<UUID, WindowLimits> windows = new ConcurrentHashMap<>();
     private final MetaSpace drops;
+    /** For each dropped table whose parts may still be on the disk, what deletes them. A full disk can refuse a deletion. */
+    private final Map<UUID, Runnable> deletions = new ConcurrentHashMap<>();
+    private final Set<UUID> beingDeleted = ConcurrentHashMap.newKeySet();
     private volatile BiPredicate<UUID, String> laterTables = (_, _) -> false;
     private final Placements placements;
 
     /** A replica and the thread that owns it. */
-    private static final class Running {
+    private final class Running {
         private final TableReplica replica;
         private final FaultHandler faults;
         private volatile @Nullable Task thread;
@@ -103,6 +107,9 @@ public final class Replicas implements AutoCloseable {
                 replica.close(dropping);
             } catch (RetriableException e) {
                 LOG.warn("Replica of {} is closed, but cleanup failed: {}", replica.path(), e.getMessage());
+                if (dropping) {
+                    deletions.put(replica.tableId(), replica::deleteStored);
+                }
             } catch (RuntimeException | Error e) {
                 faults.fault("closing the replica of " + replica.path(), e);
             }
@@ -130,6 +137,27 @@ public final class Replicas implements AutoCloseable {
         this.fetches = new FetchQueue(context, FETCH_THREADS);
         this.drops = context.store().space("drops");
         this.placements = new Placements(context.znodes(), context.ticker());
+        drops.scan("").keySet().stream().map(UUID::fromString).forEach(this::deleteLater);
+    }
+
+    private void deleteLater(UUID closedTable) {
+        deletions.put(closedTable, () -> AppliedState.deleteClosed(context.store(), closedTable));
+    }
+
+    /** @throws RetriableException the disk refuses, or another thread is deleting the parts. No later table with this id may open then */
+    private void finishDeletion(UUID tableId) {
+        if (!deletions.containsKey(tableId)) {
+            return;
+        }
+        if (!beingDeleted.add(tableId)) {
+            throw new RetriableException("the parts of dropped table " + tableId + " are being deleted");
+        }
+        try {
+            Optional.ofNullable(deletions.get(tableId)).ifPresent(Runnable::run);
+            deletions.remove(tableId);
+        } finally {
+            beingDeleted.remove(tableId);
+        }
     }
 
     public Placements placements() {
@@ -138,6 +166,7 @@ public final class Replicas implements AutoCloseable {
 
     /** Opens a table's replica, which then follows the table's log by itself, as soon as ZooKeeper answers. */
     public TableReplica open(ReplicaSpec spec) {
+        finishDeletion(spec.tableId());
         if (drops.get(spec.tableId().toString()) != null) {
             drops.delete(spec.tableId().toString()); // of an earlier table with this id; registering finishes a drop that has begun
         }
@@ -177,7 +206,7 @@ public final class Replicas implements AutoCloseable {
         if (running != null) {
             running.stop(true);
         } else {
-            AppliedState.deleteClosed(context.store(), tableId);
+            deleteLater(tableId);
         }
         windows.remove(tableId);
         finishDrops();
@@ -210,12 +239,13 @@ public final class Replicas implements AutoCloseable {
         return laterTables.test(dropped, path);
     }
 
-    /** Removes from ZooKeeper what was dropped while it could not be reached. */
+    /** Goes on with the drops that a full disk, a restart or an absent ZooKeeper has interrupted. */
     public void finishDrops() {
         drops.scan("").forEach((tableId, path) -> {
             try {
                 TablePath dropped = new TablePath(new String(path, StandardCharsets.UTF_8));
                 UUID id = UUID.fromString(tableId);
+                finishDeletion(id);
                 boolean isPlacementLater = isOfLaterTable(id, Placements.path(id));
                 boolean isLogLater = isOfLaterTable(id, dropped.path());
                 if (drops.get(tableId) == null) {
@@ -233,7 +263,7 @@ public final class Replicas implements AutoCloseable {
                 }
                 drops.delete(tableId);
             } catch (RetriableException e) {
-                LOG.info("Dropped table {} is still in ZooKeeper, trying again later: {}", tableId, e.getMessage());
+                LOG.info("The drop of table {} is not finished, trying again later: {}", tableId, e.getMessage());
             }
         });
     }

@@ -547,13 +547,18 @@ public final class TableReplica {
         }
         inbox.releaseArrived();
         if (isDropped) {
-            state.delete();
-            firstFill.deleteAll();
-            losses.delete();
-            storage.drop();
+            deleteStored();
         } else {
             storage.close();
         }
+    }
+
+    /** Deletes what the disk has of a replica whose thread has ended. It may be repeated after a failure. */
+    void deleteStored() {
+        state.delete();
+        firstFill.deleteAll();
+        losses.delete();
+        storage.drop();
     }
 
     /** A deadline that starts now. */

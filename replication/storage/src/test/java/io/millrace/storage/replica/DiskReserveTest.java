@@ -45,4 +45,20 @@ class DiskReserveTest {
         replicate();
         assertThat(full.table.storage().rowCount()).isEqualTo(5);
     }
+
+    @Test
+    void aDropThatTheFullDiskHasRefusedFreesTheSpaceLater() {
+        writer.insert(3);
+        writer.follow();
+        writer.threads.whenJoined(name -> {
+            writer.disk.setFull(true);
+            writer.threads.run(name, 0);
+        });
+        writer.replicas.drop(ReplicaRig.TABLE, ReplicaRig.PATH);
+        assertThat(writer.store.records(ReplicaRig.TABLE)).hasSize(1);
+
+        writer.disk.setFull(false);
+        writer.replicas.finishDrops();
+        assertThat(writer.store.records(ReplicaRig.TABLE)).isEmpty();
+    }
 }

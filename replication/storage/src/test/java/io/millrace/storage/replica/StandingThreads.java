@@ -7,11 +7,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /** Threads that do not run by themselves: a test lets one run on its own thread, for so many waits. Used by one thread. */
 final class StandingThreads implements Threads {
     private final Map<String, Runnable> bodies = new HashMap<>();
     private int waits;
+    private Consumer<String> whenJoined = _ -> {};
 
     @Override
     public Task start(String name, Runnable body) {
@@ -22,6 +24,7 @@ final class StandingThreads implements Threads {
 
             @Override
             public boolean join(Duration timeout) {
+                whenJoined.accept(name);
                 return true;
             }
 
@@ -30,6 +33,11 @@ final class StandingThreads implements Threads {
                 return true;
             }
         };
+    }
+
+    /** Sets what happens, with the thread's name, while somebody waits for a thread to end. */
+    void whenJoined(Consumer<String> action) {
+        whenJoined = action;
     }
 
     /** Runs a thread from its beginning, until it would wait once more than {@code times}, or ends. */
