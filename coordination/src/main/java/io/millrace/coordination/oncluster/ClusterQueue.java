@@ -115,7 +115,7 @@ public record ClusterQueue(Znodes znodes, WriterFence fence) {
     }
 
     /**
-     * For a commit that moves rows between shards, which must not overtake an ON CLUSTER statement.
+     * For a commit that must not overtake an ON CLUSTER statement, such as a move of rows between shards or the start of a job.
      *
      * @return empty while one of the shards has a statement to run; else a check that fails once a new one is logged
      */

@@ -40,6 +40,7 @@ import io.millrace.values.type.Columns;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -111,6 +112,19 @@ public record JobServices(LiveTables tables, CurrentCatalog catalog, QueryResour
 
     public void reach(String failpoint) {
         node().failpoints().reach(failpoint);
+    }
+
+    /**
+    * Returns a check for the transaction that puts a job's cursors into the logs of these shards. A cursor forbids changes of rows, so it
+    * must not overtake an ON CLUSTER statement that was acknowledged while one of the shards was stopped.
+    *
+    * @throws RetriableException one of the shards has such a statement to run
+    */
+    ZnodeOp afterClusterStatements(Set<String> shards) {
+        return storage().orders()
+                .settled(shards)
+                .orElseThrow(() -> new RetriableException(
+                        "an ON CLUSTER statement has to run first; see system.distributed_ddl_queue"));
     }
 
     /** Returns the logs of a table in all shards, in the order of the shards. */

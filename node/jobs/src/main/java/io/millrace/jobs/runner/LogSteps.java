@@ -6,6 +6,7 @@ import io.millrace.coordination.table.JobCursor;
 import io.millrace.coordination.table.JobMarks;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.Versioned;
+import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.round.HeadAndEnd;
 import io.millrace.database.round.RoundBatch;
 import io.millrace.database.table.mergetree.MergeTreeSource;
@@ -19,8 +20,10 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -57,14 +60,14 @@ record LogSteps(JobServices services, Batches batches, RoundTimers timers) {
         if (job.kind() == Job.Kind.REBUILD) {
             requireRoom(running.source());
         }
+        List<ZnodeOp> ops = new ArrayList<>(List.of(services.afterClusterStatements(Set.of(services.ownShard()))));
         batches.beginRound();
         JobMarks marks = position.marks()
                 .with(JobCursor.start(job.mark(), services.storage().nodeName()))
                 .withViewsSince(job.terms().ddlIndex());
-        var _ = services.znodes()
-                .write(Stream.concat(
-                        Stream.of(JobZnodes.replacement(running.stored(), job.withLogs(Stream.of(position.log())))),
-                        position.marking(marks).stream()));
+        ops.add(JobZnodes.replacement(running.stored(), job.withLogs(Stream.of(position.log()))));
+        ops.addAll(position.marking(marks));
+        var _ = services.znodes().write(ops.stream());
     }
 
     /** Refuses a rebuild whose copy of the table would fill the disk, because that would stop ingestion too. */

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -101,6 +102,7 @@ record ReprocessSteps(JobServices services, LogSteps log, TopicBatches topics) {
                     .plan(head, frozen));
         });
         ops.add(JobZnodes.replacement(running.stored(), job));
+        ops.add(services.afterClusterStatements(Set.copyOf(services.storage().topologies().current().names())));
         if (services.znodes().write(ops.stream())) {
             services.reach(JobFailpoints.AFTER_FREEZE);
         }
