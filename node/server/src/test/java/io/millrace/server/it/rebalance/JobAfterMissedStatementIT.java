@@ -14,16 +14,16 @@ final class JobAfterMissedStatementIT {
     void theShardTruncatesBeforeTheJobReadsIt(@TempDir Path dir) throws Exception {
         try (ShardedCluster cluster = ShardedCluster.of(dir, "", 1, 1)) {
             TestNode running = cluster.node("s1r1");
-            running.run("CREATE TABLE source (n UInt32) ORDER BY n");
+            running.run("CREATE TABLE source (n UInt32) ORDER BY n",
+                    "CREATE MATERIALIZED VIEW copy ORDER BY n AS SELECT n FROM source");
             cluster.node("s2r1").run("INSERT INTO source VALUES (1)");
             cluster.stop("s2r1");
             assertThat(running.ask("TRUNCATE TABLE source ON CLUSTER default")).contains("is stopped");
             running.run("INSERT INTO source VALUES (2)");
             assertThat(running.ask("wait_for_job=0",
-                    "CREATE MATERIALIZED VIEW copy ORDER BY n POPULATE AS SELECT n FROM source")).isEmpty();
+                    "REPROCESS VIEW copy PARTITION ALL")).isEmpty();
 
-            // The pause gives the job time to overtake the statement.
-            cluster.add("s2r1", "02", "test: {failpoints: true, arm: ['order.2.after=pause:1500']}\n");
+            cluster.start("s2r1");
             running.await("SELECT status FROM system.jobs", "done");
             running.await("SELECT groupArray(n) FROM cluster(default, default.source)", "[2]");
             running.await("SELECT groupArray(n) FROM cluster(default, default.copy)", "[2]");
