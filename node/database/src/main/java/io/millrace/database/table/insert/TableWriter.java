@@ -350,17 +350,7 @@ public final class TableWriter implements InsertWriter {
             if (outcome.targets().stream().anyMatch(TargetResult.AlreadyThere.class::isInstance)) {
                 announceRepeat();
             }
-            // These come first, so that the next two steps find their rows stored, and never store them without their messages.
-            insert.partlyDroppedSources(outcome)
-                    .forEach(source -> commitWithMessages(source, routed, hashes, optimize));
-            insert.prepareDropped(outcome).ifPresent(dropped -> {
-                try (dropped) {
-                    var _ = commit(dropped);
-                }
-            });
-            insert.droppedInShards(outcome)
-                    .forEach((partition, viewPaths) -> commitDropped(rowsIn(routed, viewPaths, partition), partition,
-                            hashes, optimize));
+            storeDroppedAgain(insert, outcome, routed, hashes, optimize);
             insert.awaitSent(outcome);
             return Optional.empty();
         } catch (OtherRowsGuard.OtherRowsException e) {
@@ -372,7 +362,7 @@ public final class TableWriter implements InsertWriter {
             return Optional.empty();
         } catch (StaleBlockException e) {
             if (isCommitted) {
-                throw e; // a new try would repeat the rows of tables without deduplication
+                throw partlyInserted(e); // a new try would repeat the rows of tables without deduplication
             }
             return Optional.of(e);
         } catch (UserException e) {
@@ -387,6 +377,34 @@ public final class TableWriter implements InsertWriter {
                             + e.getMessage(),
                     e);
         }
+    }
+
+    /** Stores the rows of a repeated block whose table partitions were dropped since. These transactions follow that of the block itself. */
+    private void storeDroppedAgain(PreparedWrites insert, CommitOutcome outcome, List<InsertPlan.Routed> routed,
+            BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
+        try {
+            // These come first, so that the next two steps find their rows stored, and never store them without their messages.
+            insert.partlyDroppedSources(outcome)
+                    .forEach(source -> commitWithMessages(source, routed, hashes, optimize));
+            insert.prepareDropped(outcome).ifPresent(dropped -> {
+                try (dropped) {
+                    var _ = commit(dropped);
+                }
+            });
+            insert.droppedInShards(outcome)
+                    .forEach((partition, viewPaths) -> commitDropped(rowsIn(routed, viewPaths, partition), partition,
+                            hashes, optimize));
+        } catch (UserException | RetriableException e) {
+            throw partlyInserted(e);
+        }
+    }
+
+    private static UserException partlyInserted(RuntimeException failure) {
+        return new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
+                "The block repeats an earlier one, and only some of the rows that its tables lack may have been inserted."
+                        + " Insert it again, with the same insert_deduplication_token if it has one. The rest has failed with: "
+                        + failure.getMessage(),
+                failure);
     }
 
     /**
