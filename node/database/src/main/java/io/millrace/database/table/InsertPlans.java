@@ -293,7 +293,10 @@ public final class InsertPlans {
          * changes nothing, and if it began before the statement was acknowledged. Otherwise it goes to the table that has the name now.
          */
         private InsertPlan afterRename(RowFlow before, InsertPlan renamed) {
-            if (renamed.flow().hasSameEdgesAs(before) && shards.logged().wasAwaitedAfter(before.catalog())) {
+            // A view may have been created on the former name since the plan was made. It would then miss rows that were sent to that name.
+            boolean leavesViews = renamed.flow().catalog().viewsOf(before.start().name()).findAny().isPresent();
+            if (!leavesViews && renamed.flow().hasSameEdgesAs(before)
+                    && shards.logged().wasAwaitedAfter(before.catalog())) {
                 return renamed;
             }
             table = renamed.flow()
