@@ -11,7 +11,6 @@ import io.millrace.coordination.link.Trouble;
 import io.millrace.coordination.loop.Loop;
 import io.millrace.coordination.loop.LoopSpec;
 import io.millrace.coordination.loop.OnFailure;
-import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.time.Deadline;
@@ -21,7 +20,6 @@ import io.millrace.storage.replica.ReplicaContext;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +30,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,10 +39,6 @@ public final class LinkWatch implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     /** The reports are read this often even if no watch has reported a change. */
     private static final Duration REREAD = Duration.ofSeconds(10);
-    /** After an outage of ZooKeeper, the nodes get their sessions back within this time of each other. */
-    private static final Duration HEAD_START = Duration.ofSeconds(5);
-    /** A fetch that was under way on a failing link ends within this time, and those behind it are done. */
-    private static final Duration SETTLING = Duration.ofSeconds(30);
 
     private final ReplicaContext context;
     private final Topologies topologies;
@@ -55,6 +48,7 @@ public final class LinkWatch implements AutoCloseable {
     private final BrokerProbes brokers;
     private final DiskProbe disk;
     private final ClockVotes clocks;
+    private final LinkNews news;
     private final List<AutoCloseable> started = new ArrayList<>();
     private volatile boolean mayHaveChanged = true;
     private volatile boolean hasPeers;
@@ -65,7 +59,6 @@ public final class LinkWatch implements AutoCloseable {
     /** Whether ZooKeeper has failed to answer in the last round. */
     private boolean hasTimedOut;
     private Deadline reread;
-    private Deadline settled;
 
     /**
      * What the rest of the node tells and does. None of them but {@code isDiskFull} may block.
@@ -87,8 +80,8 @@ public final class LinkWatch implements AutoCloseable {
         this.brokers = new BrokerProbes(context.threads());
         this.disk = new DiskProbe(work.directory(), work.isDiskFull(), context.ticker());
         this.clocks = new ClockVotes(context);
+        this.news = new LinkNews(context, peers, disk, clocks);
         this.reread = after(Duration.ZERO);
-        this.settled = after(Duration.ZERO);
         PeerProbes.serve(calls,
                 () -> PeerProbes.Answer.of(context.clock().millis(), connectedForMs(), drain.isDrained()));
     }
@@ -146,7 +139,7 @@ public final class LinkWatch implements AutoCloseable {
             decideWithoutZooKeeper(topology); // a server may keep the connection, and answer nothing
         }
         work.drain().accept(drain.isDrained());
-        publish(topology, isConnected);
+        news.publish(topology, Optional.of(reports).filter(_ -> isConnected), drain);
         loop.pauseFor(Duration.ofNanos(Math.max(1, next.remainingNs())));
     }
 
@@ -162,7 +155,9 @@ public final class LinkWatch implements AutoCloseable {
     /** The consumers stay if all other nodes say that they lack ZooKeeper too. They go on measuring the lag then. */
     private void decideWithoutZooKeeper(Topology topology) {
         boolean mayOthersGoOn = peers.answering(answer -> answer.connectedForMs() < 0).size() < otherCountIn(topology);
-        drain = drain.next(Optional.of(Trouble.NO_ZOOKEEPER).filter(_ -> mayOthersGoOn), mayOthersGoOn,
+        // A hanging disk also blocks the node's use of ZooKeeper, and is then the cause to name.
+        Trouble trouble = disk.state() == LinkReport.Disk.HANGING ? Trouble.HANGING_DISK : Trouble.NO_ZOOKEEPER;
+        drain = drain.next(Optional.of(trouble).filter(_ -> mayOthersGoOn), mayOthersGoOn,
                 context.ticker().nanoTime());
     }
 
@@ -198,58 +193,6 @@ public final class LinkWatch implements AutoCloseable {
             mayHaveChanged = true;
         }
         drain = next;
-    }
-
-    /** Without ZooKeeper the reports are out of date, so only this node's own findings count. */
-    private void publish(Topology topology, boolean isConnected) {
-        LinkGraph graph = new LinkGraph(topology, isConnected ? reports.ofLive(topology).byNode() : Map.of());
-        List<String> unreachable = peers.unreachable();
-        List<String> others = topology.withEmptied()
-                .flatMap(shard -> shard.liveNodes().stream())
-                .map(NodeInfo::name)
-                .filter(name -> !name.equals(node))
-                .toList();
-        List<String> failures = new ArrayList<>(graph.failures());
-        if (!isConnected && disk.state() == LinkReport.Disk.HANGING) {
-            failures.add("Node " + node + " " + Trouble.HANGING_DISK.text() + ".");
-        }
-        if (!isConnected && !unreachable.isEmpty()) {
-            failures.add(LinkGraph.unreachableText(node, unreachable));
-        }
-        List<String> cutOff = peers.answering(answer -> answer.connectedForMs() < 0)
-                .stream()
-                .filter(name -> !others.contains(name))
-                .toList();
-        Stream.concat(cutOff.stream(), Stream.of(node).filter(_ -> !isConnected && drain.isDrained()))
-                .forEach(name -> failures.add("Node " + name + " runs, but " + Trouble.NO_ZOOKEEPER.text() + "."));
-        failures.addAll(clocks.failures(peers.clocks()));
-        Set<String> unseen = new HashSet<>(unreachable);
-        unseen.addAll(cutOff);
-        unseen.removeIf(graph::isDrained);
-        peers.answering(PeerProbes.Answer::isDrained).forEach(unseen::remove);
-
-        LinkState before = context.links().state();
-        if (topology.own()
-                .nodes()
-                .stream()
-                .anyMatch(each -> before.unreachable().contains(each.name()) != unreachable.contains(each.name()))) {
-            settled = after(SETTLING);
-        }
-        context.links()
-                .follow(new LinkState(Set.copyOf(unreachable),
-                        others.stream().filter(other -> graph.isAway(other, node)).collect(Collectors.toSet()),
-                        others.stream().filter(graph::isDrained).collect(Collectors.toSet()), unseen,
-                        !settled.isPassed(), drain.insertRefusal(),
-                        drain.whyUnready(peers.answering(answer -> answer.connectedForMs() >= HEAD_START.toMillis())
-                                .stream()
-                                .findFirst()),
-                        failures));
-        failures.stream()
-                .filter(failure -> !before.failures().contains(failure))
-                .forEach(failure -> LOG.warn("{}", failure));
-        if (failures.isEmpty() && !before.failures().isEmpty()) {
-            LOG.info("No link, disk or clock of a live node fails any more");
-        }
     }
 
     private long connectedForMs() {
