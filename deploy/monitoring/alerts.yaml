@@ -56,6 +56,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no connection to ZooKeeper, so it cannot insert; queries still work. Restore ZooKeeper or the network; the node reconnects automatically."
 
+      - alert: MillraceLinkFailing
+        expr: millrace_link_failures > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} knows of a failing link, disk or clock. The other nodes go on, with less reserve. system.warnings names it."
+
+      - alert: MillraceViewFailing
+        expr: millrace_view_refresh_failing == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The view {{ $labels.database }}.{{ $labels.table }} cannot be refreshed, and shows its last result. system.view_refreshes has the error."
+
       - alert: MillraceDiskFilling
         expr: ClickHouseAsyncMetrics_DiskAvailable_default / ClickHouseAsyncMetrics_DiskTotal_default < 0.15
         for: 10m

@@ -19,6 +19,8 @@ tests:
       - {series: 'ClickHouseAsyncMetrics_DiskTotal_default{instance="a"}', values: '100x120'}
       - {series: 'millrace_replication_delay_seconds{table="x"}', values: '1x120'}
       - {series: 'millrace_lost_parts{table="x"}', values: '0x120'}
+      - {series: 'millrace_link_failures{instance="a"}', values: '0x120'}
+      - {series: 'millrace_view_refresh_failing{table="v"}', values: '0x120'}
       - {series: 'millrace_cold_disks_away{instance="a"}', values: '0x120'}
       - {series: 'millrace_disk_move_failures_total{instance="a"}', values: '0x40 3x80'}
       - {series: 'millrace_cold_deletion_held_seconds{instance="a", disk="s3"}', values: '0+60x120'}
@@ -41,6 +43,8 @@ tests:
       - {series: 'millrace_replication_delay_seconds{table="x"}', values: '0+60x120'}
       - {series: 'millrace_lost_parts{table="x"}', values: '1x120'}
       - {series: 'millrace_iceberg_overdue_seconds{table="x"}', values: '0+60x120'}
+      - {series: 'millrace_link_failures{instance="a"}', values: '1x120'}
+      - {series: 'millrace_view_refresh_failing{table="v"}', values: '1x120'}
       - {series: 'millrace_cold_disks_away{instance="b"}', values: '1x120'}
       - {series: 'millrace_disk_move_failures_total{instance="b"}', values: '0+1x120'}
       - {series: 'millrace_cold_deletion_held_seconds{instance="b", disk="s3"}', values: '86400+60x120'}
@@ -64,6 +68,8 @@ tests:
           - {labels: '{alertname="MillraceUnreadMessagesEnd"}', value: 1}
           - {labels: '{alertname="MillraceZooKeeperAway"}', value: 1}
           - {labels: '{alertname="MillraceDiskFilling"}', value: 1}
+          - {labels: '{alertname="MillraceLinkFailing"}', value: 1}
+          - {labels: '{alertname="MillraceViewFailing"}', value: 1}
           - {labels: '{alertname="MillraceColdDiskAway"}', value: 1}
           - {labels: '{alertname="MillraceMovesFailing"}', value: 1}
           - {labels: '{alertname="MillraceColdDeletionHeld"}', value: 1}
