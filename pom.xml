@@ -31,6 +31,7 @@
     <module>node/lake</module>
     <module>node/rebalance</module>
     <module>node/jobs</module>
+    <module>node/incremental</module>
     <module>node/pipelines</module>
     <module>node/api</module>
     <module>node/client</module>
@@ -272,6 +273,11 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-jobs</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-incremental</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -50,6 +50,7 @@ import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.TableSchema;
 import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.table.TruncationMark;
+import io.millrace.coordination.table.ViewCursor;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.Znodes;
 import java.io.IOException;
@@ -133,10 +134,16 @@ class GoldenTest {
                         LedgerState::decode),
                 of("log-head", new LogHead("5f2c", 1, false), LogHead.CODEC::text, LogHead.CODEC::parse),
                 of("log-head-with-jobs",
-                        new LogHead("5f2c", 1, false,
-                                new JobMarks(12, List.of(new JobCursor("j1", new CursorPhase.Reading(3, 9,
+                        new LogHead("5f2c", 1, false).with(new JobMarks(12,
+                                List.of(new JobCursor("j1", new CursorPhase.Reading(3, 9,
                                         new JobCursor.Place(4, "202603", 2), "j1/f"), true,
-                                        new JobCursor.Report("n1", 5, 6, 7, 8, "room"))), "j1/f", "j0")),
+                                        new JobCursor.Report("n1", 5, 6, 7, 8, "room"))),
+                                "j1/f", "j0")),
+                        LogHead.CODEC::text, LogHead.CODEC::parse),
+                of("log-head-with-views",
+                        new LogHead("5f2c", 1, false)
+                                .with(new ViewCursor("v1", 3, List.of(7L, 9L), ViewCursor.Cause.NONE))
+                                .with(ViewCursor.broken("v2", ViewCursor.Cause.DROP)),
                         LogHead.CODEC::text, LogHead.CODEC::parse),
                 of("truncation", new TruncationMark(99), TruncationMark.CODEC::text, TruncationMark.CODEC::parse),
                 of("schema", new TableSchema(3, "a UInt8"), TableSchema.CODEC::text, TableSchema.CODEC::parse),

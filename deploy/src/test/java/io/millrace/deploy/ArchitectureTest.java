@@ -57,7 +57,7 @@ final class ArchitectureTest {
 
     private static final String BELOW_CATALOG = "coordination values storage formats ingest sql";
     private static final String BELOW_FEATURES = BELOW_CATALOG + " catalog database";
-    private static final String FEATURES = " backup lake rebalance pipelines jobs";
+    private static final String FEATURES = " backup lake rebalance pipelines jobs incremental";
     private static final List<MavenModule> MODULES = List.of(
             new MavenModule("coordination", "", "disk failure failpoint meter thread", "time loop", "tls codec",
                     "znode egress",
@@ -96,6 +96,7 @@ final class ArchitectureTest {
             new MavenModule("node/lake", BELOW_FEATURES, "api", "schema place", "data", "iceberg", "table", "feature"),
             new MavenModule("node/rebalance", BELOW_FEATURES, "move", "run", "feature"),
             new MavenModule("node/jobs", BELOW_FEATURES, "state", "decision", "runner", "statement", "feature"),
+            new MavenModule("node/incremental", BELOW_FEATURES, "shape", "round statement", "feature"),
             new MavenModule("node/pipelines", BELOW_FEATURES + " lake", "mirror", "proposal state", "topic", "feature"),
             new MavenModule("node/api", "coordination values", "configfile http rpc terminal"),
             new MavenModule("node/client", "coordination values sql api", "login", "admin sql", "load", "doctor pipe"),

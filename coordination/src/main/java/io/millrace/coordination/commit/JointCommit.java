@@ -14,6 +14,7 @@ import io.millrace.coordination.table.JobMarks;
 import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.Tables;
+import io.millrace.coordination.table.ViewCursor;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Znode;
@@ -79,7 +80,7 @@ public record JointCommit(Znodes znodes, WriterFence fence, TablePath home, Stri
                             .anyMatch(cursor -> !onlyAdds || (cursor.allowsOnlyInserts() && !isInsert))) {
                 throw new RetriableException("a job is using the table at " + table + "; see system.jobs");
             }
-            return plan(head, jobs.withOnlyWriter(""));
+            return plan(head, jobs.withOnlyWriter(""), isInsert && onlyAdds);
         }
 
         /**
@@ -89,9 +90,26 @@ public record JointCommit(Znodes znodes, WriterFence fence, TablePath home, Stri
          * @param marks the state of jobs that the same transaction stores in the head znode of the table's log
          */
         public List<ZnodeOp> plan(Versioned<LogHead> head, JobMarks marks) {
+            return plan(head, marks, false);
+        }
+
+        /**
+         * The head is written even if its views' cursors are broken already. A view that is reading the ends of several logs then notices that
+         * rows have moved between them.
+         */
+        private List<ZnodeOp> plan(Versioned<LogHead> head, JobMarks marks, boolean isInsert) {
+            boolean breaksViews = !isInsert && !head.value().views().isEmpty();
+            LogHead next = breaksViews
+                    ? head.value()
+                            .with(marks)
+                            .withViewsBrokenBy(entries.stream().anyMatch(LogEntry.SwapMark.class::isInstance)
+                                    ? ViewCursor.Cause.SWAP
+                                    : ViewCursor.Cause.HANDOVER)
+                    : head.value().with(marks);
             List<ZnodeOp> ops = new ArrayList<>();
-            ops.addAll(marks.equals(head.value().jobs()) ? List.of(new ZnodeOp.Check(table.log(), head.version()))
-                    : LogHead.mark(table, head, marks));
+            ops.addAll(
+                    !breaksViews && next.equals(head.value()) ? List.of(new ZnodeOp.Check(table.log(), head.version()))
+                            : LogHead.replace(table, head, next));
             structureVersions.forEach(
                     (partition, version) -> ops.add(new ZnodeOp.SetData(table.structure(partition), "", version)));
             for (LogEntry entry : entries) {

@@ -5,7 +5,8 @@
  * <pre>
  * &lt;table&gt;/schema                  persistent  schema/1: the schema's text and number
  * &lt;table&gt;/log                     persistent  log-head/1: generation of the log, or "dropped"; see the log package.
- *                                             Also the {@link io.millrace.coordination.table.JobMarks} of jobs that read the table
+ *                                             Also the {@link io.millrace.coordination.table.JobMarks} of jobs that read the table,
+ *                                             and the {@link io.millrace.coordination.table.ViewCursor}s of incremental views
  * &lt;table&gt;/truncated               persistent  truncation/1: the log holds nothing below this index
  * &lt;table&gt;/blocks/&lt;hash&gt;           persistent  the dedup window; see the commit package
  * &lt;table&gt;/structure/&lt;partition&gt;   persistent  its version is bumped by merge, drop and mutation, never by insert

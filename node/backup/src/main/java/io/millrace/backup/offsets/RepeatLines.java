@@ -7,6 +7,7 @@ import io.millrace.backup.plan.PlanLine;
 import io.millrace.backup.plan.RestoredTable;
 import io.millrace.catalog.deadletter.DeadLetterTables;
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.ForwardingTables;
 import io.millrace.catalog.definition.KafkaKeyTables;
 import io.millrace.catalog.definition.TableArguments;
 import io.millrace.catalog.definition.TableEntry;
@@ -18,6 +19,7 @@ import io.millrace.ingest.seek.GroupDescription;
 import io.millrace.ingest.source.TopicIds;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.RefreshClause;
 import io.millrace.sql.syntax.SqlText;
 import java.util.List;
 import java.util.Objects;
@@ -226,6 +228,7 @@ final class RepeatLines {
     /** Unsent at the cut. The cluster of the backup has probably sent them since, and the new outbox cannot know. */
     void tellOutboxes() {
         for (RestoredTable table : facts.plan().tables()) {
+            tellChanges(table.entry());
             long count = facts.backup().table(table.saved().uuid()).rowCount();
             if (count > 0 && table.loadsRows() && table.saved().kind() == TableKind.KAFKA) {
                 tellSentAgain(table.entry(),
@@ -238,6 +241,20 @@ final class RepeatLines {
                         "Leave the table out of the RESTORE, and create it again"));
             }
         }
+    }
+
+    /** An incremental view knows by its stored result what it has sent, so a restored one is wrong about a table that was not restored with it. */
+    private void tellChanges(TableEntry view) {
+        Catalog after = facts.after().catalog();
+        view.refresh()
+                .flatMap(RefreshClause::changesTo)
+                .filter(_ -> view.innerTable().flatMap(after::entry).filter(facts::startsAnew).isPresent())
+                .filter(name -> after.entry(ForwardingTables.of(name, after).getLast())
+                        .filter(table -> table.kind() == TableKind.KAFKA || !facts.startsAnew(table))
+                        .isPresent())
+                .ifPresent(name -> lines.accept(OffsetCase.repeats(view.name(), view.name()
+                        + " does not know what it has sent to " + name
+                        + " since the backup. It may send those changes again, and takes none of them back. A table that is created anew gets all of its rows")));
     }
 
     private void tellSentAgain(TableEntry target, String what) {

@@ -25,6 +25,7 @@ import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.ParsedStatement;
 import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.RefreshClause;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.SettingsChange;
 import io.millrace.sql.syntax.SqlText;
@@ -108,6 +109,7 @@ public final class PreviousRelease {
             case AlterAction.ModifyQuery(Query query) when readsQueryLog(query) ->
                 Stream.of("a materialized view of system.query_log");
             case DdlStatement _,AlterAction _ -> statement(node.getClass().getSimpleName());
+            case RefreshClause.Incremental _ -> Stream.of("an INCREMENTAL view");
             case DdlStatement.Engine engine -> Stream.concat(unlisted("engine", engine.name()), arguments(engine));
             case DdlStatement.IndexDefinition index -> index(index);
             case DictionaryClauses dictionary -> dictionary(dictionary);

@@ -50,6 +50,19 @@ public final class DefinerNeeds {
         }
     }
 
+    /**
+    * Requires what the definer of an incremental view needs for the table that gets its changed rows.
+    *
+    * @throws UserException ACCESS_DENIED (497)
+    */
+    public static void requireChanges(Principal definer, QualifiedName table, Catalog catalog, List<String> columns) {
+        Map<QualifiedName, List<String>> reaching = ForwardingTables.columnsWritten(table, columns, catalog);
+        for (QualifiedName target : ForwardingTables.of(table, catalog)) {
+            definer.requireColumns(Privilege.INSERT, Objects.requireNonNull(target.database()), target.name(),
+                    reaching.getOrDefault(target, columns));
+        }
+    }
+
     /** The privilege to attach a view to a table, where it can block the table's inserts and changes. */
     public static Need toFeed(QualifiedName table) {
         return new Need(Privilege.FEED_VIEW, GrantTarget.table(Objects.requireNonNull(table.database()), table.name()));

@@ -140,6 +140,12 @@ final class ClauseAlteration {
         if (refresh.isAppend() != m.refresh().isAppend()) {
             throw Alteration.unsupported("MODIFY REFRESH that adds or removes APPEND");
         }
+        if (refresh.isIncremental() != m.refresh().isIncremental()) {
+            throw Alteration.unsupported("MODIFY REFRESH that adds or removes INCREMENTAL");
+        }
+        if (!refresh.changesTo().equals(m.refresh().changesTo())) {
+            throw Alteration.unsupported("MODIFY REFRESH that adds, removes or changes TO");
+        }
         return changedView(table, m, refresh.withEmptyStart(m.refresh().startsEmpty()), m.query());
     }
 

@@ -59,9 +59,13 @@ final class TableEntries {
 
     /** Without OR REPLACE, so that the stored definition is one that earlier releases read. */
     private static TableEntry view(DdlStatement.CreateMaterializedView s, QualifiedName target) {
-        return entry(new DdlStatement.CreateMaterializedView(false, s.ifNotExists(), s.name(), s.uuid(), s.cluster(),
-                target, s.definition(), DdlStatement.Storage.NONE, false, s.refresh(), s.query(), s.comment(),
-                s.security()),
+        // The columns of an incremental view follow its sources, and only its hidden table records them.
+        boolean isIncremental = s.refresh() != null && s.refresh().isIncremental();
+        return entry(
+                new DdlStatement.CreateMaterializedView(false, s.ifNotExists(), s.name(), s.uuid(), s.cluster(), target,
+                        isIncremental ? DdlStatement.TableElements.NONE : s.definition(), DdlStatement.Storage.NONE,
+                        false, s.refresh(), s.query(), s.comment(),
+                        s.security()),
                 TableKind.MATERIALIZED_VIEW).with(s.populate() ? TableEntry.History.FILLING : TableEntry.History.NONE);
     }
 

@@ -179,6 +179,10 @@ public record TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn
                 : Optional.empty();
     }
 
+    public boolean isIncremental() {
+        return refresh().filter(RefreshClause::isIncremental).isPresent();
+    }
+
     /** The column of that name. */
     public Optional<CatalogColumn> column(String columnName) {
         return columns.stream().filter(c -> c.name().equals(columnName)).findFirst();

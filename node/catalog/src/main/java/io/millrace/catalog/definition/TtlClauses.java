@@ -33,6 +33,11 @@ public record TtlClauses(List<DdlStatement.TtlElement> ofRows, Map<String, Expre
         return new TtlClauses(table.storage().ttl(), columns);
     }
 
+    /** Whether a clause deletes or changes rows, and does not only move or compress their parts. */
+    public boolean changesRows() {
+        return !ofColumns.isEmpty() || ofRows.stream().anyMatch(element -> element.destination() == null);
+    }
+
     public boolean isEmpty() {
         return ofRows.isEmpty() && ofColumns.isEmpty();
     }

@@ -14,6 +14,7 @@ import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.statement.StatementSettings;
 import io.millrace.database.statement.insert.BackgroundInsert;
 import io.millrace.database.system.RefreshStatus;
+import io.millrace.database.system.RoundState;
 import io.millrace.database.table.WeakOutputs;
 import io.millrace.database.table.distributed.RefreshShare;
 import io.millrace.database.table.insert.InsertPlan;
@@ -27,6 +28,7 @@ import io.millrace.storage.store.PartRecord;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -44,19 +46,19 @@ final class RefreshAttempt {
     /** Sends the transaction of step 3 with these operations. Returns false if the claim has ended. */
     @FunctionalInterface
     interface Commit {
-        boolean send(boolean hasRunQuery, Supplier<List<ZnodeOp>> ops);
+        boolean send(boolean hasRunQuery, RoundState round, Supplier<List<ZnodeOp>> ops);
     }
 
     private final RefreshServices shared;
     private final TableEntry view;
-    private final long lastSuccessMs;
+    private final RefreshState last;
     private final Query query;
     private final QueryContext context;
     private final AtomicLong writtenRows = new AtomicLong();
     private final AtomicLong writtenBytes = new AtomicLong();
 
-    RefreshAttempt(RefreshServices shared, TableEntry view, long lastSuccessMs) {
-        this.lastSuccessMs = lastSuccessMs;
+    RefreshAttempt(RefreshServices shared, TableEntry view, RefreshState last) {
+        this.last = last;
         this.shared = shared;
         this.view = view;
         this.query = view.query().orElseThrow();
@@ -90,10 +92,17 @@ final class RefreshAttempt {
     private boolean refresh(Commit commit) {
         Failpoints failpoints = shared.node().failpoints();
         failpoints.reach(RefreshFailpoints.AFTER_CLAIM);
+        if (view.isIncremental()) {
+            return shared.rounds()
+                    .get()
+                    .orElseThrow(() -> new UserException(ErrorCode.SUPPORT_IS_DISABLED,
+                            "This node runs without the feature for INCREMENTAL views"))
+                    .run(new RoundCall(commit));
+        }
         RefreshShare share = RefreshShare.of(view, shared.catalog().applied().get(),
                 shared.storage().topologies().current());
         if (share == RefreshShare.NOTHING) {
-            return commit.send(false, List::of);
+            return commit.send(false, RoundState.NONE, List::of);
         }
         InsertPlan plan = shared.tables().inserts().planner().planRefresh(view);
         WeakOutputs.requireNone(view, plan.flow().catalog(), context.settings());
@@ -105,18 +114,14 @@ final class RefreshAttempt {
                 shared.tables().inserts().shards(), context.allowance())) {
             if (share == RefreshShare.ROWS) {
                 BackgroundInsert.read(query, context.as(shared.services().server().definers().of(view)),
-                        new CaughtUpTables(shared.tables(), shared.storage()), block -> { // step 2
-                            insert.write(block);
-                            writtenRows.addAndGet(block.rowCount());
-                            writtenBytes.addAndGet(block.sizeBytes());
-                        });
+                        new CaughtUpTables(shared.tables(), shared.storage()), block -> write(insert, block)); // step 2
             }
             failpoints.reach(RefreshFailpoints.AFTER_QUERY);
             if (isSwap) {
                 shared.storage().replicas().find(target.uuid()).ifPresent(this::awaitPeers);
             }
             long lastOldIndex = merges.map(table -> table.sync(TIMEOUT)).orElse(0L);
-            if (!send(commit, insert, target)) { // step 3
+            if (!send(commit, RoundState.NONE, List.of(insert), target)) { // step 3
                 return false;
             }
             try {
@@ -139,9 +144,69 @@ final class RefreshAttempt {
         }
     }
 
+    private void write(StagedInsert insert, Block rows) {
+        insert.write(rows);
+        writtenRows.addAndGet(rows.rowCount());
+        writtenBytes.addAndGet(rows.sizeBytes());
+    }
+
+    /** Steps 3 and 4 for a round of an incremental view. */
+    private final class RoundCall implements IncrementalRounds.Call {
+
+        private final Commit commit;
+        private final TableEntry result = shared.catalog().applied().get().require(view.target().orElseThrow());
+
+        RoundCall(Commit commit) {
+            this.commit = commit;
+        }
+
+        @Override
+        public TableEntry view() {
+            return view;
+        }
+
+        @Override
+        public QueryContext context() {
+            return context;
+        }
+
+        @Override
+        public RoundState last() {
+            return last.round();
+        }
+
+        @Override
+        public StagedInsert stage(InsertPlan plan, boolean isSwap) {
+            WeakOutputs.requireNone(plan, context.settings());
+            return new StagedInsert(plan, isSwap, BackgroundInsert.options(query, context),
+                    shared.tables().inserts().shards(), context.allowance());
+        }
+
+        @Override
+        public void write(StagedInsert insert, Block rows) {
+            RefreshAttempt.this.write(insert, rows);
+        }
+
+        @Override
+        public boolean commit(RoundState next, List<StagedInsert> inserts) {
+            shared.node().failpoints().reach(RefreshFailpoints.AFTER_QUERY);
+            if (!send(commit, next, inserts, result)) {
+                return false;
+            }
+            try {
+                shared.node().failpoints().reach(RefreshFailpoints.AFTER_COMMIT);
+                inserts.forEach(insert -> insert.committed(deadline()));
+            } catch (RetriableException | TableGoneException | UserException e) {
+                LOG.info("The round of {} is committed, but this node may not show it yet: {}", view.name(),
+                        e.getMessage());
+            }
+            return true;
+        }
+    }
+
     /** If swaps came faster than a replica fetches them, it would show its old rows for ever. */
     private void awaitPeers(TableReplica table) {
-        long leftMs = Math.clamp(lastSuccessMs + FETCH_TIME_MS - shared.nowMs(), 0, FETCH_TIME_MS);
+        long leftMs = Math.clamp(last.success().endMs() + FETCH_TIME_MS - shared.nowMs(), 0, FETCH_TIME_MS);
         Deadline deadline = Deadline.after(shared.node().ticker(), Duration.ofMillis(leftMs));
         Retry retry = Retry.doubling(Duration.ofMillis(10), Duration.ofMillis(200));
         while (leftMs > 0 && !isFetched(table) && retry.pause(deadline)) {
@@ -155,14 +220,14 @@ final class RefreshAttempt {
         return changes.livePeers().stream().allMatch(peer -> changes.localPartsOf(peer).containsAll(parts));
     }
 
-    private boolean send(Commit commit, StagedInsert insert, TableEntry target) {
+    private boolean send(Commit commit, RoundState round, List<StagedInsert> inserts, TableEntry target) {
         return Retry.doubling(Duration.ofMillis(5), Duration.ofMillis(500))
                 .call(deadline(), List.of(RetriableException.class), () -> {
                     context.checkRunning();
                     requireTarget(shared.catalog().require(), target);
-                    insert.beforeCommit();
-                    return commit.send(true, () -> {
-                        List<ZnodeOp> ops = insert.ops();
+                    inserts.forEach(StagedInsert::beforeCommit);
+                    return commit.send(true, round, () -> {
+                        List<ZnodeOp> ops = inserts.stream().flatMap(insert -> insert.ops().stream()).toList();
                         shared.node().failpoints().reach(RefreshFailpoints.BEFORE_COMMIT);
                         return ops;
                     });

@@ -1,8 +1,11 @@
 package io.millrace.database.refresh;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.znode.ConfirmedRead;
 import io.millrace.database.statement.StatementTask;
+import io.millrace.ingest.consume.Hindrance;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Statement;
@@ -12,7 +15,9 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -118,7 +123,8 @@ public final class RefreshCommands {
     /** Waits for the attempt that runs, is due or was asked for, and then for its rows. */
     private void await(RefreshTask task, QueryContext context) {
         long endedBefore = task.read().state().endedAttempts();
-        until(task, context, () -> !task.obstacle().isEmpty() || isOver(task, endedBefore));
+        BooleanSupplier isOver = task.entry().isIncremental() ? newRound(task) : () -> isOver(task, endedBefore);
+        until(task, context, () -> !task.obstacle().isEmpty() || isOver.getAsBoolean());
         String error = task.obstacle().isEmpty() ? task.read().state().attempt().error() : task.obstacle();
         if (!error.isEmpty()) {
             Principal waiting = context.principal();
@@ -128,6 +134,54 @@ public final class RefreshCommands {
                             : "Refresh failed. " + waiting.withheldReason("view_refreshes"));
         }
         shared.tables().catchUp(shared.catalog().applied().get().require(task.entry().target().orElseThrow()));
+    }
+
+    /**
+    * Asks for a round of an incremental view that begins after this call. The result tells whether such a round has been committed or has failed
+    * for good, or the view is stopped. It asks again after a round that a crash or a concurrent change has ended.
+    */
+    private BooleanSupplier newRound(RefreshTask task) {
+        ConfirmedRead.passThroughLeader(shared.node().znodes());
+        RefreshState before = task.read().state();
+        AtomicLong askedAt = new AtomicLong(-1);
+        return () -> {
+            RefreshState now = task.read().state();
+            boolean isNew = now.endedAttempts() > before.attempt().number();
+            if (task.isStopped() || now.isStopped()
+                    || (isNew && (now.attempt().error().isEmpty() || now.slots().failures() > 0))) {
+                return true;
+            }
+            if (askedAt.getAndSet(now.endedAttempts()) != now.endedAttempts()
+                    && !(now.attempt().isRunning() && now.attempt().number() > before.attempt().number())) {
+                task.request();
+            }
+            return false;
+        };
+    }
+
+    /**
+     * Waits until an incremental view has all rows that its sources have now, for {@code wait_for_kafka}.
+     *
+     * @return why it has not; empty if it has
+     */
+    Optional<Hindrance> awaitRound(TableEntry view, Deadline deadline, QueryContext context) {
+        RefreshTask task = tasks.get()
+                .stream()
+                .filter(each -> each.entry().uuid().equals(view.uuid()))
+                .findFirst()
+                .orElse(null);
+        if (task == null) {
+            return Optional.of(new Hindrance("is detached", true));
+        }
+        if (!Retry.doubling(Duration.ofMillis(2), Duration.ofMillis(20))
+                .await(deadline, newRound(task), context::checkRunning)) {
+            return Optional.of(new Hindrance("has not finished its round", false));
+        }
+        RefreshState state = task.read().state();
+        if (task.isStopped() || state.isStopped()) {
+            return Optional.of(new Hindrance("is stopped", true));
+        }
+        return state.attempt().error().isEmpty() ? Optional.empty() : Optional.of(new Hindrance("fails", true));
     }
 
     private boolean isOver(RefreshTask task, long endedBefore) {

@@ -24,6 +24,9 @@ record RefreshSchedule(RefreshClause clause, long seed, List<Dependency> depende
     /** Periods count from the Monday before 1970, so that weeks start on Mondays. */
     private static final long MONDAY_MS = Duration.ofDays(-3).toMillis();
 
+    /** An incremental view rests twice as long as its round took, so that it leaves most of the time to ingestion, but no longer than this. */
+    private static final long LONGEST_REST_MS = 10_000;
+
     record Dependency(String uuid, RefreshClause clause, RefreshState.Success success) {}
 
     RefreshSchedule {
@@ -83,9 +86,11 @@ record RefreshSchedule(RefreshClause clause, long seed, List<Dependency> depende
 
     /** When the next attempt starts, unless it {@link #isBlocked}. */
     long dueMs(RefreshState state) {
-        if (state.slots().retryAtMs() > 0) {
-            return state.slots().retryAtMs();
-        }
+        return state.slots().retryAtMs() > 0 ? state.slots().retryAtMs()
+                : Math.max(state.restUntilMs(), spreadSlot(state));
+    }
+
+    private long spreadSlot(RefreshState state) {
         long slotMs = slot(state);
         long halfMs = clause.spread().minSeconds() * 500;
         return slotMs == 0 ? 0 : slotMs + new SplittableRandom(seed ^ slotMs).nextLong(-halfMs, halfMs + 1);
@@ -104,15 +109,14 @@ record RefreshSchedule(RefreshClause clause, long seed, List<Dependency> depende
         long doneUpToMs = doneUpTo(claimed, nowMs);
         long startMs = claimed.attempt().atMs();
         long endMs = Math.max(Math.max(startMs, nowMs), claimed.success().endMs() + 1); // the time rises even if clocks go back
-        return claimed.ended(nowMs, "")
-                .with(new RefreshState.Slots(doneUpToMs, dependencyEnds(), 0, 0),
-                        new RefreshState.Success(startMs, endMs, doneUpToMs));
+        return ended(claimed, nowMs, "").with(new RefreshState.Slots(doneUpToMs, dependencyEnds(), 0, 0),
+                new RefreshState.Success(startMs, endMs, doneUpToMs));
     }
 
-    /** A failure of an attempt that was only asked for by hand leaves the schedule alone. */
+    /** A failure of an attempt that was only asked for by hand leaves the schedule alone, unless the view is incremental. */
     RefreshState failed(RefreshState claimed, long nowMs, String error, boolean mayRetry) {
-        RefreshState ended = claimed.ended(nowMs, error);
-        if (!isScheduled(claimed)) {
+        RefreshState ended = ended(claimed, nowMs, error);
+        if (!isScheduled(claimed) && !clause.isIncremental()) {
             return ended;
         }
         RefreshState.Slots slots = claimed.slots();
@@ -126,6 +130,11 @@ record RefreshSchedule(RefreshClause clause, long seed, List<Dependency> depende
         }
         return ended.with(new RefreshState.Slots(doneUpTo(claimed, nowMs), dependencyEnds(), earlier + 1, 0),
                 claimed.success());
+    }
+
+    private RefreshState ended(RefreshState claimed, long nowMs, String error) {
+        long restMs = Math.clamp(2 * (nowMs - claimed.attempt().atMs()), 0, LONGEST_REST_MS);
+        return claimed.ended(nowMs, error).restingUntil(clause.isIncremental() ? nowMs + restMs : 0);
     }
 
     private boolean isScheduled(RefreshState claimed) {

@@ -3,6 +3,7 @@ package io.millrace.database.refresh;
 import io.millrace.coordination.codec.JsonCodec;
 import io.millrace.coordination.codec.Stored;
 import io.millrace.coordination.codec.StoredAs;
+import io.millrace.database.system.RoundState;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,9 +13,13 @@ import java.util.stream.Collectors;
  * What the nodes agree on about one view. Times are Unix milliseconds; 0 is never.
  *
  * @param isStopped SYSTEM STOP REPLICATED VIEW
+ * @param restUntilMs an incremental view starts no round before this time, unless one is asked for
  */
 record RefreshState(@Stored(inline = true) Slots slots, @Stored(inline = true) Success success,
-        @Stored(inline = true) Attempt attempt, boolean isStopped) {
+        @Stored(inline = true) Attempt attempt, boolean isStopped,
+        @Stored(orElse = "0", omitDefault = true) long restUntilMs,
+        @Stored(orElse = "{}", omitDefault = true) RoundState round) {
+
     static final JsonCodec<RefreshState> CODEC = JsonCodec.of("refresh", 1, RefreshState.class);
 
     /**
@@ -55,12 +60,13 @@ record RefreshState(@Stored(inline = true) Slots slots, @Stored(inline = true) S
 
     static RefreshState first(String instance, long doneUpToMs, Map<String, Long> used) {
         return new RefreshState(new Slots(doneUpToMs, used, 0, 0), new Success(0, 0, doneUpToMs),
-                new Attempt("", instance, 0, false, 0, ""), false);
+                new Attempt("", instance, 0, false, 0, ""), false, 0, RoundState.NONE);
     }
 
     RefreshState claimed(String node, String instance, long nowMs) {
         return new RefreshState(slots, success,
-                new Attempt(node, instance, attempt.number() + 1, true, nowMs, attempt.error()), isStopped);
+                new Attempt(node, instance, attempt.number() + 1, true, nowMs, attempt.error()), isStopped, restUntilMs,
+                round);
     }
 
     /** The attempt is over. Its slot stays due, unless {@link #with} changes that. */
@@ -68,15 +74,28 @@ record RefreshState(@Stored(inline = true) Slots slots, @Stored(inline = true) S
         return !attempt.isRunning() ? this
                 : new RefreshState(slots, success,
                         new Attempt(attempt.node(), attempt.instance(), attempt.number(), false, nowMs, error),
-                        isStopped);
+                        isStopped, restUntilMs, round);
     }
 
     RefreshState with(Slots nextSlots, Success nextSuccess) {
-        return new RefreshState(nextSlots, nextSuccess, attempt, isStopped);
+        return new RefreshState(nextSlots, nextSuccess, attempt, isStopped, restUntilMs, round);
+    }
+
+    RefreshState with(RoundState next) {
+        return new RefreshState(slots, success, attempt, isStopped, restUntilMs, next);
+    }
+
+    RefreshState restingUntil(long timeMs) {
+        return new RefreshState(slots, success, attempt, isStopped, timeMs, round);
+    }
+
+    /** Makes a refresh due at once, for whichever node may run it. */
+    RefreshState askedFor() {
+        return with(new Slots(slots.doneUpToMs(), slots.used(), slots.failures(), 1), success);
     }
 
     RefreshState stopped(boolean stopped) {
-        return new RefreshState(slots, success, attempt, stopped);
+        return new RefreshState(slots, success, attempt, stopped, restUntilMs, round);
     }
 
     long endedAttempts() {

@@ -10,6 +10,7 @@ import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.loop.Loop;
 import io.millrace.coordination.loop.LoopSpec;
 import io.millrace.coordination.loop.OnFailure;
+import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
@@ -17,6 +18,8 @@ import io.millrace.coordination.znode.Watch;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.session.UserErrors;
 import io.millrace.database.system.RefreshStatus;
+import io.millrace.database.system.RoundState;
+import io.millrace.database.table.distributed.ShardRouter;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -41,6 +44,8 @@ final class RefreshTask implements Loop.Step {
     /** A watch can be lost, and a clock can jump. */
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
     private static final Duration SHORT_WAIT = Duration.ofMillis(500);
+    /** The node that ran the last round of an incremental view has this long to begin the next, since it has the result's newest parts. */
+    private static final long HEAD_START_MS = 300;
     private static final int MAX_ERROR_CHARS = 2000;
 
     private record Definition(TableEntry entry, Catalog catalog) {}
@@ -144,7 +149,8 @@ final class RefreshTask implements Loop.Step {
                 .orElse(RefreshStatus.Counts.NONE);
         String error = obstacle;
         return view == null || !error.isEmpty()
-                ? new RefreshStatus(entry(), RefreshStatus.Phase.SCHEDULING, 0, 0, 0, "", 0, error, 0, counts)
+                ? new RefreshStatus(entry(), RefreshStatus.Phase.SCHEDULING, 0, 0, 0, "", 0, error, 0, counts,
+                        RoundState.NONE)
                 : view.status(shared, isStopped, counts);
     }
 
@@ -217,9 +223,13 @@ final class RefreshTask implements Loop.Step {
         if (sharedSlots(view).takeOver(view)) {
             return Duration.ZERO;
         }
-        if (!hasRequest() && !view.isDue(nowMs)) {
+        if (!mayRun(view)) {
+            return passRequestOn(view);
+        }
+        long dueMs = view.schedule().dueMs(state) + (isBehindLastNode(view) ? HEAD_START_MS : 0);
+        if (!hasRequest() && (dueMs > nowMs || view.schedule().isBlocked(state))) {
             return view.schedule().isBlocked(state) ? LONGEST_WAIT
-                    : Duration.ofMillis(Math.min(view.schedule().dueMs(state) - nowMs, LONGEST_WAIT.toMillis()));
+                    : Duration.ofMillis(Math.min(dueMs - nowMs, LONGEST_WAIT.toMillis()));
         }
         if (!hasRequest() && shared.node().ephemerals().isResigned()) {
             return SHORT_WAIT;
@@ -235,6 +245,33 @@ final class RefreshTask implements Loop.Step {
             isBusy = false;
             shared.places().release();
         }
+    }
+
+    /**
+    * Only the first shard runs an incremental view with TO. The rows for a topic wait in the outbox of the shard that has written them, and two
+    * outboxes would not keep the order of the rounds.
+    */
+    private boolean mayRun(RefreshView view) {
+        if (!view.entry().isIncremental()) {
+            return true;
+        }
+        Topology topology = shared.storage().topologies().current();
+        return !topology.isOwnEmptied() && (view.schedule().clause().changesTo().isEmpty()
+                || topology.ownShard().equals(ShardRouter.active(topology).getFirst().name()));
+    }
+
+    private Duration passRequestOn(RefreshView view) {
+        long requested = requests.get();
+        if (requested > servedRequests && view.write(view.state().askedFor())) {
+            servedRequests = requested;
+        }
+        return SHORT_WAIT;
+    }
+
+    private boolean isBehindLastNode(RefreshView view) {
+        RefreshState.Attempt last = view.state().attempt();
+        return view.entry().isIncremental() && last.number() > 0 && last.error().isEmpty()
+                && !last.node().equals(shared.storage().nodeName());
     }
 
     private Duration endIfAbandoned(RefreshView view) {
@@ -260,7 +297,7 @@ final class RefreshTask implements Loop.Step {
         if (shared.catalog().require().attached(view.entry().name()).filter(view.entry()::equals).isEmpty()) {
             throw new RetriableException("the view is being changed");
         }
-        RefreshAttempt next = new RefreshAttempt(shared, view.entry(), view.state().success().endMs());
+        RefreshAttempt next = new RefreshAttempt(shared, view.entry(), view.state());
         RefreshState claimed = view.state()
                 .claimed(shared.storage().nodeName(), shared.node().fence().instanceId(), nowMs);
         shared.node().failpoints().reach(RefreshFailpoints.BEFORE_CLAIM);
@@ -280,7 +317,7 @@ final class RefreshTask implements Loop.Step {
 
     private void refresh(RefreshView view, Versioned<RefreshState> claim, RefreshAttempt running) {
         try {
-            if (running.run((hasRunQuery, ops) -> commit(view, claim, hasRunQuery, ops))) {
+            if (running.run((hasRunQuery, round, ops) -> commit(view, claim, hasRunQuery, round, ops))) {
                 shared.successes().increment();
             } else {
                 LOG.info("The refresh of {} was stopped or taken over", view.entry().name());
@@ -294,9 +331,9 @@ final class RefreshTask implements Loop.Step {
         }
     }
 
-    private boolean commit(RefreshView view, Versioned<RefreshState> claim, boolean hasRunQuery,
+    private boolean commit(RefreshView view, Versioned<RefreshState> claim, boolean hasRunQuery, RoundState round,
             Supplier<List<ZnodeOp>> ops) {
-        RefreshState next = view.schedule().succeeded(claim.value(), shared.nowMs());
+        RefreshState next = view.schedule().succeeded(claim.value(), shared.nowMs()).with(round);
         return view.znode()
                 .replace(claim, next, !hasRunQuery ? ops
                         : () -> Stream

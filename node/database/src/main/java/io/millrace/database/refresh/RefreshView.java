@@ -78,6 +78,7 @@ record RefreshView(TableEntry entry, RefreshZnode znode, Versioned<RefreshState>
             phase = isWaiting ? RefreshStatus.Phase.WAITING : RefreshStatus.Phase.SCHEDULED;
         }
         return new RefreshStatus(entry, phase, state.success().startMs(), state.success().endMs(), attempt.atMs(),
-                attempt.node(), isWaiting ? 0 : dueMs, attempt.error(), state.slots().failures(), counts);
+                attempt.node(), isWaiting ? 0 : dueMs, attempt.error(), state.slots().failures(), counts,
+                state.round());
     }
 }

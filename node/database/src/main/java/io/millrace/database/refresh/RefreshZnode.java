@@ -34,10 +34,13 @@ import java.util.stream.Stream;
 record RefreshZnode(ReplicaContext node, String path, boolean isOfNode, boolean isVolatile) {
     private static final String ROOT = "/refreshes";
     /** Other children may belong to a table whose path starts with the same word. */
-    private static final Pattern NAME = Pattern.compile("[-0-9a-f]{36}[.]((shard|node)[.].*|shared)");
+    private static final Pattern NAME = Pattern.compile("[-0-9a-f]{36}[.]((shard|node)[.].*|shared|cluster)");
 
     static RefreshZnode of(TableEntry view, Catalog catalog, StorageServices storage) {
         RefreshClause clause = view.refresh().orElseThrow();
+        if (clause.isIncremental()) {
+            return new RefreshZnode(storage.context(), ROOT + "/" + view.uuid() + ".cluster", false, false);
+        }
         boolean isInMemory = view.target()
                 .flatMap(catalog::entry)
                 .filter(target -> target.kind() == TableKind.MEMORY)

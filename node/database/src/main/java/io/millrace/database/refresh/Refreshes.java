@@ -20,9 +20,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,8 +41,19 @@ public final class Refreshes implements AutoCloseable {
     private boolean isClosed;
 
     public Refreshes(LiveTables tables, TableServices services, CurrentCatalog catalog, QueryResources resources,
-            Meters meters) {
-        this.shared = RefreshServices.of(tables, services, catalog, resources, meters);
+            Meters meters, Supplier<Optional<IncrementalRounds>> rounds) {
+        this.shared = RefreshServices.of(tables, services, catalog, resources, meters, rounds);
+        tables.kafkaWaits()
+                .waitForViewsBy((view, deadline, statement) -> commands().awaitRound(view, deadline, statement));
+        meters.gauges("millrace_view_delay_seconds",
+                "How long ago the last committed round of an incremental view began.",
+                ofRounds(status -> status.delayMs(shared.nowMs()) / 1000.0));
+        meters.gauges("millrace_view_round_seconds",
+                "The time that the rounds of an incremental view have taken, on all nodes.",
+                ofRounds(status -> status.round().totals().durationMs() / 1000.0));
+        meters.gauges("millrace_view_full_computations",
+                "Rounds of an incremental view that have run its whole query, on all nodes.",
+                ofRounds(status -> (double) status.round().totals().fullComputations()));
         meters.gauge("ClickHouseMetrics_RefreshableViews", "Refreshable views.", tasks::size);
         meters.gauge("ClickHouseMetrics_RefreshingViews", "Refreshes that run on this node.",
                 () -> (double) all().stream().filter(RefreshTask::isBusy).count());
@@ -49,6 +63,14 @@ public final class Refreshes implements AutoCloseable {
                         .forEach(status -> to.value(
                                 status.error().isEmpty() || status.error().equals(RefreshTask.CANCELLED) ? 0 : 1,
                                 "database", status.view().database(), "table", status.view().name().name())));
+    }
+
+    private Meters.Series ofRounds(ToDoubleFunction<RefreshStatus> value) {
+        return to -> all().stream()
+                .map(RefreshTask::status)
+                .filter(RefreshStatus::hasRounds)
+                .forEach(status -> to.value(value.applyAsDouble(status), "database", status.view().database(), "table",
+                        status.view().name().name()));
     }
 
     /** Starts and ends tasks, once the catalog's tables are open. Never waits. */

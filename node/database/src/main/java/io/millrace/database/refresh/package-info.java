@@ -9,6 +9,7 @@
  * <pre>
  * /refreshes/&lt;view uuid&gt;.shard.&lt;shard&gt;   persistent   refresh/1
  * /refreshes/&lt;view uuid&gt;.node.&lt;node&gt;     the same, for a view that each node refreshes by itself
+ * /refreshes/&lt;view uuid&gt;.cluster          the same, for an incremental view, whose steps 2 to 4 are {@link io.millrace.database.refresh.IncrementalRounds}
  * /refreshes/&lt;view uuid&gt;.shared           persistent   refresh-shared/1: the slots of a view that one shard appends for all
  * </pre>
  *

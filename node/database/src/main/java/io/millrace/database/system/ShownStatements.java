@@ -137,7 +137,8 @@ public final class ShownStatements {
                 .flatMap(catalog::entry)
                 .map(TableEntry::elements)
                 .orElse(TableElements.NONE);
-        return inner.withColumns(view.columns().isEmpty() ? viewColumns.apply(view) : columns(view));
+        return view.isIncremental() ? inner
+                : inner.withColumns(view.columns().isEmpty() ? viewColumns.apply(view) : columns(view));
     }
 
     private static List<ColumnDefinition> columns(TableEntry table) {

@@ -17,7 +17,9 @@ import io.millrace.database.table.kafka.KafkaAccess;
 import io.millrace.database.table.kafka.KafkaFeed;
 import io.millrace.database.table.kafka.KafkaFeeds;
 import io.millrace.ingest.consume.Hindrance;
+import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.values.error.ErrorCode;
@@ -33,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +83,9 @@ public final class KafkaWait {
         }
         KafkaFeeds feeds = node.feeds();
         TableEntry storing = storing(feeds.catalog(), table).orElse(null);
+        if (storing != null && storing.kind() != TableKind.KAFKA) {
+            awaitViews(storing, feeds.catalog(), limit);
+        }
         if (storing == null || storing.kind() == TableKind.KAFKA || feeds.feeding(storing.name()).isEmpty()
                 || !done.add(storing.uuid())) {
             return;
@@ -94,6 +100,44 @@ public final class KafkaWait {
             throw new UserException(e.code(), "The wait for a Kafka table has failed, and user "
                     + statement.principal().user() + " may not see that table. Its state is in system.kafka_pipelines");
         }
+    }
+
+    /** Waits for each incremental view that writes to the table: first for the tables that it reads, and then for a round. */
+    private void awaitViews(TableEntry table, Catalog catalog, Duration limit) {
+        List<TableEntry> views = catalog.tables()
+                .filter(view -> view.isIncremental() && !view.isDetached())
+                .filter(view -> Stream.concat(view.target().stream(), view.refresh().orElseThrow().changesTo().stream())
+                        .anyMatch(name -> storing(catalog, name).equals(Optional.of(table))))
+                .toList();
+        for (TableEntry view : views) {
+            if (done.add(view.uuid())) {
+                tablesReadBy(view, catalog, new HashSet<>()).forEach(source -> await(source, limit));
+                Optional<Hindrance> hindrance = repeat("A view",
+                        () -> Optional.of(node.views().await(view, Objects.requireNonNull(deadline), statement)));
+                if (hindrance.isPresent()) {
+                    obstacle = "The query waits for "
+                            + (statement.principal().maySee(view.database(), view.name().name()) ? "view " + view.name()
+                                    : "a view")
+                            + ", which " + hindrance.get().text() + ". See system.view_refreshes";
+                    throw hindrance.get().isLasting()
+                            ? new UserException(ErrorCode.UNFINISHED, obstacle + ", or set wait_for_kafka = 0")
+                            : timedOut();
+                }
+            }
+            storage.replicas().find(table.uuid()).ifPresent(replica -> catchUp(table, replica));
+        }
+    }
+
+    /** The tables that a view's query names, also through plain views. */
+    private static List<QualifiedName> tablesReadBy(TableEntry view, Catalog catalog, Set<QualifiedName> seen) {
+        return SyntaxTrees.nodes(view.query().orElseThrow())
+                .flatMap(node -> node instanceof FromItem.Table from && from.name().database() != null
+                        ? catalog.attached(from.name()).stream()
+                        : Stream.<TableEntry> empty())
+                .filter(table -> seen.add(table.name()))
+                .flatMap(table -> table.kind() == TableKind.VIEW ? tablesReadBy(table, catalog, seen).stream()
+                        : Stream.of(table.name()))
+                .toList();
     }
 
     private boolean isVisible(KafkaFeed feed) {

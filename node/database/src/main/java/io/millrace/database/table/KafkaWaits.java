@@ -1,8 +1,10 @@
 package io.millrace.database.table;
 
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.time.Deadline;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.KafkaEngine;
@@ -12,6 +14,7 @@ import io.millrace.database.table.kafka.KafkaDefinition;
 import io.millrace.database.table.kafka.KafkaFeed;
 import io.millrace.database.table.kafka.KafkaFeeds;
 import io.millrace.ingest.consume.Hindrance;
+import io.millrace.ingest.consume.KafkaTableConsumer;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.call.Service;
@@ -47,6 +50,14 @@ public final class KafkaWaits {
     private final Function<UUID, Optional<TableEngine>> engines;
     private final Consumption consumption;
     private volatile @Nullable Feeds latest;
+    private volatile ViewWait views = (_, _, _) -> Optional.of(new Hindrance("does not run on this node", true));
+
+    /** Waits until an incremental view has the rows that its sources have now. */
+    @FunctionalInterface
+    public interface ViewWait {
+        /** Returns why the view has not got them by the deadline; empty if it has. */
+        Optional<Hindrance> await(TableEntry view, Deadline deadline, QueryContext statement);
+    }
 
     KafkaWaits(TableServices services, Supplier<Catalog> catalog, Function<UUID, Optional<TableEngine>> engines,
             Consumption consumption) {
@@ -60,6 +71,14 @@ public final class KafkaWaits {
     public void serve() {
         SERVICE.serve(services.storage().calls(), flush -> new Answer(
                 consumption.running(flush.table()).flatMap(consumer -> consumer.flushUpTo(flush.ranges()))));
+    }
+
+    public void waitForViewsBy(ViewWait wait) {
+        views = wait;
+    }
+
+    ViewWait views() {
+        return views;
     }
 
     public KafkaWait of(QueryContext statement) {

@@ -4,6 +4,7 @@ import io.millrace.catalog.deadletter.ViewErrorMode;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
+import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.sql.settings.RefreshSettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Query;
@@ -30,6 +31,15 @@ final class RefreshCheck {
         }
         if (view.query().orElseThrow() instanceof Query.Select select) { // as each refresh will
             var _ = SettingValues.DEFAULTS.withStored(select.settings());
+        }
+        if (clause.isIncremental() && view.innerTable().flatMap(after::entry).filter(ShardPaths::isOneLog).isEmpty()) {
+            // The feature gives the view a hidden table for all shards.
+            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
+                    "This node runs without the feature for INCREMENTAL views");
+        }
+        if (clause.isIncremental() && isOnAll) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "One node runs an INCREMENTAL view for all, so it takes no all_replicas = 1");
         }
         if (clause.isAppend()) {
             return;

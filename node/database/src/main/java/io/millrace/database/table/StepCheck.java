@@ -139,7 +139,7 @@ record StepCheck(TableServices services, LiveTables tables) {
             view.query().ifPresent(StepCheck::requireKnownSettings);
             StarvedViews.refuse(view, after);
         }
-        if (view.kind() == TableKind.MATERIALIZED_VIEW) {
+        if (view.kind() == TableKind.MATERIALIZED_VIEW && !view.isIncremental()) {
             new ViewCheck(before, after, services, tables).ofView(view);
         }
     }

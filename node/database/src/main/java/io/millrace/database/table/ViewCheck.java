@@ -83,8 +83,11 @@ record ViewCheck(Catalog old, Catalog next, TableServices services, LiveTables l
         }
     }
 
+    /** An incremental view follows the changes of its tables or stops, and no insert depends on it. */
     private Stream<TableEntry> views() {
-        return next.tables().filter(view -> !view.isDetached() && view.kind() == TableKind.MATERIALIZED_VIEW);
+        return next.tables()
+                .filter(view -> !view.isDetached() && view.kind() == TableKind.MATERIALIZED_VIEW
+                        && !view.isIncremental());
     }
 
     /** The views whose rows reach the table, also through other views and through Buffer and Distributed tables. */
@@ -103,7 +106,7 @@ record ViewCheck(Catalog old, Catalog next, TableServices services, LiveTables l
                         .forEach(open::add);
             }
         }
-        return found.stream().filter(writer -> writer.kind() == TableKind.MATERIALIZED_VIEW);
+        return found.stream().filter(writer -> writer.kind() == TableKind.MATERIALIZED_VIEW && !writer.isIncremental());
     }
 
     /** A view that fails already is no obstacle. */

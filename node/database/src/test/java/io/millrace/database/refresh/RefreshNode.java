@@ -114,7 +114,7 @@ final class RefreshNode implements AutoCloseable {
         shared = RefreshServices.of(tables, tables.services(), current,
                 new QueryResources(MemoryBudget.ofHeap(), new QueryThreads(CpuShare.ofMachine(Meters.NONE)),
                         new TemporaryDisk(Path.of("unused"), 0, 0)),
-                Meters.NONE);
+                Meters.NONE, Optional::empty);
         task = new RefreshTask(shared, Catalogs.table(catalog, "v"), catalog);
         peers.put(name, this);
         members.register(

@@ -3,6 +3,7 @@ package io.millrace.database.refresh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.catalog.definition.Catalogs;
+import io.millrace.database.system.RoundState;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.RefreshClause;
 import io.millrace.sql.syntax.SqlText;
@@ -13,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -122,9 +124,22 @@ final class RefreshScheduleTest {
     }
 
     @Test
+    void theStateOfAnIncrementalViewIsThatOfTheGoldenFile() throws IOException {
+        RefreshState state = RefreshState.first("i", 1, Map.of())
+                .restingUntil(2)
+                .with(RoundState.NONE.at("f", Map.of("/t/01", 3L), "r", 4, 5).counting(Optional.of("why"), 6, 7, 8));
+        try (InputStream in = RefreshScheduleTest.class.getResourceAsStream("refresh-round-v1.txt")) {
+            String golden = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(RefreshState.CODEC.text(state)).isEqualTo(golden);
+            assertThat(RefreshState.CODEC.parse(golden, "golden")).isEqualTo(state);
+        }
+    }
+
+    @Test
     void theStateIsThatOfTheGoldenFile() throws IOException {
         RefreshState state = new RefreshState(new RefreshState.Slots(1, Map.of("d", 2L), 3, 4),
-                new RefreshState.Success(5, 6, 7), new RefreshState.Attempt("n", "i", 8, true, 9, "bad"), false);
+                new RefreshState.Success(5, 6, 7), new RefreshState.Attempt("n", "i", 8, true, 9, "bad"), false, 0,
+                RoundState.NONE);
         try (InputStream in = RefreshScheduleTest.class.getResourceAsStream("refresh-v1.txt")) {
             String golden = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             assertThat(RefreshState.CODEC.text(state)).isEqualTo(golden);

@@ -41,7 +41,7 @@ public final class SampleJobs {
     public static JobHeads heads(List<TablePath> logs, JobMarks... marks) {
         SortedMap<TablePath, Versioned<LogHead>> byLog = new TreeMap<>();
         for (int i = 0; i < marks.length; i++) {
-            byLog.put(logs.get(i), new Versioned<>(new LogHead("id", 1, false, marks[i]), 7));
+            byLog.put(logs.get(i), new Versioned<>(new LogHead("id", 1, false).with(marks[i]), 7));
         }
         return new JobHeads(MARK, byLog);
     }

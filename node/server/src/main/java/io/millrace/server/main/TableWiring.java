@@ -36,6 +36,7 @@ import io.millrace.database.gauge.KafkaGauges;
 import io.millrace.database.gauge.TableGauges;
 import io.millrace.database.gauge.TierGauges;
 import io.millrace.database.meter.MeterList;
+import io.millrace.database.refresh.IncrementalRounds;
 import io.millrace.database.refresh.Refreshes;
 import io.millrace.database.resource.CpuShare;
 import io.millrace.database.resource.QueryResources;
@@ -204,7 +205,8 @@ final class TableWiring {
         resources = new QueryResources(storage.memory(), new QueryThreads(CpuShare.ofMachine(meters)),
                 new TemporaryDisk(config.temporaryPath(), config.maxTemporaryBytes(), config.keepFreeBytes())
                         .shownIn(meters));
-        refreshes = new Refreshes(live, services, current, resources, meters);
+        refreshes = new Refreshes(live, services, current, resources, meters,
+                () -> registry.provided(IncrementalRounds.class));
         running = new RunningNode(start.inForce(), catalog, live, services, cluster.members, refreshes,
                 cluster.adopted.orElse(List.of()));
         shards = new ShardWatch(() -> running.shardWarnings().stream().map(ShardWarning::message).toList());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.backup.feature.BackupFeature;
 import io.millrace.database.feature.Feature;
+import io.millrace.incremental.feature.IncrementalFeature;
 import io.millrace.jobs.feature.JobsFeature;
 import io.millrace.lake.feature.LakeFeature;
 import io.millrace.pipelines.feature.PipelinesFeature;
@@ -22,7 +23,9 @@ final class FeaturesIT {
             "BACKUP TABLE t TO File('b')", LakeFeature.class,
             "CREATE TABLE lake (x Int64) ENGINE = IcebergLocal('lake')",
             PipelinesFeature.class, "SELECT * FROM system.kafka_pipelines", RebalanceFeature.class,
-            "SELECT * FROM system.rebalance", JobsFeature.class, "REBUILD TABLE t ORDER BY (x, -x)");
+            "SELECT * FROM system.rebalance", JobsFeature.class, "REBUILD TABLE t ORDER BY (x, -x)",
+            IncrementalFeature.class,
+            "CREATE MATERIALIZED VIEW v REFRESH EVERY 1 HOUR INCREMENTAL AS SELECT count() FROM t");
     private static final String TABLE = "CREATE TABLE t ENGINE = MergeTree ORDER BY x AS SELECT toInt64(number) AS x FROM numbers(5)";
 
     @TempDir

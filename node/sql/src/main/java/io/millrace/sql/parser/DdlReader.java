@@ -205,6 +205,12 @@ final class DdlReader {
             throw SyntaxErrors.notSupported("EMPTY in CREATE MATERIALIZED VIEW without REFRESH");
         }
         QualifiedName target = context.TO() == null ? null : tree.name(context.qualifiedName(1));
+        if (refresh != null && refresh.incremental() != null && target == null
+                && refresh.changesTo().filter(QualifiedName::isInnerTable).isPresent()) {
+            // The stored form of an incremental view names its hidden table last, and that is the only TO of most such views.
+            target = refresh.changesTo().orElseThrow();
+            refresh = refresh.with(new RefreshClause.Incremental(refresh.incremental().immutable(), null));
+        }
         Storage storage = definitions.storage(context.tableElements(), context.storageClause());
         if (target != null && !storage.equals(Storage.NONE)) {
             throw new UserException(ErrorCode.INCORRECT_QUERY,

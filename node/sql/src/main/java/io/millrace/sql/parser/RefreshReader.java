@@ -1,5 +1,6 @@
 package io.millrace.sql.parser;
 
+import io.millrace.sql.grammar.SqlParserGrammar.IncrementalContext;
 import io.millrace.sql.grammar.SqlParserGrammar.RefreshContext;
 import io.millrace.sql.grammar.SqlParserGrammar.RefreshIntervalContext;
 import io.millrace.sql.syntax.RefreshClause;
@@ -30,7 +31,14 @@ final class RefreshReader {
         }
         return new RefreshClause(isEvery, period, offset, interval(context.spread),
                 context.qualifiedName().stream().map(tree::name).toList(),
-                TreeReader.settings(context.settingList()), context.APPEND() != null, false);
+                TreeReader.settings(context.settingList()), context.APPEND() != null, false,
+                context.incremental() == null ? null : incremental(context.incremental(), tree));
+    }
+
+    private static RefreshClause.Incremental incremental(IncrementalContext context, TreeReader tree) {
+        return new RefreshClause.Incremental(
+                context.expression() == null ? null : tree.expressions().read(context.expression()),
+                context.qualifiedName() == null ? null : tree.name(context.qualifiedName()));
     }
 
     private static void checkEvery(RefreshInterval period, RefreshInterval offset) {

@@ -28,4 +28,9 @@ public record QualifiedName(@Nullable String database, String name) {
     public String toString() {
         return SqlText.name(this);
     }
+
+    /** Whether it has the form of the name that the hidden table of a materialized view gets. */
+    public boolean isInnerTable() {
+        return name.startsWith(".inner_id.");
+    }
 }

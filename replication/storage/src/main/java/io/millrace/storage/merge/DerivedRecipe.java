@@ -29,4 +29,9 @@ record DerivedRecipe(MergeRecipe base, TableLayout layout, MergeRule extraRule) 
     public void confirm() {
         base.confirm();
     }
+
+    @Override
+    public boolean hasChangedRows() {
+        return !extraRule.equals(MergeRule.KEEP_ALL) || base.hasChangedRows();
+    }
 }

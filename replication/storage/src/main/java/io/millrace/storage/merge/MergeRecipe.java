@@ -39,6 +39,14 @@ public interface MergeRecipe {
     /** Throws if the rule no longer holds. Called before each try to commit the result, after the structure version was read. */
     default void confirm() {}
 
+    /**
+    * Whether the result may differ from its sources for a query with FINAL, because more than the engine's own rule has changed rows. It is
+    * asked when the result is written.
+    */
+    default boolean hasChangedRows() {
+        return false;
+    }
+
     /** Asked only when a source lacks a mutation that has a program. */
     default Mutator mutator() {
         throw new UserException(ErrorCode.NOT_IMPLEMENTED, "The rows of this table cannot be mutated");

@@ -4,6 +4,7 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.table.JobCursor;
 import io.millrace.coordination.table.JobMarks;
+import io.millrace.coordination.table.ViewCursor;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -24,6 +25,8 @@ final class MergeClaims {
     private final List<Reservation> reservations = new ArrayList<>();
     /** As this node last saw them. They save work; the commit checks the newest ones. */
     private JobMarks jobs = JobMarks.NONE;
+    /** The cursors of incremental views, as the last merge or the scheduler saw them. They too only save work. */
+    private volatile List<ViewCursor> views = List.of();
     private volatile boolean isStopped;
     private volatile boolean isClosed;
 
@@ -78,6 +81,18 @@ final class MergeClaims {
 
     synchronized boolean jobsAllowMerge(PartFact first, PartFact last) {
         return jobs.allowsMerge(first.minBlock(), last.maxBlock());
+    }
+
+    void follow(List<ViewCursor> cursors) {
+        views = cursors;
+    }
+
+    List<ViewCursor> views() {
+        return views;
+    }
+
+    boolean crossesViewCursor(PartFact first, PartFact last) {
+        return views.stream().anyMatch(cursor -> cursor.isCrossedBy(first.minBlock(), last.maxBlock()));
     }
 
     synchronized boolean jobsAllowDrop(PartFact part) {

@@ -16,6 +16,7 @@ import io.millrace.coordination.oncluster.ClusterTask;
 import io.millrace.coordination.table.JobMarks;
 import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.Tables;
+import io.millrace.coordination.table.ViewCursor;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
@@ -50,6 +51,22 @@ final class MergePublisher {
     private static final int MAX_DROPPED_PARTS = 10_000;
     private static final int MAX_DROPPED_PARTITIONS = 1000;
 
+    /**
+     * What a replacement of parts does besides storing their rows anew.
+     *
+     * @param change what has changed rows beyond the engine's rule. It breaks the cursors of incremental views
+     * @param isRequested whether a statement waits for it. It then breaks a view's cursor that is in its way, where a background merge gives up
+     */
+    record Effect(boolean hasMutations, Optional<ViewCursor.Cause> change, boolean isRequested) {
+        static final Effect NONE = new Effect(false, Optional.empty(), false);
+    }
+
+    /** A part that is made again changes no row if it has the content of the lost one. */
+    static Optional<ViewCursor.Cause> changeByRepair(PartFact lost, Optional<PartFact> made) {
+        return made.filter(part -> part.contentChecksum().equals(lost.contentChecksum())).isPresent() ? Optional.empty()
+                : Optional.of(ViewCursor.Cause.REPAIR);
+    }
+
     /** The failpoints of a replacement. */
     record Stops(String afterWrite, String afterCheck, String afterCommit, String afterApply) {
         static final Stops OF_A_MERGE = new Stops(MergeFailpoints.AFTER_WRITE, MergeFailpoints.AFTER_CHECK,
@@ -78,12 +95,12 @@ final class MergePublisher {
      *
      * @throws SourcesGoneException nothing was committed
      */
-    void replace(String token, List<PartFact> sources, Optional<PartFact> result, boolean hasMutations,
+    void replace(String token, List<PartFact> sources, Optional<PartFact> result, Effect effect,
             Runnable confirmation) {
-        replace(token, sources, result, hasMutations, confirmation, Stops.OF_A_MERGE);
+        replace(token, sources, result, effect, confirmation, Stops.OF_A_MERGE);
     }
 
-    void replace(String token, List<PartFact> sources, Optional<PartFact> result, boolean hasMutations,
+    void replace(String token, List<PartFact> sources, Optional<PartFact> result, Effect effect,
             Runnable confirmation, Stops stops) {
         String partition = sources.getFirst().tablePartition();
         List<PartId> prepared = ids(result.stream().toList());
@@ -95,12 +112,14 @@ final class MergePublisher {
             context.reach(stops.afterWrite());
             logIndex = repeat(() -> {
                 Map<String, Integer> versions = catchUp(
-                        hasMutations ? List.of(partition, TableStorage.MUTATIONS) : List.of(partition)); // step 2
+                        effect.hasMutations() ? List.of(partition, TableStorage.MUTATIONS) : List.of(partition)); // step 2
                 requireNeighbours(replica.storage().index(), sources);
-                ZnodeOp jobs = checkOfJobs(marks -> mayReplace(marks, sources, result), SourcesGoneException::new);
+                Versioned<LogHead> head = headAllowing(marks -> mayReplace(marks, sources, result),
+                        SourcesGoneException::new);
+                List<ZnodeOp> ofHead = opsOf(head, afterReplacing(head.value(), sources, effect));
                 confirmation.run();
                 context.reach(stops.afterCheck());
-                return append(entry, versions, List.of(jobs)); // step 3
+                return append(entry, versions, ofHead); // step 3
             });
         } catch (RuntimeException | Error e) {
             if (mayBeLogged) {
@@ -124,14 +143,42 @@ final class MergePublisher {
                         && result.filter(copy -> copy.contentChecksum().equals(first.contentChecksum())).isPresent());
     }
 
-    /** An operation that fails if the marks of jobs change after they have allowed this entry. */
-    private ZnodeOp checkOfJobs(Predicate<JobMarks> allows, Supplier<RuntimeException> refusal) {
+    private static LogHead afterReplacing(LogHead head, List<PartFact> sources, Effect effect) {
+        if (effect.change().isPresent()) {
+            return head.withViewsBrokenBy(effect.change().get());
+        }
+        Predicate<ViewCursor> isCrossed = cursor -> sources.size() > 1
+                && cursor.isCrossedBy(sources.getFirst().minBlock(), sources.getLast().maxBlock());
+        if (!effect.isRequested() && head.views().stream().anyMatch(isCrossed)) {
+            throw new SourcesGoneException();
+        }
+        return head.withViews(head.views()
+                .stream()
+                .map(cursor -> isCrossed.test(cursor) ? cursor.brokenBy(ViewCursor.Cause.OPTIMIZE)
+                        : cursor)
+                .toList());
+    }
+
+    /** The operations that give the head its next value, and that fail if it has changed since it was read. */
+    private List<ZnodeOp> opsOf(Versioned<LogHead> head, LogHead next) {
+        return next.equals(head.value()) ? List.of(new ZnodeOp.Check(replica.path().log(), head.version()))
+                : LogHead.replace(replica.path(), head, next);
+    }
+
+    /** The operations for an entry that changes rows. They break the cursors of views, and fail if the marks of jobs change after they have allowed it. */
+    private List<ZnodeOp> opsOfChange(ViewCursor.Cause change, Predicate<JobMarks> allows,
+            Supplier<RuntimeException> refusal) {
+        Versioned<LogHead> head = headAllowing(allows, refusal);
+        return opsOf(head, head.value().withViewsBrokenBy(change));
+    }
+
+    private Versioned<LogHead> headAllowing(Predicate<JobMarks> allows, Supplier<RuntimeException> refusal) {
         Versioned<LogHead> head = new Tables(context.replicas().znodes()).head(replica.path())
                 .orElseThrow(() -> new TableGoneException(replica.path()));
         if (!allows.test(head.value().jobs())) {
             throw refusal.get();
         }
-        return new ZnodeOp.Check(replica.path().log(), head.version());
+        return head;
     }
 
     /** @throws SourcesGoneException unless the sources are exactly the parts of the set in their block range */
@@ -183,7 +230,7 @@ final class MergePublisher {
         if (parts.isEmpty()) {
             return Optional.of(parts);
         }
-        ZnodeOp jobs = checkOfJobs(
+        List<ZnodeOp> ofHead = opsOfChange(isByRule ? ViewCursor.Cause.EXPIRY : ViewCursor.Cause.DROP,
                 marks -> isByRule ? parts.stream().allMatch(part -> marks.allowsDrop(part.maxBlock()))
                         : marks.cursors().isEmpty(),
                 () -> new UserException(ErrorCode.HAVE_DEPENDENT_OBJECTS,
@@ -192,7 +239,7 @@ final class MergePublisher {
         context.reach(MergeFailpoints.AFTER_CHOICE);
         String token = "drop-" + context.replicas().partIds().get();
         Optional<Long> logIndex = append(new LogEntry.PartsDropped(token, replica.replica(), ids(parts), reason),
-                versions, Stream.concat(ClusterTask.marks().stream(), Stream.of(jobs)).toList()); // step 2
+                versions, Stream.concat(ClusterTask.marks().stream(), ofHead.stream()).toList()); // step 2
         logIndex.ifPresent(this::awaitVisible);
         return logIndex.map(_ -> parts);
     }
@@ -204,7 +251,8 @@ final class MergePublisher {
             Optional<MutationEvent> event = decision.get();
             return event.isEmpty() ? Optional.of(OptionalLong.empty())
                     : append(entryOf(event.get()), versions,
-                            event.get() instanceof MutationEvent.Submitted ? opsOfSubmission() : List.of())
+                            event.get() instanceof MutationEvent.Submitted ? opsOfSubmission()
+                                    : opsOfChange(ViewCursor.Cause.MUTATION, _ -> true, IllegalStateException::new))
                             .map(OptionalLong::of);
         });
         logIndex.ifPresent(ClusterTask::logged);
@@ -214,10 +262,10 @@ final class MergePublisher {
 
     /** A job has no way to change the rows that it has read. */
     private List<ZnodeOp> opsOfSubmission() {
-        ZnodeOp jobs = checkOfJobs(marks -> marks.cursors().isEmpty(),
+        List<ZnodeOp> ofHead = opsOfChange(ViewCursor.Cause.MUTATION, marks -> marks.cursors().isEmpty(),
                 () -> new UserException(ErrorCode.HAVE_DEPENDENT_OBJECTS,
                         "The mutation is not submitted, because a job uses the table; see system.jobs"));
-        return Stream.concat(ClusterTask.marks().stream(), Stream.of(jobs)).toList();
+        return Stream.concat(ClusterTask.marks().stream(), ofHead.stream()).toList();
     }
 
     /** Logs an event that is true whatever other replicas do meanwhile. */
@@ -238,9 +286,10 @@ final class MergePublisher {
             if (replica.storage().index().describe(missing.partId()).isPresent()) {
                 throw new SourcesGoneException();
             }
-            ZnodeOp jobs = checkOfJobs(marks -> marks.allowsRepair(missing.minBlock()), SourcesGoneException::new);
+            List<ZnodeOp> ofHead = opsOfChange(ViewCursor.Cause.LOSS, marks -> marks.allowsRepair(missing.minBlock()),
+                    SourcesGoneException::new);
             confirmation.run();
-            return append(entry, versions, List.of(jobs));
+            return append(entry, versions, ofHead);
         }));
     }
 

@@ -3,6 +3,8 @@ package io.millrace.storage.mergescheduler;
 import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.table.Tables;
+import io.millrace.coordination.table.ViewCursor;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.storage.merge.MergeProgress;
 import io.millrace.storage.merge.MergeRecipe;
@@ -61,6 +63,13 @@ final class MergeRunner {
         return secondCopy.await(sources, checkpoint);
     }
 
+    /** Looks where incremental views read the table, so that no background merge is begun that could not be committed. */
+    void readViewCursors() {
+        claims.follow(new Tables(context.replicas().znodes()).head(replica.path())
+                .map(head -> head.value().views())
+                .orElse(List.of()));
+    }
+
     boolean waitsForQuorum(PartFact part) {
         return quorumCopies.isHeld(part);
     }
@@ -90,6 +99,12 @@ final class MergeRunner {
                     .toList();
             if (reason != RunningMerge.Reason.REPAIR && !claims.jobsAllowMerge(facts.getFirst(), facts.getLast())) {
                 return Outcome.NOT_NOW;
+            }
+            if (reason != RunningMerge.Reason.REQUESTED && facts.size() > 1) {
+                readViewCursors();
+                if (claims.crossesViewCursor(facts.getFirst(), facts.getLast())) {
+                    return Outcome.NOT_NOW;
+                }
             }
             List<PartId> read = reason == RunningMerge.Reason.REPAIR
                     ? index.wholeCover(sources.getFirst()).stream().map(PartRecord::partId).toList()
@@ -159,7 +174,9 @@ final class MergeRunner {
                         ? new RepairMerge(context, replica, sources.getFirst(), this::write).run(recipe, parts)
                         : write(recipe, parts); // step 1
                 new MergePublisher(context, replica, PUBLISH_TIMEOUT, this::requireRunning).replace(token, sources,
-                        result, recipe.hasMutations(), () -> {
+                        result, new MergePublisher.Effect(recipe.hasMutations(), changeOfRows(result),
+                                reason == RunningMerge.Reason.REQUESTED),
+                        () -> {
                             result.ifPresent(check);
                             recipe.confirm();
                         });
@@ -172,6 +189,15 @@ final class MergeRunner {
                         .finished(new FinishedMerge(merge, Duration.ofNanos(context.nowNs() - merge.startedAtNs()),
                                 committed, failure));
             }
+        }
+
+        /** What has changed rows beyond the engine's rule; empty if nothing has. */
+        private Optional<ViewCursor.Cause> changeOfRows(Optional<PartFact> result) {
+            if (reason == RunningMerge.Reason.REPAIR) {
+                return MergePublisher.changeByRepair(sources.getFirst(), result);
+            }
+            return !recipe.hasChangedRows() ? Optional.empty()
+                    : Optional.of(recipe.hasMutations() ? ViewCursor.Cause.MUTATION : ViewCursor.Cause.MERGE_RULE);
         }
 
         private Optional<PartFact> write(MutatingRecipe by, List<VisiblePart> parts) {

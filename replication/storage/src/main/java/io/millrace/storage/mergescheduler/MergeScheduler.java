@@ -150,6 +150,9 @@ final class MergeScheduler {
         if (replica.view().phase() != ReplicaPhase.FOLLOWING || !replica.view().reason().isEmpty()) {
             return SOON;
         }
+        if (!claims.views().isEmpty()) {
+            runner.readViewCursors();
+        }
         List<PartRecord> covered = parts.stream().filter(this::isCovered).toList();
         for (PartRecord part : covered) {
             // Every other try after a failure is left to ordinary merges, so that a repair that cannot succeed does not block them.
@@ -368,7 +371,8 @@ final class MergeScheduler {
     }
 
     private boolean mayJoin(PartFact first, PartFact second) {
-        return first.coldDisk().equals(second.coldDisk()) && claims.jobsAllowMerge(first, second);
+        return first.coldDisk().equals(second.coldDisk()) && claims.jobsAllowMerge(first, second)
+                && !claims.crossesViewCursor(first, second);
     }
 
     private boolean isMergeable(VisiblePart here, MergeRecipe current) {

@@ -138,4 +138,9 @@ final class MutatingRecipe implements MergeRecipe {
     public MergeSettings settings() {
         return base.settings();
     }
+
+    @Override
+    public boolean hasChangedRows() {
+        return hasMutations() || base.hasChangedRows();
+    }
 }

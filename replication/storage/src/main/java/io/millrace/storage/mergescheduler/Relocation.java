@@ -76,7 +76,7 @@ public final class Relocation {
                 return Outcome.NOT_NOW;
             }
             new MergePublisher(context, replica, PUBLISH_TIMEOUT, claims::requireWanted).replace(token, List.of(source),
-                    copy, false, () -> {}, STOPS); // steps 2 to 4
+                    copy, MergePublisher.Effect.NONE, () -> {}, STOPS); // steps 2 to 4
             return Outcome.MOVED;
         } catch (SourcesGoneException e) {
             claims.requireOpen();

@@ -2,6 +2,7 @@ package io.millrace.storage.mergescheduler;
 
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.allowance.Allowance;
 import java.time.Duration;
@@ -33,7 +34,10 @@ public final class RepairCommits {
     /** Replaces the part with a prepared one, and takes ownership of that one whatever happens. Works while merges are stopped. */
     public void replace(PartFact missing, PartFact prepared) {
         publishers.apply(TIMEOUT)
-                .replace("rebuild-" + prepared.partId(), List.of(missing), Optional.of(prepared), false, () -> {});
+                .replace("rebuild-" + prepared.partId(), List.of(missing), Optional.of(prepared),
+                        new MergePublisher.Effect(false, MergePublisher.changeByRepair(missing, Optional.of(prepared)),
+                                false),
+                        () -> {});
     }
 
     /**

@@ -1,8 +1,11 @@
 package io.millrace.storage.mergescheduler;
 
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.table.JobCursor;
+import io.millrace.coordination.table.ViewCursor;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.MergeRule;
@@ -186,6 +189,11 @@ public final class TableMerges implements AutoCloseable {
         if (claims.follow(job, cursor)) {
             reconsider();
         }
+    }
+
+    /** The cursors of incremental views that this node's background merges have last met. Does no I/O. */
+    public List<ViewCursor> viewCursors() {
+        return claims.views();
     }
 
     /** Whether a job has still to read the part, as far as this node knows. */

@@ -58,6 +58,8 @@ public final class PartIndex {
     private long setRowCount;
     private long setSizeBytes;
     private long changeCount;
+    /** At some time, every part that begins at or below this block was local. */
+    private long wasLocalUpTo = Long.MIN_VALUE;
     private boolean isClosed;
 
     PartIndex() {}
@@ -382,6 +384,17 @@ public final class PartIndex {
                 .stream()
                 .noneMatch(part -> part.minBlock() <= lastBlock && part.maxBlock() >= firstBlock
                         && wholeCover(part.partId()).isEmpty());
+    }
+
+    /**
+    * Whether all parts up to this block have been local at one time, so that no stand-in is older than they are. A stand-in for a part that a
+    * mutation has written still has the former rows. Ask only after the log is applied up to that block.
+    */
+    public synchronized boolean hasBeenLocalUpTo(long block) {
+        if (wasLocalUpTo < block && missing.values().stream().noneMatch(part -> part.minBlock() <= block)) {
+            wasLocalUpTo = block;
+        }
+        return wasLocalUpTo >= block;
     }
 
     /** Rises with every change. */

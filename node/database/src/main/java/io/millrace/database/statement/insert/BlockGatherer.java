@@ -64,7 +64,7 @@ public final class BlockGatherer {
                         .toList();
     }
 
-    void clear() {
+    public void clear() {
         allowance.hold(-sizeBytes);
         rowCount = 0;
         sizeBytes = 0;

@@ -115,7 +115,7 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
     }
 
     /** The table that has the rows. */
-    TableSource storing() {
+    public TableSource storing() {
         return chain().getLast();
     }
 

@@ -29,7 +29,7 @@ public enum RefreshShare {
     public static RefreshShare of(TableEntry view, Catalog catalog, Topology topology) {
         RefreshClause clause = view.refresh().orElseThrow();
         TableEntry target = view.target().flatMap(catalog::attached).orElse(null);
-        if (topology.isOneShard() || target == null || target.kind() == TableKind.MEMORY) {
+        if (topology.isOneShard() || view.isIncremental() || target == null || target.kind() == TableKind.MEMORY) {
             return ROWS;
         }
         if (topology.isOwnEmptied()) {

@@ -191,7 +191,7 @@ public final class ShardRouter {
         return new Route.Random(slots.get(Math.floorMod(seed, slots.size())));
     }
 
-    static List<Shard> active(Topology topology) {
+    public static List<Shard> active(Topology topology) {
         List<Shard> active = topology.shards().stream().filter(shard -> shard.state() == ShardState.ACTIVE).toList();
         return active.isEmpty() ? topology.shards() : active; // they refuse the rows, and say why
     }

@@ -155,7 +155,8 @@ final class MergeTreeEngine implements TableEngine {
         AddedColumns added = new AddedColumns(entry, meaning.layout(), server.contexts());
         source = new MergeTreeSource(meaning, describe(), replica, added, this::compileKeys,
                 new MergeTreeMutator(entry, meaning.layout(), added, this::compileKeys, server.contexts()),
-                storage.merging().masks(), TableSetting.FORCE_SELECT_FINAL.isOnIn(entry), Optional.empty());
+                storage.merging().masks(), TableSetting.FORCE_SELECT_FINAL.isOnIn(entry),
+                TableSetting.SELECT_CONSISTENT_PREFIX.isOnIn(entry), Optional.empty());
         startMerges(rows());
     }
 

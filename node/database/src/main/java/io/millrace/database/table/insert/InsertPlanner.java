@@ -244,7 +244,23 @@ public final class InsertPlanner {
         return isAppend ? plan : plan.withViews(List.of());
     }
 
+    /** Returns the plan for rows that have all stored columns of a table, MATERIALIZED ones too. It runs none of the table's views. */
+    public InsertPlan planWhole(TableEntry table) {
+        TableEngine engine = live.apply(table);
+        return new InsertPlan(engine, new TargetColumns(engine.describe(), zone, contexts, true),
+                new Constraints(table, contexts), List.of(), new RowFlow(catalog, table));
+    }
+
+    /** Returns the plan for rows that a view sends to a table, which may be a Kafka table. */
+    public InsertPlan planTarget(TableEntry table) {
+        return plan(table, 1);
+    }
+
     private InsertPlan plan(TableEntry table, int depth) {
+        if (table.isIncremental()) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    "The INCREMENTAL view " + table.name() + " takes no rows. It holds the result of its query");
+        }
         if (depth > MAX_DEPTH) {
             throw new UserException(ErrorCode.TOO_DEEP_RECURSION,
                     "Materialized views form a cycle, or a chain of more than " + MAX_DEPTH + ", at " + table.name());

@@ -47,12 +47,12 @@ import org.jspecify.annotations.Nullable;
  * The parts of a table as queries see them. Any thread.
  *
  * @param added values of columns that parts are too old to have
+ * @param showsOnlyPrefix whether a part stays unseen until all earlier ones are here
  * @param only  the parts to read instead of the present ones; its owner closes it
  */
 public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition definition, TableReplica replica,
         AddedColumns added, Supplier<MergeTreeRows> keys, MergeTreeMutator mutator, MaskCache masks,
-        boolean isFinalByDefault,
-        Optional<PartSnapshot> only) implements TableSource {
+        boolean isFinalByDefault, boolean showsOnlyPrefix, Optional<PartSnapshot> only) implements TableSource {
     public MergeTreeSource {
         definition = ScannedColumns.withVirtual(definition);
     }
@@ -79,7 +79,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
 
     @Override
     public Optional<Long> exactRowCount() {
-        if (!replica.firstFill().isReadable() || !replica.changes().lostParts().isEmpty()
+        if (showsOnlyPrefix || !replica.firstFill().isReadable() || !replica.changes().lostParts().isEmpty()
                 || PendingDeletes.mayExist(replica)) {
             return Optional.empty();
         }
@@ -272,7 +272,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
     /** The caller closes the parts. */
     public MergeTreeSource limitedTo(PartSnapshot parts) {
         return new MergeTreeSource(meaning, definition, replica, added, keys, mutator, masks, isFinalByDefault,
-                Optional.of(parts));
+                showsOnlyPrefix, Optional.of(parts));
     }
 
     /** The table as it is now, whenever and however it is read. The caller closes its {@link #only}. */
@@ -286,7 +286,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         }
         context.usage().requireCurrent(definition, context);
         PartSnapshot snapshot = context.settings().get(QuerySettings.SELECT_SEQUENTIAL_CONSISTENCY) == 0
-                ? replica.storage().snapshot()
+                ? (showsOnlyPrefix ? replica.storage().snapshotOfPrefix() : replica.storage().snapshot())
                 : SequentialRead.snapshot(definition.fullName(), replica);
         try {
             context.usage().snapshotTaken(replica.tableId());

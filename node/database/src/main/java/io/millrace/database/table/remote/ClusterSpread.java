@@ -41,10 +41,11 @@ import java.util.function.Supplier;
  * @param sourceText  see {@link #source}
  * @param shards      all that it has in a topology
  * @param skipsAbsent unless the query says otherwise
+ * @param ranges      the blocks to which each shard limits its read
  */
 record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> sourceText, Reach reach,
         Function<Topology, List<AskedShard>> shards, Supplier<Optional<KeyedTable>> key,
-        boolean skipsAbsent) implements TableSpread {
+        boolean skipsAbsent, Optional<LogRanges> ranges) implements TableSpread {
     /** A placement that changes all the time, or that the shards cannot read, shall not keep a query from being answered. */
     private static final int ATTEMPTS_BY_KEY = 3;
 
@@ -107,7 +108,8 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
                         && !ExactlyOnce.isStrict(settings),
                 reads.initialOf(context), QueryOwner.of(context),
                 context.currentUser(), context.principal(), settings,
-                context.parameters(), context.currentDatabase(), context.now(), context.serverZone(),
+                ranges.map(LogRanges::asParameters).orElseGet(context::parameters), context.currentDatabase(),
+                context.now(), context.serverZone(),
                 context.depth() + 1, context.mayBePartial());
         Optional<ScanPredicate> filter = scan.flatMap(ScanRequest::predicate);
         return ShardAnswers.open(reads.initiator(),

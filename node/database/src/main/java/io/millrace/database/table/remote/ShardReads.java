@@ -17,6 +17,7 @@ import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.ForwardedSource;
 import io.millrace.database.table.distributed.ShardingKey;
 import io.millrace.database.table.distributed.UnfilledLookup;
+import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.remote.ClusterSpread.KeyedTable;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
@@ -112,7 +113,7 @@ public final class ShardReads implements ClusterTables {
                         () -> destination.storing()
                                 .flatMap(storing -> ShardingKey.of(now, destination.distributed(), server.contexts())
                                         .map(key -> new KeyedTable(key, storing))),
-                        skipsAbsent),
+                        skipsAbsent, Optional.empty()),
                 Optional.of(local), false);
     }
 
@@ -194,8 +195,28 @@ public final class ShardReads implements ClusterTables {
                         .map(written -> new KeyedTable(
                                 ShardingKey.parse(SqlText.format(written), storing, server.contexts()), storing)));
         return new SpreadTable(definition,
-                new ClusterSpread(this, definition, call::source, call.reach(), shards, key, false), Optional.empty(),
-                supportsFinal);
+                new ClusterSpread(this, definition, call::source, call.reach(), shards, key, false, Optional.empty()),
+                Optional.empty(), supportsFinal);
+    }
+
+    /**
+     * Returns the rows that a table has in these ranges of its logs, in all shards. A read fails if the cluster has other shards by then.
+     *
+     * @param shards the names of the shards that the ranges are for
+     */
+    public TableSource inRanges(MergeTreeSource table, LogRanges ranges, List<String> shards) {
+        TableDefinition definition = table.definition();
+        Function<Topology, List<AskedShard>> asked = topology -> {
+            if (!topology.names().equals(shards)) {
+                throw new RetriableException("a shard was added or removed during the round");
+            }
+            return allShards(topology);
+        };
+        return new SpreadTable(definition,
+                new ClusterSpread(this, definition,
+                        () -> SqlText.name(QualifiedName.of(definition.database(), definition.name())),
+                        Reach.SHARDS, asked, Optional::empty, false, Optional.of(ranges)),
+                Optional.empty(), table.supportsFinal());
     }
 
     private List<AskedShard> named(ClusterCall call) {

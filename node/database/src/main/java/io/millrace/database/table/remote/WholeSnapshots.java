@@ -76,6 +76,10 @@ final class WholeSnapshots implements AutoCloseable {
     }
 
     private MergeTreeSource take(MergeTreeSource table) {
+        Optional<LogRanges> ranges = LogRanges.in(request.work().parameters());
+        if (ranges.isPresent()) {
+            return ranges.get().cut(table, storage, context);
+        }
         String name = table.definition().fullName();
         if (!await(table.replica().firstFill()::isReadable)) {
             throw new RetriableException("it is still copying table " + name);

@@ -11,6 +11,7 @@ import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.table.mergetree.AddedColumns;
+import io.millrace.storage.merge.KeyedBlock;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.merge.MergeSettings;
@@ -81,6 +82,7 @@ final class ExpiringTable {
     private final class Recipe implements MergeRecipe {
 
         private final Runnable confirmation;
+        private volatile boolean hasMetExpiredRows;
 
         Recipe(Runnable confirmation) {
             this.confirmation = confirmation;
@@ -98,7 +100,19 @@ final class ExpiringTable {
 
         @Override
         public MergeRule rule() {
-            return plain.rule().andThen(ttl.at(node.nowSeconds()));
+            long nowSeconds = node.nowSeconds();
+            return plain.rule().andThen(rows -> () -> {
+                KeyedBlock next = rows.next();
+                if (next != null && !hasMetExpiredRows && ttl.hasExpired(next.block(), nowSeconds)) {
+                    hasMetExpiredRows = true;
+                }
+                return next;
+            }).andThen(ttl.at(nowSeconds));
+        }
+
+        @Override
+        public boolean hasChangedRows() {
+            return hasMetExpiredRows;
         }
 
         @Override

@@ -52,6 +52,12 @@ public final class TableTtl {
         return actions.stream().map(action -> action.at(nowSeconds)).reduce(MergeRule.KEEP_ALL, MergeRule::andThen);
     }
 
+    /** Whether one of the rows, or one of its values, has expired. */
+    boolean hasExpired(Block rows, long nowSeconds) {
+        return actions.stream()
+                .anyMatch(action -> Arrays.stream(action.expiry().of(rows)).anyMatch(time -> time <= nowSeconds));
+    }
+
     /** A time before which the part need not be looked at. Reads no rows; nothing is ever deleted on this estimate alone. */
     public long notBefore(StoredPart part) {
         return actions.stream().mapToLong(action -> action.expiry().notBefore(part)).min().orElse(Expiry.NEVER);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,7 +19,9 @@ final class JobAfterMissedStatementIT {
                     "CREATE MATERIALIZED VIEW copy ORDER BY n AS SELECT n FROM source");
             cluster.node("s2r1").run("INSERT INTO source VALUES (1)");
             cluster.stop("s2r1");
-            assertThat(running.ask("TRUNCATE TABLE source ON CLUSTER default")).contains("is stopped");
+            for (String table : List.of("source", "copy")) {
+                assertThat(running.ask("TRUNCATE TABLE " + table + " ON CLUSTER default")).contains("is stopped");
+            }
             running.run("INSERT INTO source VALUES (2)");
             assertThat(running.ask("wait_for_job=0",
                     "REPROCESS VIEW copy PARTITION ALL")).isEmpty();

@@ -55,6 +55,10 @@ public final class VariantDefinition {
         }
     }
 
+    public MergeVariant kind() {
+        return variant;
+    }
+
     /** Whether the table keeps all rows. */
     public boolean isPlain() {
         return variant == MergeVariant.PLAIN;

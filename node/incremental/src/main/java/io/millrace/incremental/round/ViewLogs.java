@@ -1,0 +1,107 @@
+package io.millrace.incremental.round;
+
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.DictionaryUses;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.shard.Topology;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.table.ViewCursor;
+import io.millrace.database.table.definition.ExpressionTraits;
+import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.distributed.ShardPaths;
+import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.database.table.remote.LogRanges;
+import io.millrace.incremental.shape.Source;
+import io.millrace.incremental.shape.ViewShape;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The logs that one round reads: those of the sources in all shards, and that of the result. Pure.
+ *
+ * @param view its UUID
+ * @param shards the names of the shards that have them
+ */
+record ViewLogs(String view, List<String> shards, Map<UUID, Table> tables) {
+
+    /**
+     * @param name as the reason for a full computation names it
+     * @param columnsToBeStored see {@link LogRanges#storedColumns}
+     */
+    record Table(String name, boolean isResult, List<TablePath> logs, List<Integer> columnsToBeStored) {}
+
+    static ViewLogs of(TableEntry view, TableEntry result, ViewShape shape, Catalog catalog, StorageServices storage) {
+        Topology topology = storage.topologies().current();
+        ShardPaths paths = new ShardPaths(storage.context().znodes(), storage.macros());
+        Function<TableEntry, List<TablePath>> logs = table -> topology.shards()
+                .stream()
+                .map(shard -> paths.pathIn(table, shard))
+                .distinct()
+                .toList();
+        Map<UUID, Table> tables = new LinkedHashMap<>();
+        for (Source source : shape.sources()) {
+            TableEntry entry = catalog.byUuid(source.uuid())
+                    .orElseThrow(() -> new RetriableException("table " + source.name() + " is being changed"));
+            List<Integer> unfixed = entry.columns()
+                    .stream()
+                    .filter(column -> shape.sources()
+                            .stream()
+                            .anyMatch(any -> any.uuid().equals(source.uuid())
+                                    && any.read().request().columns().contains(column.name())))
+                    .filter(column -> Optional.ofNullable(column.written().defaultExpression())
+                            .filter(value -> ExpressionTraits.findNondeterministic(value).isPresent()
+                                    || DictionaryUses.areIn(value))
+                            .isPresent())
+                    .map(CatalogColumn::id)
+                    .toList();
+            tables.put(source.uuid(), new Table(source.name(), false, logs.apply(entry), unfixed));
+        }
+        tables.put(result.uuid(), new Table("the view's own table", true, logs.apply(result), List.of()));
+        return new ViewLogs(view.uuid().toString(), topology.names(), tables);
+    }
+
+    List<TablePath> of(MergeTreeSource table) {
+        return entryOf(table).logs();
+    }
+
+    List<Integer> columnsToBeStored(MergeTreeSource table) {
+        return entryOf(table).columnsToBeStored();
+    }
+
+    private Table entryOf(MergeTreeSource table) {
+        return Objects.requireNonNull(tables.get(table.replica().tableId()));
+    }
+
+    Set<TablePath> all() {
+        return tables.values()
+                .stream()
+                .flatMap(table -> table.logs().stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Says why the tables can no longer be read at the bounds of the last round. The result is empty if they can. */
+    Optional<String> lossOf(Map<String, Long> done, Map<TablePath, ViewCursor> cursors) {
+        if (!done.keySet().equals(all().stream().map(TablePath::path).collect(Collectors.toSet()))) {
+            return Optional.of("a shard was added or removed");
+        }
+        return tables.values().stream().flatMap(table -> table.logs().stream().flatMap(log -> {
+            ViewCursor cursor = Objects.requireNonNull(cursors.get(log));
+            // Only the view itself swaps the rows of its result.
+            boolean isOwnSwap = table.isResult() && cursor.cause() == ViewCursor.Cause.SWAP;
+            return isOwnSwap || cursor.holds(Objects.requireNonNull(done.get(log.path()))) ? Stream.<String> empty()
+                    : Stream.of("in " + table.name() + ", "
+                            + cursor.cause().text());
+        })).findFirst();
+    }
+}

@@ -1,0 +1,231 @@
+package io.millrace.incremental.round;
+
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.table.ViewCursor;
+import io.millrace.database.refresh.IncrementalRounds;
+import io.millrace.database.system.RoundState;
+import io.millrace.database.table.insert.HistoryWriter;
+import io.millrace.database.table.insert.InsertPlanner;
+import io.millrace.database.table.insert.StagedInsert;
+import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.incremental.shape.Planning;
+import io.millrace.incremental.shape.ResultTable;
+import io.millrace.incremental.shape.ViewDefinition;
+import io.millrace.incremental.shape.ViewShape;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** One round of a view, from its bounds to its commit. Used once. */
+public final class ViewRound {
+
+    /** A round starts over this often if rows are changed under it, before it leaves the matter to the schedule. */
+    private static final int MOST_TRIES = 3;
+
+    private final RoundServices services;
+    private final IncrementalRounds.Call call;
+    private final QueryContext context;
+    private final RoundState last;
+    private final Cursors cursors;
+    private final long startNs;
+    private Map<TablePath, ViewCursor> bounded = Map.of();
+
+    public ViewRound(RoundServices services, IncrementalRounds.Call call) {
+        this.services = services;
+        this.call = call;
+        this.context = call.context();
+        this.last = call.last();
+        this.cursors = new Cursors(services.storage().context(), call.view().uuid().toString());
+        this.startNs = services.storage().ticker().nanoTime();
+    }
+
+    /** Returns whether it was committed. */
+    public boolean run() {
+        for (int tries = 1;; tries++) {
+            try {
+                return new Try(followedDefinition()).run();
+            } catch (RetriableException | UserException e) {
+                if (tries == MOST_TRIES || context.allowance().isCancelled() || cursors.areUnchanged(bounded)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private record Planned(ViewDefinition definition, Planning planning, Catalog catalog) {}
+
+    /** Analyzes the view, and first gives its table the columns that the query has now. A state of another type takes two ALTERs. */
+    private Planned followedDefinition() {
+        for (int alterCount = 0;; alterCount++) {
+            Catalog catalog = services.catalog().get();
+            Planning planning = new Planning(context, services.tables(), catalog);
+            ViewDefinition definition = ViewDefinition.of(call.view(), catalog, planning,
+                    services.tables().services().server().definers());
+            List<String> actions = ResultTable.alterations(definition.result(), definition.shape(), definition.key());
+            if (actions.isEmpty()) {
+                return new Planned(definition, planning, catalog);
+            }
+            if (alterCount == 2) {
+                throw new RetriableException("the columns of the view's table are being changed");
+            }
+            try {
+                services.statements()
+                        .accept("ALTER TABLE " + SqlText.name(definition.result().name()) + " "
+                                + String.join(", ", actions));
+            } catch (UserException e) {
+                throw e.withDetail(": while giving the view the columns that its query has now. Create it anew");
+            }
+        }
+    }
+
+    /** The round at one set of bounds. */
+    private final class Try {
+
+        private final ViewDefinition definition;
+        private final ViewShape shape;
+        private final Planning planning;
+        private final ViewLogs logs;
+        private final long asOfMs = services.storage().context().clock().millis();
+        private final MergeTreeSource result;
+
+        Try(Planned planned) {
+            this.definition = planned.definition();
+            this.shape = definition.shape();
+            this.planning = planned.planning();
+            this.logs = ViewLogs.of(call.view(), definition.result(), shape, planned.catalog(), services.storage());
+            this.result = services.tables()
+                    .find(definition.result().uuid())
+                    .map(MergeTreeSource.class::cast)
+                    .filter(open -> open.meaning().layout().schemaVersion() == definition.result().schemaVersion())
+                    .orElseThrow(() -> new RetriableException("the view's table is being opened or changed"));
+        }
+
+        boolean run() {
+            bounded = cursors.bound(logs.all(), last.bounds()); // step 1
+            try (BoundedTables tables = new BoundedTables(services.tables(), planning.context(), logs, bounded)) {
+                Optional<String> reason = reasonForFull();
+                try {
+                    return reason.isPresent() ? full(tables, reason.get(), false) : incrementalOrFull(tables);
+                } catch (ChangeWriter.TooManyChanges e) {
+                    return full(tables, reason.orElse("too many rows of the view have changed at once"), true);
+                }
+            }
+        }
+
+        private boolean incrementalOrFull(BoundedTables tables) {
+            try {
+                return incremental(tables);
+            } catch (FullComputationNeeded e) {
+                return full(tables, String.valueOf(e.getMessage()), false);
+            }
+        }
+
+        private Optional<String> reasonForFull() {
+            if (last.fingerprint().isEmpty()) {
+                return Optional.of("it is the first round, or the first after a restore or a recovery");
+            }
+            if (!last.fingerprint().equals(definition.fingerprint())) {
+                return Optional.of("the view or one of its tables has another definition");
+            }
+            return last.receiver().equals(definition.receiverId()) ? logs.lossOf(last.bounds(), bounded)
+                    : Optional.of("the table after TO is a new one");
+        }
+
+        private boolean incremental(BoundedTables tables) {
+            try (RowSets sets = new RowSets(planning)) {
+                AffectedRows affected = null;
+                try {
+                    affected = AffectedRows.ofRoot(shape, tables, sets); // step 2
+                    if (affected.of(shape.root()).isEmpty()) {
+                        return commit(last.version(), Optional.empty(), 0, List.of());
+                    }
+                    StoredRows stored = stored(tables);
+                    return write(new Computation(shape, tables, stored, sets).incremental(affected), stored, sets,
+                            last.version(), Optional.empty(), false); // step 3
+                } catch (UserException e) {
+                    throw judged(e, Optional.ofNullable(affected), tables);
+                }
+            }
+        }
+
+        /**
+         * A round also computes expressions for rows that the whole query never meets, such as replaced versions. So an error stands only if a
+         * present row causes it. Otherwise the whole query decides.
+         */
+        private RuntimeException judged(UserException e, Optional<AffectedRows> affected, BoundedTables tables) {
+            if (e.code() == ErrorCode.MEMORY_LIMIT_EXCEEDED) {
+                return new FullComputationNeeded("the changed rows do not fit in memory");
+            }
+            if (!HistoryWriter.isOfValue(e)) {
+                return e;
+            }
+            return affected
+                    .flatMap(rows -> new FailingRows(shape, tables, planning)
+                            .amongRows(RowSets.of(rows.of(shape.root()).after())))
+                    .<RuntimeException> map(named -> named)
+                    .orElseGet(() -> new FullComputationNeeded("an expression has failed with " + e.code()));
+        }
+
+        /** @param isSwap whether to write all rows, because the difference is known to be large */
+        private boolean full(BoundedTables tables, String reason, boolean isSwap) {
+            // Each table is opened before the first is read, so that a change of rows during a long query does not end the round.
+            shape.sources().forEach(source -> tables.open(source.table(), BoundedTables.Rows.AFTER));
+            StoredRows stored = stored(tables);
+            try (RowSets sets = new RowSets(planning)) {
+                Computation computation = new Computation(shape, tables, stored, sets);
+                try {
+                    long highestVersion = stored.highestVersion(sets);
+                    return write(computation.full(), stored, sets, Math.max(last.version(), highestVersion),
+                            Optional.of(reason), isSwap || highestVersion == 0);
+                } catch (UserException e) {
+                    FailingRows failing = new FailingRows(shape, tables, planning);
+                    throw !HistoryWriter.isOfValue(e) ? e
+                            : failing.amongRows(tables.current(shape.root(), BoundedTables.Rows.AFTER))
+                                    .or(() -> shape.grouping()
+                                            .flatMap(_ -> failing.amongGroups(
+                                                    new ResultRows(shape, planning).groups(computation.allRows()))))
+                                    .orElse(e);
+                }
+            }
+        }
+
+        private StoredRows stored(BoundedTables tables) {
+            return new StoredRows(tables.open(result, BoundedTables.Rows.AFTER), shape, definition.key(), planning);
+        }
+
+        /** The version is the time where that is higher, so that a receiver gets rising ones also after the view is restored or created anew. */
+        private boolean write(Computation.Compared rows, StoredRows stored, RowSets sets, long highestVersion,
+                Optional<String> reason, boolean isSwap) {
+            long version = Math.max(highestVersion + 1, asOfMs);
+            InsertPlanner planner = services.tables().inserts().planner();
+            boolean isReceiverNew = !last.receiver().isEmpty() && !last.receiver().equals(definition.receiverId());
+            Optional<ChangeWriter.Target> target = definition.receiver()
+                    .map(receiver -> new ChangeWriter.Target(receiver, planner.planTarget(receiver.table()),
+                            isReceiverNew));
+            try (ChangeWriter writer = new ChangeWriter(call, sets, shape, version, isSwap,
+                    planner.planWhole(definition.result()), target)) {
+                new Difference(stored, sets, writer).write(rows, definition.immutable()); // step 4
+                List<StagedInsert> inserts = writer.finish();
+                return commit(version, reason, writer.changedRows(), inserts);
+            }
+        }
+
+        private boolean commit(long version, Optional<String> reason, long changedRows, List<StagedInsert> inserts) {
+            Map<String, Long> bounds = bounded.entrySet()
+                    .stream()
+                    .collect(
+                            Collectors.toMap(each -> each.getKey().path(), each -> each.getValue().bounds().getLast()));
+            long durationMs = Duration.ofNanos(services.storage().ticker().nanoTime() - startNs).toMillis();
+            return call.commit(last.at(definition.fingerprint(), bounds, definition.receiverId(), version, asOfMs)
+                    .counting(reason, durationMs, context.readRows(), changedRows), inserts); // step 5
+        }
+    }
+}

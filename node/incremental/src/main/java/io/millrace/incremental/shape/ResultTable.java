@@ -1,0 +1,160 @@
+package io.millrace.incremental.shape;
+
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.DictionaryUses;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.database.table.definition.Definitions;
+import io.millrace.database.table.definition.ExpressionTraits;
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.SyntaxTrees;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.number.NumberType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The hidden table in which a view keeps its result. It has the query's columns, and then those that {@code SELECT *} does not show. A row that
+ * has left the result is replaced by one that is marked as deleted. So is a group that HAVING refuses, which keeps its state.
+ */
+public final class ResultTable {
+
+    /** The {@link GroupState} of a view that has one. */
+    public static final String STATE = "_view_state";
+    public static final String DELETED = "_view_deleted";
+    public static final String VERSION = "_view_version";
+    public static final List<String> HIDDEN = List.of(STATE, DELETED, VERSION);
+
+    /** Its path has no shard, so every node has the whole result. */
+    public static final DdlStatement.Engine ENGINE = new DdlStatement.Engine("ReplicatedReplacingMergeTree",
+            List.of(new Literal.StringLiteral("/views/{uuid}"), new Literal.StringLiteral("{replica}"),
+                    Expression.Identifier.of(VERSION), Expression.Identifier.of(DELETED)));
+
+    private ResultTable() {}
+
+    /** Its columns, in the order in which rounds have them. */
+    public static Schema columnsOf(ViewShape shape) {
+        return new Schema(Stream
+                .of(shape.columns().fields().stream(),
+                        shape.state().map(state -> new Field(STATE, state.type())).stream(),
+                        Stream.of(new Field(DELETED, NumberType.UINT8), new Field(VERSION, NumberType.UINT64)))
+                .flatMap(each -> each)
+                .toList());
+    }
+
+    /** Its columns as CREATE writes them. */
+    public static List<DdlStatement.ColumnDefinition> definitionsOf(ViewShape shape) {
+        return Definitions.written(columnsOf(shape))
+                .stream()
+                .map(column -> !HIDDEN.contains(column.name()) ? column
+                        : new DdlStatement.ColumnDefinition(column.name(), column.type(), null,
+                                DdlStatement.DefaultKind.MATERIALIZED,
+                                SqlParser.parseExpression(column.name().equals(STATE)
+                                        ? defaultOf(new Field(STATE, shape.state().orElseThrow().type()))
+                                        : "0"),
+                                null, List.of(), null))
+                .toList();
+    }
+
+    /**
+     * Returns the positions of the columns by which the stored rows are sorted and replace each other.
+     *
+     * @throws UserException BAD_ARGUMENTS (36) if that order does not fit the query
+     */
+    public static List<Integer> keyOf(ViewShape shape, DdlStatement.Key orderBy) {
+        List<Integer> key = orderBy.elements()
+                .stream()
+                .map(element -> element.expression() instanceof Expression.Identifier name
+                        ? shape.columns().indexOf(name.joined())
+                        : -1)
+                .toList();
+        if (key.contains(-1) || !key.containsAll(shape.key())
+                || (shape.grouping().isPresent() && !shape.key().containsAll(key))) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "The ORDER BY of this INCREMENTAL view must have the columns " + listed(shape.keyNames())
+                            + (shape.grouping().isPresent() ? " and no others"
+                                    : ", and may have further columns of the view")
+                            + ", in any order");
+        }
+        key.forEach(position -> ShapeAnalysis.requireExactKey(shape.columns().field(position).type(),
+                "its column " + shape.columns().field(position).name()));
+        return key.stream().distinct().toList();
+    }
+
+    public static String listed(List<String> columns) {
+        return columns.stream().map(SqlText::identifier).collect(Collectors.joining(", ", "(", ")"));
+    }
+
+    /**
+    * Returns the actions that give a stored table the columns that the query has now. There are none if it has them. A column of its key keeps its
+    * type, which no ALTER can change; a round converts the values, and fails for one that does not fit.
+    */
+    public static List<String> alterations(TableEntry stored, ViewShape shape, List<Integer> key) {
+        Schema wanted = columnsOf(shape);
+        List<String> actions = new ArrayList<>();
+        String place = "FIRST";
+        for (Field field : wanted.fields()) {
+            String name = SqlText.identifier(field.name());
+            String column = name + " " + field.declaredType().text();
+            Optional<DataType> type = stored.column(field.name()).map(CatalogColumn::declaredType);
+            if (field.name().equals(STATE) && !type.equals(Optional.of(field.declaredType()))) {
+                // A state of another type is dropped first, and added by the next ALTER. The full computation that follows fills it.
+                actions.add(type.isPresent() ? "DROP COLUMN " + name
+                        : "ADD COLUMN " + column + " MATERIALIZED " + defaultOf(field) + " " + place);
+            } else if (type.isEmpty()) {
+                actions.add("ADD COLUMN " + column + " " + place);
+            } else if (!type.get().equals(field.declaredType()) && !key.contains(wanted.indexOf(field.name()))) {
+                actions.add("MODIFY COLUMN " + column
+                        + (type.get().isNullable() && !field.type().isNullable() ? " DEFAULT " + defaultOf(field)
+                                : ""));
+            }
+            place = "AFTER " + name;
+        }
+        stored.columns()
+                .stream()
+                .filter(column -> wanted.indexOf(column.name()) < 0)
+                .forEach(column -> actions.add("DROP COLUMN " + SqlText.identifier(column.name())));
+        return actions;
+    }
+
+    private static String defaultOf(Field field) {
+        return "defaultValueOfTypeName(" + SqlText.string(field.declaredType().text()) + ")";
+    }
+
+    /** Binds the condition after IMMUTABLE WHERE. The slots begin with those of the query's columns. */
+    public static Bound bind(Expression condition, ViewShape shape, List<Bound.Slot> slots, Planning planning) {
+        return planning.bind(condition,
+                TableDefinition.plain("", "the view", "MaterializedView", shape.columns().fields()),
+                column -> slots.get(shape.columns().indexOf(column.name())));
+    }
+
+    /** @throws UserException if the condition after IMMUTABLE WHERE is none over the view's columns */
+    static void checkImmutable(Expression condition, ViewShape shape, Planning planning) {
+        if (SyntaxTrees.any(condition, Expression.Subquery.class::isInstance) || DictionaryUses.areIn(condition)
+                || ExpressionTraits.parts(condition).anyMatch(ResultTable::readsTable)) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "IMMUTABLE WHERE can read only the columns of the view, and no table or dictionary");
+        }
+        var _ = planning.holds(bind(condition, shape,
+                shape.columns().fields().stream().map(field -> planning.slot(field.type(), field.name())).toList(),
+                planning));
+    }
+
+    private static boolean readsTable(Expression part) {
+        return part instanceof Expression.FunctionCall call && (call.name().startsWith("joinGet")
+                || (ExpressionTraits.isMembership(call)
+                        && call.arguments().getLast() instanceof Expression.Identifier));
+    }
+}

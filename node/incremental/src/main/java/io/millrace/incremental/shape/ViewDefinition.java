@@ -1,0 +1,72 @@
+package io.millrace.incremental.shape;
+
+import io.millrace.catalog.definer.DefinerNeeds;
+import io.millrace.catalog.definer.Definers;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.RefreshClause;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * An incremental view as one catalog defines it, checked with the rights of its definer.
+ *
+ * @param result its hidden table
+ * @param key the positions of the columns by which the rows of that table replace each other
+ * @param immutable the condition for stored rows that stay as they are
+ */
+public record ViewDefinition(TableEntry view, TableEntry result, ViewShape shape, List<Integer> key,
+        Optional<ChangeReceiver> receiver, Optional<Expression> immutable) {
+
+    public ViewDefinition {
+        key = List.copyOf(key);
+    }
+
+    /** @throws UserException why the view cannot run */
+    public static ViewDefinition of(TableEntry view, Catalog catalog, Planning planning, Definers definers) {
+        Principal definer = definers.of(view);
+        RefreshClause clause = view.refresh().orElseThrow();
+        try {
+            TableEntry result = catalog.require(view.target().orElseThrow());
+            ViewShape shape = planning.shapeOf(view.query().orElseThrow(), definer);
+            if (shape.sources().stream().anyMatch(source -> source.uuid().equals(result.uuid()))) {
+                throw new UserException(ErrorCode.INFINITE_LOOP, "View " + view.name() + " cannot read itself");
+            }
+            List<Integer> key = ResultTable.keyOf(shape, Objects.requireNonNull(result.storage().orderBy()));
+            Optional<ChangeReceiver> receiver = clause.changesTo().map(name -> {
+                DefinerNeeds.requireChanges(definer, name, catalog, List.of()); // first, since a refusal shows something of the table
+                ChangeReceiver found = ChangeReceiver.of(name, catalog, shape,
+                        key.stream().map(position -> shape.columns().field(position).name()).toList());
+                DefinerNeeds.requireChanges(definer, name, catalog, found.columns(shape.columns()));
+                return found;
+            });
+            Optional<Expression> immutable = Optional
+                    .ofNullable(Objects.requireNonNull(clause.incremental()).immutable());
+            immutable.ifPresent(condition -> ResultTable.checkImmutable(condition, shape, planning));
+            return new ViewDefinition(view, result, shape, key, receiver, immutable);
+        } catch (UserException e) {
+            throw Definers.explained(view, e);
+        }
+    }
+
+    /** Differs whenever the stored result may not be what this definition gives for the same rows. */
+    public String fingerprint() {
+        String texts = String.join("\n", shape.fingerprint(), SqlText.format(view.query().orElseThrow()),
+                immutable.map(SqlText::format).orElse(""),
+                result.uuid() + "@" + result.schemaVersion());
+        return UUID.nameUUIDFromBytes(texts.getBytes(StandardCharsets.UTF_8)).toString();
+    }
+
+    /** The UUID of the table that gets the changes; empty without one. */
+    public String receiverId() {
+        return receiver.map(found -> found.table().uuid().toString()).orElse("");
+    }
+}

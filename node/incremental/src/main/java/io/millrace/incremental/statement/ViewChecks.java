@@ -1,0 +1,118 @@
+package io.millrace.incremental.statement;
+
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogStep;
+import io.millrace.catalog.definition.CatalogStep.Effect;
+import io.millrace.catalog.definition.EngineArguments;
+import io.millrace.catalog.definition.ForwardingTables;
+import io.millrace.catalog.definition.MergeVariant;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.definition.TtlClauses;
+import io.millrace.catalog.definition.ViewSources;
+import io.millrace.database.resource.QueryResources;
+import io.millrace.database.statement.StatementSettings;
+import io.millrace.database.statement.define.DdlHook;
+import io.millrace.database.statement.insert.BackgroundInsert;
+import io.millrace.database.table.LiveTables;
+import io.millrace.incremental.shape.Planning;
+import io.millrace.incremental.shape.Source;
+import io.millrace.incremental.shape.ViewDefinition;
+import io.millrace.sql.analysis.scope.QueryLine;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Checks an incremental view that a statement creates or changes, as its first round would. It also tells the author of an ordinary view on a
+ * keyed table that such a view counts versions. Thread-safe.
+ */
+public record ViewChecks(LiveTables tables, QueryResources resources) implements DdlHook {
+
+    @Override
+    public DdlStatement complete(DdlStatement statement, String database) {
+        return statement;
+    }
+
+    @Override
+    public void checkDrop(TableEntry table, Catalog catalog, QueryContext context) {
+        // Any table may be dropped. A view that reads it stops until there is one of that name again.
+    }
+
+    @Override
+    public Guard guard(DdlStatement statement, QueryContext context) {
+        return new Guard() {
+            private List<String> notices = List.of();
+
+            @Override
+            public void check(Catalog before, CatalogStep step) {
+                // ATTACH and UNDROP must take a view also while it cannot run.
+                List<TableEntry> defined = step.effects().stream().flatMap(effect -> switch (effect) {
+                    case Effect.Appeared(TableEntry table) when before.earlier(table).isEmpty() -> Stream.of(table);
+                    case Effect.Altered altered when altered.after().kind().isView() -> Stream.of(altered.after());
+                    default -> Stream.<TableEntry> empty();
+                }).toList();
+                defined.stream().filter(TableEntry::isIncremental).forEach(view -> checkView(view, step.next()));
+                notices = defined.stream().flatMap(view -> versionNotice(view, step.next()).stream()).toList();
+            }
+
+            @Override
+            public void finish() {
+                notices.forEach(context::notice);
+            }
+        };
+    }
+
+    private void checkView(TableEntry view, Catalog catalog) {
+        QueryContext context = BackgroundInsert.context(StatementSettings.clauseOf(view.query().orElseThrow()),
+                tables.services(), view.database(), resources);
+        try (Allowance allowance = context.allowance()) {
+            ViewDefinition definition = allowance.during(() -> ViewDefinition.of(view, catalog,
+                    new Planning(context, tables, catalog), tables.services().server().definers()));
+            checkTtl(definition, catalog);
+            definition.receiver()
+                    .ifPresent(receiver -> definition.shape()
+                            .columns()
+                            .names()
+                            .stream()
+                            .filter(name -> receiver.table().column(name).isEmpty())
+                            .findFirst()
+                            .ifPresent(name -> {
+                                throw new UserException(ErrorCode.THERE_IS_NO_COLUMN,
+                                        "The query of the view has a column " + name + ", which "
+                                                + receiver.table().name() + " lacks");
+                            }));
+        }
+    }
+
+    /** Most people keep a roll-up for longer than its rows, and would not expect it to shrink. */
+    private static void checkTtl(ViewDefinition definition, Catalog catalog) {
+        for (Source source : definition.shape().sources()) {
+            if (definition.immutable().isEmpty()
+                    && catalog.byUuid(source.uuid()).map(TtlClauses::of).filter(TtlClauses::changesRows).isPresent()) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS, "Table " + source.name()
+                        + " has a TTL, so the view would lose what expires there. Say after INCREMENTAL which of its rows"
+                        + " are kept as they are, such as IMMUTABLE WHERE day < today() - 30. With IMMUTABLE WHERE 0 it keeps none");
+            }
+        }
+    }
+
+    private static Optional<String> versionNotice(TableEntry view, Catalog catalog) {
+        return ViewSources.of(view)
+                .filter(source -> catalog.entry(ForwardingTables.of(source, catalog).getLast())
+                        .filter(table -> table.kind() == TableKind.MERGE_TREE
+                                && EngineArguments.of(table.engine().orElseThrow()).variant() == MergeVariant.REPLACING)
+                        .isPresent())
+                .map(source -> "View " + view.name() + " gets every version of each row of " + source
+                        + ", deletes too, so a count or a sum in it counts a row again whenever it changes."
+                        + " This view would stay equal to its query: CREATE MATERIALIZED VIEW "
+                        + SqlText.name(view.name()) + " REFRESH EVERY 1 SECOND INCREMENTAL AS "
+                        + QueryLine.of(view.query().orElseThrow()));
+    }
+}
