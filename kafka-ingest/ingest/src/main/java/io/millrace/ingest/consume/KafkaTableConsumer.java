@@ -40,7 +40,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.TopicPartition;
@@ -53,6 +55,9 @@ public final class KafkaTableConsumer implements AutoCloseable {
     private static final Duration LAG_INTERVAL = Duration.ofSeconds(5);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
+    /** A clock that is set back by less delays a Kafka client by no more than a heartbeat. */
+    private static final Duration HARMLESS_CLOCK_STEP = Duration.ofSeconds(3);
+
     private final ConsumerSetup setup;
     private final RecordSources connection;
     private final SeekRequests seeks = new SeekRequests();
@@ -60,6 +65,8 @@ public final class KafkaTableConsumer implements AutoCloseable {
     private final Signal watchStop;
     private final Optional<LagWatch> lag;
     private final Optional<StallReport> stalls;
+    /** How far the time of day was ahead of the ticker at the watch's last look. */
+    private OptionalLong clockLeadMs = OptionalLong.empty();
     private boolean isStarted;
     private volatile boolean isStopped;
 
@@ -251,10 +258,20 @@ public final class KafkaTableConsumer implements AutoCloseable {
         }
     }
 
+    /** Kafka's client keeps its deadlines by the time of day. When that is set back, it waits until the time has come again, which can take hours. */
+    private boolean wasClockSetBack() {
+        long leadMs = setup.timing().clock().millis() - TimeUnit.NANOSECONDS.toMillis(setup.timing().nowNs());
+        long stepMs = clockLeadMs.orElse(leadMs) - leadMs;
+        clockLeadMs = OptionalLong.of(leadMs);
+        return stepMs > HARMLESS_CLOCK_STEP.toMillis();
+    }
+
     private synchronized void replaceHanging() {
+        boolean isSetBack = wasClockSetBack();
         for (Slot slot : slots) {
-            if (!isStopped && slot.thread.isHanging()) {
-                slot.log.record("the Kafka client has not returned for " + setup.timing().tuning().hangTimeout()
+            if (!isStopped && (isSetBack || slot.thread.isHanging())) {
+                slot.log.record((isSetBack ? "the clock was set back under the Kafka client"
+                        : "the Kafka client has not returned for " + setup.timing().tuning().hangTimeout())
                         + "; it was replaced with a new client");
                 slot.log.clientRecreated();
                 slot.thread.retire();

@@ -47,6 +47,7 @@ final class ConsumerThreadTest {
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
     private final Set<String> seen = new HashSet<>();
     private KafkaTableConsumer consumer;
+    private volatile InstantSource clock = InstantSource.system();
 
     @AfterEach
     void stop() {
@@ -120,7 +121,7 @@ final class ConsumerThreadTest {
                 ResetPolicy.EARLIEST, sink,
                 new KafkaTableConsumer.Environment(ledgers, FormatSettings.defaults(ZoneOffset.UTC), tuning,
                         Threads.PLATFORM, Ticker.SYSTEM,
-                        InstantSource.system(), new Random(1), Failpoints.NONE,
+                        () -> clock.instant(), new Random(1), Failpoints.NONE,
                         Meters.NONE, IngestBudget.unlimited(), ShardRules.NONE),
                 sources, topic -> Optional.of("id"));
         consumer.start();
@@ -167,6 +168,21 @@ final class ConsumerThreadTest {
         assertThat(consumer.status().getFirst().exceptions().toString()).contains("has not returned");
         assertThat(consumer.status().getFirst().counts().clientRecreations()).isEqualTo(1);
         forEver.countDown();
+    }
+
+    @Test
+    void aClientIsReplacedWhenTheClockIsSetBack() throws Exception {
+        clock = () -> {
+            if (Thread.currentThread().getName().startsWith("kafka-watch")) {
+                clock = InstantSource.offset(InstantSource.system(), Duration.ofHours(-3));
+            }
+            return InstantSource.system().instant();
+        };
+
+        start(Duration.ofSeconds(10), _ -> healthy());
+
+        await("open 2");
+        assertThat(consumer.status().getFirst().exceptions().toString()).contains("the clock was set back");
     }
 
     @Test
