@@ -55,8 +55,6 @@ public enum TableSetting {
     REPLICATED_DEDUPLICATION_WINDOW("UInt64", "10000", "How many inserted blocks are remembered."),
     REPLICATED_DEDUPLICATION_WINDOW_SECONDS("UInt64", "3600",
             "How long an inserted block is remembered; applies only if the table sets it."),
-    SELECT_CONSISTENT_PREFIX("Bool", "0",
-            "A replica shows a part only when it has all earlier ones. Incremental views set it for their tables."),
     STORAGE_POLICY("String", "default", "The policy of storage_configuration that says where the parts may lie."),
     TTL_ONLY_DROP_PARTS("Bool", "0",
             "No part is rewritten only for its TTL; it is dropped when all its rows have expired.");

@@ -4,10 +4,13 @@ import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Setting;
+import io.millrace.sql.syntax.SyntaxTrees;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +31,22 @@ public final class ViewSources {
     /** The source of a view's query, in which every name has its database but for those that WITH gives. */
     public static Optional<QualifiedName> of(Query query) {
         return of(query, Map.of()).map(found -> found.table().name());
+    }
+
+    /** The tables that the query of any view names, also through plain views. */
+    public static List<QualifiedName> allOf(TableEntry view, Catalog catalog) {
+        return allOf(view, catalog, new HashSet<>());
+    }
+
+    private static List<QualifiedName> allOf(TableEntry view, Catalog catalog, Set<QualifiedName> seen) {
+        return SyntaxTrees.nodes(view.query().orElseThrow())
+                .flatMap(node -> node instanceof FromItem.Table from && from.name().database() != null
+                        ? catalog.attached(from.name()).stream()
+                        : Stream.<TableEntry> empty())
+                .filter(table -> seen.add(table.name()))
+                .flatMap(table -> table.kind() == TableKind.VIEW ? allOf(table, catalog, seen).stream()
+                        : Stream.of(table.name()))
+                .toList();
     }
 
     /** Whether the source is read with FINAL. */

@@ -1,6 +1,7 @@
 package io.millrace.database.refresh;
 
 import io.millrace.catalog.definition.TableEntry;
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.ConfirmedRead;
@@ -148,7 +149,7 @@ public final class RefreshCommands {
             RefreshState now = task.read().state();
             boolean isNew = now.endedAttempts() > before.attempt().number();
             if (task.isStopped() || now.isStopped()
-                    || (isNew && (now.attempt().error().isEmpty() || now.slots().failures() > 0))) {
+                    || (isNew && (now.attempt().error().isEmpty() ? isComplete(task) : now.slots().failures() > 0))) {
                 return true;
             }
             if (askedAt.getAndSet(now.endedAttempts()) != now.endedAttempts()
@@ -182,6 +183,16 @@ public final class RefreshCommands {
             return Optional.of(new Hindrance("is stopped", true));
         }
         return state.attempt().error().isEmpty() ? Optional.empty() : Optional.of(new Hindrance("fails", true));
+    }
+
+    /** The round may have run on another node, and this one must know which columns it has added. */
+    private boolean isComplete(RefreshTask task) {
+        try {
+            var _ = shared.catalog().require();
+        } catch (RetriableException lagging) {
+            return false;
+        }
+        return !task.hasNewColumns();
     }
 
     private boolean isOver(RefreshTask task, long endedBefore) {

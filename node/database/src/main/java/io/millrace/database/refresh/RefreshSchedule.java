@@ -66,7 +66,8 @@ record RefreshSchedule(RefreshClause clause, long seed, List<Dependency> depende
 
     /** Whether a dependency must refresh before the next slot can. */
     boolean isBlocked(RefreshState state) {
-        return lacksDependencies() || !dependencies.stream().allMatch(other -> isReady(other, state));
+        return !state.isAskedFor()
+                && (lacksDependencies() || !dependencies.stream().allMatch(other -> isReady(other, state)));
     }
 
     private boolean isReady(Dependency other, RefreshState state) {

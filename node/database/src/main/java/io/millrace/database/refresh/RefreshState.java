@@ -94,6 +94,10 @@ record RefreshState(@Stored(inline = true) Slots slots, @Stored(inline = true) S
         return with(new Slots(slots.doneUpToMs(), slots.used(), slots.failures(), 1), success);
     }
 
+    boolean isAskedFor() {
+        return slots.retryAtMs() == 1;
+    }
+
     RefreshState stopped(boolean stopped) {
         return new RefreshState(slots, success, attempt, stopped, restUntilMs, round);
     }

@@ -1,6 +1,7 @@
 package io.millrace.database.refresh;
 
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.IncrementalResults;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.CorruptionException;
@@ -96,6 +97,14 @@ final class RefreshTask implements Loop.Step {
     void request() {
         requests.incrementAndGet();
         loop.wake();
+    }
+
+    /** Whether it is an incremental view with columns that only the round after the one that fills them shows to readers. */
+    boolean hasNewColumns() {
+        return entry().isIncremental() && entry().target()
+                .flatMap(shared.catalog().applied().get()::attached)
+                .filter(IncrementalResults::hasNewColumns)
+                .isPresent();
     }
 
     boolean hasRequest() {
@@ -319,6 +328,9 @@ final class RefreshTask implements Loop.Step {
         try {
             if (running.run((hasRunQuery, round, ops) -> commit(view, claim, hasRunQuery, round, ops))) {
                 shared.successes().increment();
+                if (hasNewColumns()) {
+                    request();
+                }
             } else {
                 LOG.info("The refresh of {} was stopped or taken over", view.entry().name());
             }

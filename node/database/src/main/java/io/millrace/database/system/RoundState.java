@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  *
  * @param fingerprint stands for the query and the definitions of its tables. With another one, the stored result cannot be updated
  * @param bounds for the path of each log that the view reads, the index up to which the result has its rows
- * @param receiver the UUID of the table that has got all changes so far; empty if the view has no TO
+ * @param receiver stands for the table, and its columns, that has got all changes so far; empty if the view has no TO
  * @param version the highest version that a row of the result has
  * @param asOfMs the result has every row that was committed before this time
  * @param totals of all rounds of the view

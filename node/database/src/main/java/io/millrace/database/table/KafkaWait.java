@@ -3,6 +3,7 @@ package io.millrace.database.table;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.definition.ViewSources;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
@@ -17,9 +18,7 @@ import io.millrace.database.table.kafka.KafkaAccess;
 import io.millrace.database.table.kafka.KafkaFeed;
 import io.millrace.database.table.kafka.KafkaFeeds;
 import io.millrace.ingest.consume.Hindrance;
-import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
-import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.values.error.ErrorCode;
@@ -111,7 +110,7 @@ public final class KafkaWait {
                 .toList();
         for (TableEntry view : views) {
             if (done.add(view.uuid())) {
-                tablesReadBy(view, catalog, new HashSet<>()).forEach(source -> await(source, limit));
+                ViewSources.allOf(view, catalog).forEach(source -> await(source, limit));
                 Optional<Hindrance> hindrance = repeat("A view",
                         () -> Optional.of(node.views().await(view, Objects.requireNonNull(deadline), statement)));
                 if (hindrance.isPresent()) {
@@ -126,18 +125,6 @@ public final class KafkaWait {
             }
             storage.replicas().find(table.uuid()).ifPresent(replica -> catchUp(table, replica));
         }
-    }
-
-    /** The tables that a view's query names, also through plain views. */
-    private static List<QualifiedName> tablesReadBy(TableEntry view, Catalog catalog, Set<QualifiedName> seen) {
-        return SyntaxTrees.nodes(view.query().orElseThrow())
-                .flatMap(node -> node instanceof FromItem.Table from && from.name().database() != null
-                        ? catalog.attached(from.name()).stream()
-                        : Stream.<TableEntry> empty())
-                .filter(table -> seen.add(table.name()))
-                .flatMap(table -> table.kind() == TableKind.VIEW ? tablesReadBy(table, catalog, seen).stream()
-                        : Stream.of(table.name()))
-                .toList();
     }
 
     private boolean isVisible(KafkaFeed feed) {

@@ -7,6 +7,7 @@ import io.millrace.incremental.shape.Source;
 import io.millrace.incremental.shape.ViewShape;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Layout;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Finds the rows of each source that the changes of a round concern (step 2). The query over them, as they were and as they are, differs just
@@ -117,8 +119,15 @@ final class AffectedRows {
         Bound isWritten = sets.isAmong(source.key(), written);
         PlanNode before = RowSets.of(sets.collect(new FilterNode(tables.current(source, Rows.BEFORE), isWritten)));
         PlanNode after = RowSets.of(sets.collect(new FilterNode(tables.current(source, Rows.AFTER), isWritten)));
-        Batch keys = sets.distinct(
-                RowSets.union(new SetFilterNode(before, after, false), new SetFilterNode(after, before, false)),
+        List<Bound> compared = Stream
+                .concat(source.layout().slots().stream(), planning.signsOfZeros(source.layout().slots()).stream())
+                .toList();
+        Layout layout = new Layout(compared.stream()
+                .map(value -> value instanceof Bound.Slot slot ? slot : planning.slot(value.type(), "sign"))
+                .toList());
+        PlanNode was = new ProjectNode(before, compared, layout);
+        PlanNode is = new ProjectNode(after, compared, layout);
+        Batch keys = sets.distinct(RowSets.union(new SetFilterNode(was, is, false), new SetFilterNode(is, was, false)),
                 source.key());
         Bound isChanged = sets.isAmong(source.key(), keys);
         return new Changes(keys, new Versions(sets.collect(new FilterNode(before, isChanged)),

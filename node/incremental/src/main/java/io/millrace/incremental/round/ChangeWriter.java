@@ -8,12 +8,20 @@ import io.millrace.incremental.shape.ChangeReceiver;
 import io.millrace.incremental.shape.Planning;
 import io.millrace.incremental.shape.ResultTable;
 import io.millrace.incremental.shape.ViewShape;
+import io.millrace.incremental.shape.ViewTableColumns;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.plan.LimitNode;
+import io.millrace.sql.plan.PlanNode;
+import io.millrace.sql.plan.SetFilterNode;
+import io.millrace.sql.plan.UnionNode;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import java.util.ArrayList;
@@ -37,6 +45,7 @@ final class ChangeWriter implements AutoCloseable {
     private final IncrementalRounds.Call call;
     private final RowSets sets;
     private final ViewShape shape;
+    private final List<String> key;
     private final Bound version;
     private final Destination result;
     private final Optional<Sending> sending;
@@ -58,15 +67,16 @@ final class ChangeWriter implements AutoCloseable {
     * @param version higher than that of any stored row
     * @param isSwap whether the result gets all rows, in place of those that it has
     */
-    ChangeWriter(IncrementalRounds.Call call, RowSets sets, ViewShape shape, long version, boolean isSwap,
+    ChangeWriter(IncrementalRounds.Call call, RowSets sets, ViewTableColumns stored, long version, boolean isSwap,
             InsertPlan result,
             Optional<Target> receiver) {
         this.call = call;
         this.sets = sets;
-        this.shape = shape;
+        this.shape = stored.shape();
+        this.key = stored.key().stream().map(shape.columns().names()::get).toList();
         this.version = Bound.Constant.of(NumberType.UINT64, version);
         this.isSwap = isSwap;
-        this.result = new Destination(result, ResultTable.columnsOf(shape).names(), isSwap);
+        this.result = new Destination(result, stored.storedNames(), isSwap);
         this.sending = receiver.map(target -> new Sending(target,
                 new Destination(target.plan(), target.receiver().columns(shape.columns()), false)));
     }
@@ -158,6 +168,7 @@ final class ChangeWriter implements AutoCloseable {
             if (rows.rowCount() == 0) {
                 return;
             }
+            IntStream.range(0, values.size()).forEach(i -> requireKept(rows, values.get(i), i));
             List<Bound> converted = IntStream.range(0, values.size())
                     .mapToObj(i -> converted(values.get(i), columns.field(i).type()))
                     .toList();
@@ -167,6 +178,29 @@ final class ChangeWriter implements AutoCloseable {
 
         boolean isFull() {
             return gathered.rowCount() >= BLOCK_ROWS || gathered.sizeBytes() >= BLOCK_BYTES;
+        }
+
+        /** A key that lost digits could replace the row of another key, and a Decimal that did would be wrong without a sign of it. */
+        private void requireKept(Batch rows, Bound value, int position) {
+            String name = columns.field(position).name();
+            DataType type = columns.field(position).type();
+            if (TypeTraits.plain(value.type()).equals(TypeTraits.plain(type)) || !(key.contains(name)
+                    || (TypeTraits.plain(value.type()) instanceof DecimalType
+                            && TypeTraits.plain(type) instanceof DecimalType))) {
+                return;
+            }
+            Planning planning = sets.planning();
+            PlanNode written = RowSets.of(sets.collect(planning.computing(RowSets.of(rows), List.of(value))));
+            Bound back = planning.cast(planning.cast(written.layout().slots().getFirst(), type), value.type());
+            PlanNode kept = planning.computing(written, List.of(back));
+            Batch lost = sets.collect(new LimitNode(
+                    new SetFilterNode(written, new UnionNode(List.of(kept), written.layout()), false), 1, 0));
+            if (lost.rowCount() > 0) {
+                throw new UserException(ErrorCode.CANNOT_CONVERT_TYPE,
+                        sets.text(List.of(name), lost, List.of(0), 0) + " does not fit the type " + type.text()
+                                + " that the column has in " + plan.table().entry().name()
+                                + ". Create the view, or the table after its TO, anew");
+            }
         }
 
         /** The type of a source's column may have grown since the table was defined. An integer that no longer fits must not wrap around. */

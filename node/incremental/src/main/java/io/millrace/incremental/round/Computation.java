@@ -1,16 +1,25 @@
 package io.millrace.incremental.round;
 
+import io.millrace.incremental.shape.Origins;
 import io.millrace.incremental.shape.Planning;
+import io.millrace.incremental.shape.Source;
 import io.millrace.incremental.shape.ViewShape;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Parts;
 import io.millrace.sql.plan.FilterNode;
+import io.millrace.sql.plan.LimitNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
+import io.millrace.sql.rule.Effects;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Gives the rows that a round compares: computed ones, and the stored ones that they replace or that have no successor (steps 2 and 3). */
 record Computation(ViewShape shape, BoundedTables tables, StoredRows stored, RowSets sets) {
+
+    private static final int MOST_ROOTS = 200_000;
 
     /** @param computed see {@link ResultRows} */
     record Compared(PlanNode stored, PlanNode computed) {}
@@ -70,7 +79,38 @@ record Computation(ViewShape shape, BoundedTables tables, StoredRows stored, Row
         if (keys.rowCount() == 0) {
             return RowSets.of(RowSets.none(result().groups(shape.rows()).layout()));
         }
-        return result().groups(new FilterNode(allRows(), sets.isAmong(groupKeys(), keys)));
+        PlanNode rows = rootsOf(keys).map(roots -> AffectedRows.joining(roots, shape, tables, sets).after(shape.rows()))
+                .orElseGet(this::allRows);
+        return result().groups(new FilterNode(rows, sets.isAmong(groupKeys(), keys)));
+    }
+
+    /**
+     * Returns the root's rows that can belong to these groups, by the keys of GROUP BY that come from the root alone. A scan with FINAL can skip only
+     * by the table's key, and a join reads all of its other table, so this reads far less. It is empty without such keys, or if the rows are many.
+     */
+    private Optional<Batch> rootsOf(Batch keys) {
+        Source root = shape.root();
+        List<Bound> origins = groupKeys().stream().map(key -> Origins.of(key, shape.rows())).toList();
+        List<Integer> positions = IntStream.range(0, origins.size())
+                .filter(i -> Effects.isHarmless(origins.get(i))
+                        && origins.get(i).type().equals(groupKeys().get(i).type())
+                        && root.layout().slots().containsAll(Parts.slotsOf(List.of(origins.get(i)))))
+                .boxed()
+                .toList();
+        if (positions.isEmpty() || (!root.isKeyed() && shape.lookups().isEmpty())) {
+            return Optional.empty();
+        }
+        Bound belongs = sets.isAmong(positions.stream().map(origins::get).toList(),
+                sets.distinct(RowSets.of(keys), StoredRows.slotsAt(positions, RowSets.of(keys))));
+        PlanNode versions = new FilterNode(tables.versions(root, BoundedTables.Rows.AFTER), belongs);
+        Batch found = sets.collect(new LimitNode(
+                root.isKeyed() ? sets.planning().computing(versions, root.key()) : versions, MOST_ROOTS + 1L, 0));
+        if (found.rowCount() > MOST_ROOTS) {
+            return Optional.empty();
+        }
+        return Optional.of(!root.isKeyed() ? found
+                : sets.collect(new FilterNode(tables.current(root, BoundedTables.Rows.AFTER),
+                        sets.isAmong(root.key(), found))));
     }
 
     private List<Bound> groupKeys() {

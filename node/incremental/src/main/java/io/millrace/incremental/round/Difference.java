@@ -33,7 +33,7 @@ final class Difference {
     private final StoredRows table;
     private final RowSets sets;
     private final ChangeWriter out;
-    /** The position of the flag for a deleted row. The version follows it, then whether a row is present, and then whether it is immutable. */
+    /** The position of the flag for a deleted row. The version follows it, then whether a row is present, whether it is immutable, and the signs of zeros. */
     private final int deleted;
     private @Nullable Batch lastKey;
 
@@ -65,7 +65,14 @@ final class Difference {
     }
 
     private PlanNode with(PlanNode rows, Bound... more) {
-        return sets.planning().computing(rows, Stream.concat(rows.layout().slots().stream(), Stream.of(more)).toList());
+        return sets.planning()
+                .computing(
+                        rows, Stream
+                                .of(rows.layout().slots(), List.of(more),
+                                        sets.planning()
+                                                .signsOfZeros(rows.layout().slots().subList(0, shape.columns().size())))
+                                .<Bound> flatMap(List::stream)
+                                .toList());
     }
 
     /** @param isLast whether no more rows follow. Otherwise those of the last key wait for the next batch */
@@ -87,6 +94,7 @@ final class Difference {
 
         private final Batch rows;
         private final List<RowComparator> columns;
+        private final List<RowComparator> values;
         private final List<RowComparator> key;
         private final LongInput isDeleted;
         private final LongInput versions;
@@ -99,15 +107,21 @@ final class Difference {
 
         Comparison(Batch rows) {
             this.rows = rows;
-            this.columns = IntStream.rangeClosed(0, deleted)
-                    .mapToObj(i -> RowComparator.of(rows.layout().slots().get(i).type(), rows.columns().get(i),
-                            rows.columns().get(i)))
-                    .toList();
+            this.columns = comparators(deleted + 1);
+            this.values = comparators(shape.columns().size());
             this.key = table.key().stream().map(columns::get).toList();
             this.isDeleted = numbers(deleted);
             this.versions = numbers(deleted + 1);
             this.isPresent = numbers(deleted + 2);
             this.isImmutable = numbers(deleted + 3);
+        }
+
+        /** Returns those of the first columns, and of the signs of zeros. */
+        private List<RowComparator> comparators(int count) {
+            return IntStream.concat(IntStream.range(0, count), IntStream.range(deleted + 4, rows.layout().size()))
+                    .mapToObj(i -> RowComparator.of(rows.layout().slots().get(i).type(), rows.columns().get(i),
+                            rows.columns().get(i)))
+                    .toList();
         }
 
         private LongInput numbers(int position) {
@@ -144,7 +158,7 @@ final class Difference {
                 removed.add(old);
             }
             if (isShown && (out.sendsAll() || !wasShown
-                    || !areEqual(columns.subList(0, shape.columns().size()), old, now))) {
+                    || !areEqual(values, old, now))) {
                 shown.add(now);
             } else if (!isShown && wasShown) {
                 hidden.add(old);

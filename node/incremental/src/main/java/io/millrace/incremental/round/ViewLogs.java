@@ -65,10 +65,21 @@ record ViewLogs(String view, List<String> shards, Map<UUID, Table> tables) {
                             .isPresent())
                     .map(CatalogColumn::id)
                     .toList();
-            tables.put(source.uuid(), new Table(source.name(), false, logs.apply(entry), unfixed));
+            tables.put(source.uuid(), new Table(nameOf(entry, catalog), false, logs.apply(entry), unfixed));
         }
         tables.put(result.uuid(), new Table("the view's own table", true, logs.apply(result), List.of()));
         return new ViewLogs(view.uuid().toString(), topology.names(), tables);
+    }
+
+    /** People know the table of a view by the name of the view. */
+    private static String nameOf(TableEntry table, Catalog catalog) {
+        return !table.name().isInnerTable() ? table.name().toString()
+                : catalog.tables()
+                        .filter(view -> view.innerTable().equals(Optional.of(table.name())))
+                        .findFirst()
+                        .orElse(table)
+                        .name()
+                        .toString();
     }
 
     List<TablePath> of(MergeTreeSource table) {

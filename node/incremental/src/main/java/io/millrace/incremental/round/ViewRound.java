@@ -1,6 +1,7 @@
 package io.millrace.incremental.round;
 
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.IncrementalResults;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.ViewCursor;
@@ -29,6 +30,8 @@ public final class ViewRound {
 
     /** A round starts over this often if rows are changed under it, before it leaves the matter to the schedule. */
     private static final int MOST_TRIES = 3;
+
+    private static final Duration PEERS_TIMEOUT = Duration.ofMinutes(2);
 
     private final RoundServices services;
     private final IncrementalRounds.Call call;
@@ -62,14 +65,23 @@ public final class ViewRound {
 
     private record Planned(ViewDefinition definition, Planning planning, Catalog catalog) {}
 
-    /** Analyzes the view, and first gives its table the columns that the query has now. A state of another type takes two ALTERs. */
+    /** Analyzes the view, and first gives its table the columns that the query has now.  */
     private Planned followedDefinition() {
         for (int alterCount = 0;; alterCount++) {
             Catalog catalog = services.catalog().get();
             Planning planning = new Planning(context, services.tables(), catalog);
             ViewDefinition definition = ViewDefinition.of(call.view(), catalog, planning,
                     services.tables().services().server().definers());
-            List<String> actions = ResultTable.alterations(definition.result(), definition.shape(), definition.key());
+            List<String> actions = definition.columns().alterations(definition.keepsRows());
+            if (actions.isEmpty() && IncrementalResults.hasNewColumns(definition.result())
+                    && last.fingerprint().equals(definition.fingerprint())) {
+                // The last round has filled them, and other replicas must have its parts first.
+                services.storage().merging().merges().find(definition.result().uuid()).ifPresent(table -> {
+                    table.sync(PEERS_TIMEOUT);
+                    table.drops().awaitReplicas(true, PEERS_TIMEOUT);
+                });
+                actions = definition.columns().publications();
+            }
             if (actions.isEmpty()) {
                 return new Planned(definition, planning, catalog);
             }
@@ -136,7 +148,7 @@ public final class ViewRound {
                 return Optional.of("the view or one of its tables has another definition");
             }
             return last.receiver().equals(definition.receiverId()) ? logs.lossOf(last.bounds(), bounded)
-                    : Optional.of("the table after TO is a new one");
+                    : Optional.of("the table after TO is a new one, or has other columns");
         }
 
         private boolean incremental(BoundedTables tables) {
@@ -198,7 +210,7 @@ public final class ViewRound {
         }
 
         private StoredRows stored(BoundedTables tables) {
-            return new StoredRows(tables.open(result, BoundedTables.Rows.AFTER), shape, definition.key(), planning);
+            return new StoredRows(tables.open(result, BoundedTables.Rows.AFTER), definition.columns(), planning);
         }
 
         /** The version is the time where that is higher, so that a receiver gets rising ones also after the view is restored or created anew. */
@@ -210,7 +222,7 @@ public final class ViewRound {
             Optional<ChangeWriter.Target> target = definition.receiver()
                     .map(receiver -> new ChangeWriter.Target(receiver, planner.planTarget(receiver.table()),
                             isReceiverNew));
-            try (ChangeWriter writer = new ChangeWriter(call, sets, shape, version, isSwap,
+            try (ChangeWriter writer = new ChangeWriter(call, sets, definition.columns(), version, isSwap,
                     planner.planWhole(definition.result()), target)) {
                 new Difference(stored, sets, writer).write(rows, definition.immutable()); // step 4
                 List<StagedInsert> inserts = writer.finish();

@@ -7,6 +7,7 @@ import io.millrace.catalog.definition.ForwardingTables;
 import io.millrace.catalog.definition.MergeVariant;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
+import io.millrace.database.table.distributed.ShardingKey;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
@@ -39,7 +40,8 @@ public record ChangeReceiver(TableEntry table, String deleted, Optional<String> 
      * @param key the columns that tell the rows of the result apart
      * @throws UserException if it cannot, with a definition that can
      */
-    public static ChangeReceiver of(QualifiedName name, Catalog catalog, ViewShape shape, List<String> key) {
+    public static ChangeReceiver of(QualifiedName name, Catalog catalog, ViewShape shape, List<String> key,
+            Planning planning) {
         TableEntry table = catalog.require(name);
         TableEntry storing = ForwardingTables.of(name, catalog).stream().map(catalog::require).toList().getLast();
         if (shape.sources().stream().anyMatch(source -> source.uuid().equals(storing.uuid()))) {
@@ -58,6 +60,7 @@ public record ChangeReceiver(TableEntry table, String deleted, Optional<String> 
             if (storing.column(columns.getFirst())
                     .filter(column -> column.type().equals(NumberType.UINT64))
                     .isPresent()) {
+                requireOneShardForEachKey(storing, key, catalog, planning);
                 return new ChangeReceiver(table, columns.getLast(), Optional.of(columns.getFirst()));
             }
         }
@@ -77,6 +80,19 @@ public record ChangeReceiver(TableEntry table, String deleted, Optional<String> 
                                 : "Leave TO out and read the view itself, or define the table so: " + columns
                                         + " ENGINE = ReplacingMergeTree(" + VERSION + ", " + DELETED + ") ORDER BY "
                                         + ResultTable.listed(key) + " SETTINGS force_select_final = 1"));
+    }
+
+    /** A version replaces only those in its own shard. */
+    private static void requireOneShardForEachKey(TableEntry table, List<String> key, Catalog catalog,
+            Planning planning) {
+        for (ShardingKey sharding : ShardingKey.namedFor(catalog, table, planning::context)) {
+            if (!sharding.isDeterministic() || !key.containsAll(sharding.columns())) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS, "Table " + table.name() + " is sharded by "
+                        + sharding.text()
+                        + ", so the versions of one row of the view would be in several shards. Shard it by columns of "
+                        + ResultTable.listed(key));
+            }
+        }
     }
 
     private static boolean hasKey(TableEntry table, List<String> key) {

@@ -19,7 +19,7 @@ public final class Origins {
     private Origins() {}
 
     /** Returns the value over the slots of the scans, or of the first aggregation below the step. */
-    static Bound of(Bound value, PlanNode step) {
+    public static Bound of(Bound value, PlanNode step) {
         return of(value, step, _ -> false);
     }
 

@@ -4,6 +4,7 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.ForwardingResolver;
+import io.millrace.database.table.distributed.ForwardedSource;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.ClusterCall;
 import io.millrace.sql.table.ClusterTables;
@@ -13,15 +14,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Finds each table as this node's shard has it, also behind a Distributed table or {@code cluster}. A round reads all shards by itself. */
-record OwnShardTables(LiveTables tables, Catalog catalog) implements ForwardingResolver, ClusterTables {
+/** Finds each table as this node's shard has it, also behind a Distributed table. A round reads all shards by itself. */
+record OwnShardTables(LiveTables tables, Catalog catalog) implements ForwardingResolver {
 
     @Override
     public Optional<TableSource> table(String database, String name) {
         return catalog.attached(QualifiedName.of(database, name))
                 .filter(table -> table.kind() == TableKind.DISTRIBUTED)
                 .flatMap(table -> tables.find(table.uuid()))
+                .map(table -> table instanceof ForwardedSource forwarded ? withoutVirtualColumns(forwarded) : table)
                 .or(() -> tables.table(database, name));
+    }
+
+    /** Otherwise {@code count()} would read {@code _shard_num}, as the smallest column. */
+    private static TableSource withoutVirtualColumns(ForwardedSource table) {
+        TableDefinition all = table.definition();
+        return new ForwardedSource(
+                new TableDefinition(all.database(), all.name(), all.uuid(), all.engine(), all.columns(), List.of(),
+                        all.sortingKey(),
+                        all.primaryKey(), all.partitionKey()),
+                table.destination(), table.tables(), table.fillsMissing(), table.snapshotCheck());
     }
 
     @Override
@@ -31,29 +43,6 @@ record OwnShardTables(LiveTables tables, Catalog catalog) implements ForwardingR
 
     @Override
     public ClusterTables cluster(String function) {
-        return this;
-    }
-
-    @Override
-    public Locality localityOf(ClusterCall call) {
-        if (call.reach() != ClusterCall.Reach.SHARDS) {
-            throw Refusal.of("it reads single nodes. Name the table itself, and the view reads all of its shards");
-        }
-        return Locality.LOCAL;
-    }
-
-    @Override
-    public void requireUnmoved(UUID table) {
-        tables.reads().requireUnmoved(table);
-    }
-
-    @Override
-    public void requireFilled(QualifiedName table) {
-        tables.reads().requireFilled(table);
-    }
-
-    @Override
-    public TableSource open(ClusterCall call, TableDefinition definition, boolean supportsFinal) {
-        return tables.reads().open(call, definition, supportsFinal);
+        throw Refusal.of("it reads " + function + "(). Name the table itself, and the view reads all of its shards");
     }
 }

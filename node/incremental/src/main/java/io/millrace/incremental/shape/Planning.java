@@ -30,6 +30,8 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import java.util.List;
 import java.util.function.Function;
@@ -103,6 +105,16 @@ public final class Planning {
     /** Returns 1 where a filter would keep the row, and otherwise 0. */
     public Bound holds(Bound condition) {
         return call("if", condition, flag(true), flag(false));
+    }
+
+    /** Returns a further value for each of these that has floats. Comparisons take 0 and -0 for equal, and the further values tell them apart. */
+    public List<Bound> signsOfZeros(List<Bound.Slot> values) {
+        return values.stream()
+                .filter(value -> TypeTraits.contains(value.type(), NumberRules::isFloating))
+                .map(value -> NumberRules.isFloating(TypeTraits.plain(value.type()))
+                        ? call("less", call("divide", flag(true), value), flag(false))
+                        : call("toString", value))
+                .toList();
     }
 
     public AggregateCall aggregate(String function, Bound... arguments) {

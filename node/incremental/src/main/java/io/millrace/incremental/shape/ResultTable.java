@@ -2,6 +2,7 @@ package io.millrace.incremental.shape;
 
 import io.millrace.catalog.definition.CatalogColumn;
 import io.millrace.catalog.definition.DictionaryUses;
+import io.millrace.catalog.definition.IncrementalResults;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ExpressionTraits;
@@ -32,10 +33,10 @@ import java.util.stream.Stream;
 public final class ResultTable {
 
     /** The {@link GroupState} of a view that has one. */
-    public static final String STATE = "_view_state";
-    public static final String DELETED = "_view_deleted";
-    public static final String VERSION = "_view_version";
-    public static final List<String> HIDDEN = List.of(STATE, DELETED, VERSION);
+    public static final String STATE = IncrementalResults.STATE;
+    public static final String DELETED = IncrementalResults.DELETED;
+    public static final String VERSION = IncrementalResults.VERSION;
+    public static final List<String> HIDDEN = IncrementalResults.HIDDEN;
 
     /** Its path has no shard, so every node has the whole result. */
     public static final DdlStatement.Engine ENGINE = new DdlStatement.Engine("ReplicatedReplacingMergeTree",
@@ -97,39 +98,7 @@ public final class ResultTable {
         return columns.stream().map(SqlText::identifier).collect(Collectors.joining(", ", "(", ")"));
     }
 
-    /**
-    * Returns the actions that give a stored table the columns that the query has now. There are none if it has them. A column of its key keeps its
-    * type, which no ALTER can change; a round converts the values, and fails for one that does not fit.
-    */
-    public static List<String> alterations(TableEntry stored, ViewShape shape, List<Integer> key) {
-        Schema wanted = columnsOf(shape);
-        List<String> actions = new ArrayList<>();
-        String place = "FIRST";
-        for (Field field : wanted.fields()) {
-            String name = SqlText.identifier(field.name());
-            String column = name + " " + field.declaredType().text();
-            Optional<DataType> type = stored.column(field.name()).map(CatalogColumn::declaredType);
-            if (field.name().equals(STATE) && !type.equals(Optional.of(field.declaredType()))) {
-                // A state of another type is dropped first, and added by the next ALTER. The full computation that follows fills it.
-                actions.add(type.isPresent() ? "DROP COLUMN " + name
-                        : "ADD COLUMN " + column + " MATERIALIZED " + defaultOf(field) + " " + place);
-            } else if (type.isEmpty()) {
-                actions.add("ADD COLUMN " + column + " " + place);
-            } else if (!type.get().equals(field.declaredType()) && !key.contains(wanted.indexOf(field.name()))) {
-                actions.add("MODIFY COLUMN " + column
-                        + (type.get().isNullable() && !field.type().isNullable() ? " DEFAULT " + defaultOf(field)
-                                : ""));
-            }
-            place = "AFTER " + name;
-        }
-        stored.columns()
-                .stream()
-                .filter(column -> wanted.indexOf(column.name()) < 0)
-                .forEach(column -> actions.add("DROP COLUMN " + SqlText.identifier(column.name())));
-        return actions;
-    }
-
-    private static String defaultOf(Field field) {
+    static String defaultOf(Field field) {
         return "defaultValueOfTypeName(" + SqlText.string(field.declaredType().text()) + ")";
     }
 

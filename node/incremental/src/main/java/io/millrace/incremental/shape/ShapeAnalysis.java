@@ -166,7 +166,7 @@ final class ShapeAnalysis {
         List<Integer> key = groups.layout().slots().stream().limit(groups.keys().size()).map(outputs::indexOf).toList();
         if (key.contains(-1)) {
             throw Refusal.of("key " + (key.indexOf(-1) + 1)
-                    + " of its GROUP BY is not among its columns. Select it, since it tells the stored rows apart");
+                    + " of its GROUP BY is not among its columns. Select it, since it tells the stored rows apart. Write the elements of a tuple one by one, and leave a constant out of GROUP BY");
         }
         return key;
     }

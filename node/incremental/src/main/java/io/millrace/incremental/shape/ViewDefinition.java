@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * An incremental view as one catalog defines it, checked with the rights of its definer.
@@ -41,10 +42,11 @@ public record ViewDefinition(TableEntry view, TableEntry result, ViewShape shape
                 throw new UserException(ErrorCode.INFINITE_LOOP, "View " + view.name() + " cannot read itself");
             }
             List<Integer> key = ResultTable.keyOf(shape, Objects.requireNonNull(result.storage().orderBy()));
+            new ViewTableColumns(result, shape, key).checkKey();
             Optional<ChangeReceiver> receiver = clause.changesTo().map(name -> {
                 DefinerNeeds.requireChanges(definer, name, catalog, List.of()); // first, since a refusal shows something of the table
                 ChangeReceiver found = ChangeReceiver.of(name, catalog, shape,
-                        key.stream().map(position -> shape.columns().field(position).name()).toList());
+                        key.stream().map(position -> shape.columns().field(position).name()).toList(), planning);
                 DefinerNeeds.requireChanges(definer, name, catalog, found.columns(shape.columns()));
                 return found;
             });
@@ -61,12 +63,30 @@ public record ViewDefinition(TableEntry view, TableEntry result, ViewShape shape
     public String fingerprint() {
         String texts = String.join("\n", shape.fingerprint(), SqlText.format(view.query().orElseThrow()),
                 immutable.map(SqlText::format).orElse(""),
-                result.uuid() + "@" + result.schemaVersion());
+                columns().identity());
         return UUID.nameUUIDFromBytes(texts.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
-    /** The UUID of the table that gets the changes; empty without one. */
+    public ViewTableColumns columns() {
+        return new ViewTableColumns(result, shape, key);
+    }
+
+    /** Whether it has IMMUTABLE WHERE with another condition than 0. */
+    public boolean keepsRows() {
+        return immutable.filter(condition -> !SqlText.format(condition).equals("0")).isPresent();
+    }
+
+    /** Stands for the table that gets the changes, and for the columns on both sides. With another one it needs all rows. It is empty without TO. */
     public String receiverId() {
-        return receiver.map(found -> found.table().uuid().toString()).orElse("");
+        return receiver.map(found -> found.table().uuid() + shape.columns()
+                .names()
+                .stream()
+                .filter(found::takes)
+                .map(name -> " " + columns().stored(name).orElseThrow().id() + ">"
+                        + found.table()
+                                .column(name)
+                                .map(column -> column.id() + ":" + column.type().text())
+                                .orElseThrow())
+                .collect(Collectors.joining())).orElse("");
     }
 }

@@ -104,7 +104,7 @@ public record CreateIncrementalView(LiveTables tables, Supplier<Catalog> catalog
                         shape.key().size() == 1 ? DdlStatement.KeyForm.BARE : DdlStatement.KeyForm.TUPLE));
         List<Integer> key = ResultTable.keyOf(shape, orderBy);
         Stream<TableSetting> needed = Stream.concat(
-                Stream.of(TableSetting.FORCE_SELECT_FINAL, TableSetting.SELECT_CONSISTENT_PREFIX,
+                Stream.of(TableSetting.FORCE_SELECT_FINAL,
                         TableSetting.ALLOW_EXPERIMENTAL_REPLACING_MERGE_WITH_CLEANUP),
                 Stream.of(TableSetting.ALLOW_NULLABLE_KEY)
                         .filter(_ -> key.stream()

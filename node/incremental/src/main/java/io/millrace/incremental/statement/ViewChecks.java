@@ -19,12 +19,15 @@ import io.millrace.incremental.shape.Planning;
 import io.millrace.incremental.shape.Source;
 import io.millrace.incremental.shape.ViewDefinition;
 import io.millrace.sql.analysis.scope.QueryLine;
+import io.millrace.sql.settings.ExactlyOnce;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.RefreshClause;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -48,7 +51,7 @@ public record ViewChecks(LiveTables tables, QueryResources resources) implements
     @Override
     public Guard guard(DdlStatement statement, QueryContext context) {
         return new Guard() {
-            private List<String> notices = List.of();
+            private final List<String> notices = new ArrayList<>();
 
             @Override
             public void check(Catalog before, CatalogStep step) {
@@ -59,7 +62,16 @@ public record ViewChecks(LiveTables tables, QueryResources resources) implements
                     default -> Stream.<TableEntry> empty();
                 }).toList();
                 defined.stream().filter(TableEntry::isIncremental).forEach(view -> checkView(view, step.next()));
-                notices = defined.stream().flatMap(view -> versionNotice(view, step.next()).stream()).toList();
+                notices.clear();
+                defined.forEach(view -> versionNotice(view, step.next()).ifPresent(notices::add));
+                defined.forEach(view -> replacementRisk(view, before)
+                        .ifPresent(risk -> ExactlyOnce.allowWeaker(context.settings(), notices::add, risk)));
+                for (Effect effect : step.effects()) {
+                    if (effect instanceof Effect.Altered altered && !TtlClauses.of(altered.before()).changesRows()
+                            && TtlClauses.of(altered.after()).changesRows()) {
+                        notices.addAll(ttlNotices(altered.after(), step.next()));
+                    }
+                }
             }
 
             @Override
@@ -101,6 +113,34 @@ public record ViewChecks(LiveTables tables, QueryResources resources) implements
                         + " are kept as they are, such as IMMUTABLE WHERE day < today() - 30. With IMMUTABLE WHERE 0 it keeps none");
             }
         }
+    }
+
+    private static List<String> ttlNotices(TableEntry table, Catalog catalog) {
+        return catalog.tables()
+                .filter(view -> view.refresh()
+                        .map(RefreshClause::incremental)
+                        .filter(clause -> clause.immutable() == null)
+                        .isPresent())
+                .filter(view -> ViewSources.allOf(view, catalog)
+                        .stream()
+                        .anyMatch(source -> ForwardingTables.of(source, catalog).contains(table.name())))
+                .map(view -> "View " + view.name() + " will lose what expires in " + table.name()
+                        + ". To keep its old rows, give it IMMUTABLE WHERE with ALTER TABLE … MODIFY REFRESH")
+                .toList();
+    }
+
+    /** A new view starts without stored rows, so it cannot send the deletes for those of the view that it replaces. */
+    private static Optional<String> replacementRisk(TableEntry view, Catalog before) {
+        return view.refresh()
+                .flatMap(RefreshClause::changesTo)
+                .filter(table -> before.entry(view.name())
+                        .filter(old -> !old.uuid().equals(view.uuid()))
+                        .flatMap(TableEntry::refresh)
+                        .flatMap(RefreshClause::changesTo)
+                        .equals(Optional.of(table)))
+                .map(table -> "The new view sends all of its rows to " + table
+                        + ", and takes none of those back that the old one has sent. ALTER TABLE "
+                        + SqlText.name(view.name()) + " MODIFY QUERY sends just the difference");
     }
 
     private static Optional<String> versionNotice(TableEntry view, Catalog catalog) {

@@ -64,6 +64,11 @@ public interface TableSource {
         return false;
     }
 
+    /** Whether a query reads it with FINAL whatever it sets, because the rows that FINAL hides are not for readers. */
+    default boolean isAlwaysFinal() {
+        return false;
+    }
+
     /** Of the table that has the rows. */
     default List<Expression> sortingKey() {
         return definition().sortingKey();

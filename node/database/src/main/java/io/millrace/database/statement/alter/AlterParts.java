@@ -1,6 +1,7 @@
 package io.millrace.database.statement.alter;
 
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.IncrementalResults;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TtlClauses;
 import io.millrace.database.statement.RescueRule;
@@ -38,6 +39,9 @@ public record AlterParts(TargetTables targets, LiveTables tables, Retention rete
         Catalog catalog = onlyFreezes && targets.storage().rescue().isOn() ? targets.appliedCatalog()
                 : targets.currentCatalog(name, context);
         TableEntry table = TargetTables.ownRows(name, catalog);
+        if (!onlyFreezes) {
+            IncrementalResults.refuseChange(table, name);
+        }
         List<Runnable> commands = statement.actions()
                 .stream()
                 .map(action -> switch (action) {

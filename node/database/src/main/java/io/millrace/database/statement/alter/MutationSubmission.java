@@ -1,6 +1,7 @@
 package io.millrace.database.statement.alter;
 
 import io.millrace.catalog.ddl.DdlService;
+import io.millrace.catalog.definition.IncrementalResults;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.UnknownOutcomeException;
@@ -61,6 +62,7 @@ final class MutationSubmission {
             QueryContext context) {
         QualifiedName name = written.inDatabase(context.currentDatabase());
         TableEntry table = TargetTables.ownRows(name, targets.currentCatalog(name, context));
+        IncrementalResults.refuseChange(table, name);
         if (!table.kind().has(TableKind.Feature.PARTS)) {
             throw new UserException(refusal,
                     "Mutations are not supported for table " + name + ": its engine is " + table.engineName());

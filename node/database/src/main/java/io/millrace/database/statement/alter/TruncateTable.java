@@ -1,6 +1,7 @@
 package io.millrace.database.statement.alter;
 
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.IncrementalResults;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.statement.define.DropLimits;
@@ -21,6 +22,7 @@ public record TruncateTable(TargetTables targets, LiveTables tables) implements 
             return List.of();
         }
         TableEntry table = TargetTables.storing(catalog.require(name), catalog);
+        IncrementalResults.refuseChange(table, name);
         if (table.kind().has(TableKind.Feature.REPLICA)) {
             new DropLimits(tables, context.settings()).checkTable(table);
             return List.of(() -> {

@@ -84,6 +84,11 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
     }
 
     @Override
+    public boolean isAlwaysFinal() {
+        return storing().isAlwaysFinal();
+    }
+
+    @Override
     public List<Expression> sortingKey() {
         return storing().sortingKey();
     }

@@ -1,6 +1,7 @@
 package io.millrace.database.table.engine;
 
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.IncrementalResults;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableSetting;
 import io.millrace.coordination.log.SourceRange;
@@ -156,7 +157,7 @@ final class MergeTreeEngine implements TableEngine {
         source = new MergeTreeSource(meaning, describe(), replica, added, this::compileKeys,
                 new MergeTreeMutator(entry, meaning.layout(), added, this::compileKeys, server.contexts()),
                 storage.merging().masks(), TableSetting.FORCE_SELECT_FINAL.isOnIn(entry),
-                TableSetting.SELECT_CONSISTENT_PREFIX.isOnIn(entry), Optional.empty());
+                IncrementalResults.isOne(entry), Optional.empty());
         startMerges(rows());
     }
 

@@ -47,12 +47,12 @@ import org.jspecify.annotations.Nullable;
  * The parts of a table as queries see them. Any thread.
  *
  * @param added values of columns that parts are too old to have
- * @param showsOnlyPrefix whether a part stays unseen until all earlier ones are here
+ * @param isViewResult whether it is the table of an incremental view, where a part stays unseen until all earlier ones are here
  * @param only  the parts to read instead of the present ones; its owner closes it
  */
 public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition definition, TableReplica replica,
         AddedColumns added, Supplier<MergeTreeRows> keys, MergeTreeMutator mutator, MaskCache masks,
-        boolean isFinalByDefault, boolean showsOnlyPrefix, Optional<PartSnapshot> only) implements TableSource {
+        boolean isFinalByDefault, boolean isViewResult, Optional<PartSnapshot> only) implements TableSource {
     public MergeTreeSource {
         definition = ScannedColumns.withVirtual(definition);
     }
@@ -72,6 +72,11 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         return !meaning.variant().isPlain();
     }
 
+    @Override
+    public boolean isAlwaysFinal() {
+        return isViewResult;
+    }
+
     /** The id of the table partition that a clause names; empty for ALL, and without a clause. See {@link PartitionClause#id}. */
     public Optional<String> partitionOf(DdlStatement.@Nullable PartitionChoice choice, QueryContext context) {
         return choice == null ? Optional.empty() : new PartitionClause(meaning, context).id(choice);
@@ -79,7 +84,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
 
     @Override
     public Optional<Long> exactRowCount() {
-        if (showsOnlyPrefix || !replica.firstFill().isReadable() || !replica.changes().lostParts().isEmpty()
+        if (isViewResult || !replica.firstFill().isReadable() || !replica.changes().lostParts().isEmpty()
                 || PendingDeletes.mayExist(replica)) {
             return Optional.empty();
         }
@@ -272,7 +277,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
     /** The caller closes the parts. */
     public MergeTreeSource limitedTo(PartSnapshot parts) {
         return new MergeTreeSource(meaning, definition, replica, added, keys, mutator, masks, isFinalByDefault,
-                showsOnlyPrefix, Optional.of(parts));
+                isViewResult, Optional.of(parts));
     }
 
     /** The table as it is now, whenever and however it is read. The caller closes its {@link #only}. */
@@ -286,7 +291,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         }
         context.usage().requireCurrent(definition, context);
         PartSnapshot snapshot = context.settings().get(QuerySettings.SELECT_SEQUENTIAL_CONSISTENCY) == 0
-                ? (showsOnlyPrefix ? replica.storage().snapshotOfPrefix() : replica.storage().snapshot())
+                ? (isViewResult ? replica.storage().snapshotOfPrefix() : replica.storage().snapshot())
                 : SequentialRead.snapshot(definition.fullName(), replica);
         try {
             context.usage().snapshotTaken(replica.tableId());

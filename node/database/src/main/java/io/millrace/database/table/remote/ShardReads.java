@@ -165,7 +165,10 @@ public final class ShardReads implements ClusterTables {
     private boolean isWhole(QualifiedName table) {
         Catalog now = catalog.get();
         return Destination.of(now, table).isPresent()
-                || now.attached(table).filter(Destination::isOnEveryShard).isPresent();
+                || now.attached(table)
+                        .map(found -> found.isIncremental() ? now.require(found.target().orElseThrow()) : found)
+                        .filter(Destination::isOnEveryShard)
+                        .isPresent();
     }
 
     /** A shard is entered before rows move to it, and ZooKeeper tells this node of both in that order. */

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Incremental views on one node. Each view has a long period, so it has a round just when a test waits for one. */
 final class IncrementalViewIT {
@@ -141,7 +142,6 @@ final class IncrementalViewIT {
             EXCHANGE TABLES customers AND spare                                               | another definition
             ALTER TABLE orders MODIFY COLUMN total Decimal(20, 2)                             | another definition
             REBUILD TABLE customers ORDER BY id                                               | another definition
-            TRUNCATE TABLE v                                                                  | the view's own table
             """)
     void computesAnewAfterAnyOtherChangeOfRows(String statement, String reason) throws Exception {
         node.run("CREATE TABLE spare AS customers", "INSERT INTO spare VALUES (1, 'pt', '')");
@@ -182,7 +182,9 @@ final class IncrementalViewIT {
                 "SELECT o.id AS id, c.country AS country FROM orders AS o JOIN customers AS c ON c.id = o.customer_id");
         node.run("INSERT INTO customers VALUES (1, 'at', '')");
         assertThat(rows("(SELECT country, count() FROM v GROUP BY country)")).isEqualTo("at 1100002; fr 1");
-        assertThat(node.ask("SELECT count() FROM v SETTINGS final = 0")).isEqualTo("1100003");
+        assertThat(node.ask(
+                "SELECT sum(rows) FROM system.parts WHERE active AND table = (SELECT concat('.inner_id.', uuid) FROM system.tables WHERE name = 'v')"))
+                .isEqualTo("1100003");
 
         delete(3);
         assertThat(rows("(SELECT count() FROM v)")).isEqualTo("1100002");
@@ -255,6 +257,135 @@ final class IncrementalViewIT {
 
         node.run("ALTER TABLE orders RENAME COLUMN total TO amount");
         assertThat(node.ask("SYSTEM WAIT VIEW v")).contains("UNKNOWN_IDENTIFIER");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TRUNCATE TABLE v", "DELETE FROM v WHERE 1", "ALTER TABLE v UPDATE total = 0 WHERE 1",
+        "ALTER TABLE v DROP PARTITION tuple()"})
+    void onlyRoundsChangeItsRows(String statement) throws Exception {
+        create("", REVENUE);
+
+        assertThat(node.ask(statement)).contains("Code: 48", "follow its query");
+    }
+
+    @Test
+    void noSettingShowsOldVersionsOrGroupsThatHavingRefuses() throws Exception {
+        create("", "SELECT customer_id, sum(total) AS total FROM orders GROUP BY customer_id HAVING total > 20");
+        order(1, 1, 11, 2);
+
+        assertThat(rows("(SELECT * FROM v SETTINGS final = 0)")).isEqualTo("1 51");
+    }
+
+    @Test
+    void aKeyThatWouldLoseDigitsStopsTheView() throws Exception {
+        node.run("CREATE TABLE prices (id UInt8, price Decimal(10, 1)) ENGINE = ReplacingMergeTree ORDER BY id",
+                "INSERT INTO prices VALUES (1, 1.1)");
+        create("", "SELECT price, count() AS c FROM prices GROUP BY price");
+        assertThat(node.ask(
+                "ALTER TABLE v MODIFY QUERY SELECT toInt8(price) AS price, count() AS c FROM prices GROUP BY price"))
+                .contains("Code: 524");
+
+        node.run("ALTER TABLE prices MODIFY COLUMN price Decimal(12, 3)", "INSERT INTO prices VALUES (2, 1.123)");
+
+        assertThat(node.ask("SYSTEM WAIT VIEW v")).contains("price = 1.123 does not fit");
+        assertThat(node.ask("SELECT * FROM v")).isEqualTo("1.1\t1");
+    }
+
+    @Test
+    void anEnumInItsKeyGetsNewValues() throws Exception {
+        node.run("CREATE TABLE moods (id UInt8, mood Enum8('good' = 1)) ENGINE = ReplacingMergeTree ORDER BY id",
+                "INSERT INTO moods VALUES (1, 'good')");
+        create("", "SELECT mood, count() AS c FROM moods GROUP BY mood");
+
+        node.run("ALTER TABLE moods MODIFY COLUMN mood Enum8('good' = 1, 'bad' = 2)",
+                "INSERT INTO moods VALUES (2, 'bad')");
+
+        assertThat(rows("v")).isEqualTo("good 1; bad 1");
+    }
+
+    @Test
+    void aNewColumnIsSeenOnlyOnceARoundHasFilledIt() throws Exception {
+        create("", "SELECT id, status AS x FROM orders");
+
+        node.run("ALTER TABLE v MODIFY QUERY SELECT id, intDiv(100, total - 10) AS x FROM orders");
+        assertThat(node.ask("SYSTEM WAIT VIEW v")).contains("Division by zero");
+        assertThat(node.ask("SELECT x FROM v")).contains("UNKNOWN_IDENTIFIER");
+        assertThat(node.ask("SELECT * FROM v WHERE id = 1")).isEqualTo("1");
+
+        order(1, 1, 11, 2);
+        assertThat(rows("v")).isEqualTo("1 100; 2 3; 3 10");
+        assertThat(status("full_computations")).isEqualTo("2");
+    }
+
+    @Test
+    void theTableAfterToFollowsAColumnOfAnotherTypeAndOneThatItGetsLater() throws Exception {
+        node.run(
+                "CREATE TABLE t (id UInt32, x Float64, _version UInt64, _deleted UInt8) ENGINE = ReplacingMergeTree(_version, _deleted) ORDER BY id");
+        create("TO t", "SELECT id, total / 16 AS x FROM orders");
+
+        node.run("ALTER TABLE v MODIFY QUERY SELECT id, intDiv(total, 16) AS x FROM orders");
+        assertThat(rows("(SELECT id, x FROM t FINAL)")).isEqualTo("1 0; 2 2; 3 1");
+        node.run("ALTER TABLE t DROP COLUMN x", "SYSTEM WAIT VIEW v", "ALTER TABLE t ADD COLUMN x UInt8");
+        assertThat(rows("(SELECT id, x FROM t FINAL)")).isEqualTo("1 0; 2 2; 3 1");
+        assertThat(node.ask("exactly_once=strict",
+                definition("TO t", "SELECT id FROM orders").replace("CREATE", "CREATE OR REPLACE")))
+                .contains("Code: 344", "MODIFY QUERY");
+    }
+
+    @Test
+    void immutableRowsLoseNoColumnUntilTheUserSaysSo() throws Exception {
+        create("IMMUTABLE WHERE id = 1", "SELECT id, total, status FROM orders");
+
+        node.run("ALTER TABLE v MODIFY QUERY SELECT id, total FROM orders");
+        String error = node.ask("SYSTEM WAIT VIEW v");
+        assertThat(node.ask("SELECT status FROM v WHERE id = 1")).isEqualTo("new");
+
+        node.run(error.substring(error.indexOf("ALTER TABLE"), error.indexOf("COLUMN status")) + "COLUMN status");
+        assertThat(rows("v")).isEqualTo("1 10; 2 40; 3 20");
+    }
+
+    @Test
+    void aGroupThatHavingRefusesIsNotImmutableByItsValues() throws Exception {
+        create("IMMUTABLE WHERE total < 30",
+                "SELECT customer_id, sum(total) AS total FROM orders GROUP BY customer_id HAVING total > 30");
+
+        order(3, 2, 35, 2);
+
+        assertThat(rows("v")).isEqualTo("1 50; 2 35");
+    }
+
+    @Test
+    void tellsZeroFromMinusZero() throws Exception {
+        node.run("CREATE TABLE levels (id UInt8, x Float64) ENGINE = ReplacingMergeTree ORDER BY id",
+                "INSERT INTO levels VALUES (1, 0)");
+        create("", "SELECT id, x, [x] AS xs FROM levels");
+
+        node.run("INSERT INTO levels VALUES (1, -0.0)");
+
+        assertThat(rows("v")).isEqualTo("1 -0 [-0]");
+    }
+
+    @Test
+    void countsThroughADistributedTableAndSendsToOneOnlyIfItIsShardedByItsKey() throws Exception {
+        node.run("CREATE TABLE all_orders AS orders ENGINE = Distributed(default, default, orders, id)",
+                "CREATE TABLE t (c UInt64, _version UInt64, _deleted UInt8) ENGINE = ReplacingMergeTree(_version, _deleted) ORDER BY tuple()",
+                "CREATE TABLE all_t AS t ENGINE = Distributed(default, default, t, c)");
+        assertThat(node.ask(definition("TO all_t", "SELECT count() AS c FROM all_orders"))).contains("Code: 36",
+                "several shards");
+
+        create("", "SELECT count() AS c FROM all_orders");
+
+        assertThat(rows("v")).isEqualTo("3");
+    }
+
+    @Test
+    void aTtlForOneOfItsTablesGetsANotice() throws Exception {
+        create("", REVENUE);
+
+        assertThat(node.send("", "ALTER TABLE orders MODIFY TTL created + INTERVAL 50 YEAR")
+                .headers()
+                .firstValue("X-Millrace-Notice")
+                .orElseThrow()).contains("default.v will lose");
     }
 
     @Test

@@ -223,7 +223,8 @@ public final class FromAnalyzer {
     }
 
     private boolean isFinalUnasked(TableSource table) {
-        return analyzer.isSet(QuerySettings.FINAL) ? analyzer.setting(QuerySettings.FINAL) : table.isFinalByDefault();
+        return table.isAlwaysFinal() || (analyzer.isSet(QuerySettings.FINAL) ? analyzer.setting(QuerySettings.FINAL)
+                : table.isFinalByDefault());
     }
 
     /** Whether the query waits for Kafka, and this table only reads others. */
