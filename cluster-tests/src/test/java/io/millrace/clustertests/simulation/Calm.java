@@ -45,7 +45,7 @@ final class Calm {
 
     /** A shard that has been away tries an ON CLUSTER statement for five minutes before it gives up, and applies no DDL meanwhile. */
     private long timeoutNs() {
-        return TIMEOUT_NS * (world.plan().hasStatements() ? 5 : world.plan().hasJobs() ? 2 : 1);
+        return TIMEOUT_NS * (world.plan().hasOnlySql() ? 5 : world.plan().hasJobs() ? 2 : 1);
     }
 
     private void look() {

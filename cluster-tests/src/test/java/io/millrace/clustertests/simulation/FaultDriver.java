@@ -95,7 +95,7 @@ final class FaultDriver {
             }
             case ZK_OUTAGE -> {
                 fired(kind);
-                if (plan.hasStatements() && dice.oneIn(2)) {
+                if (plan.hasOnlySql() && dice.oneIn(2)) {
                     anyNode().zooKeeperAway(dice.between(1_000, 15_000) * MS);
                 } else {
                     world.zooKeeperAway(dice.spread(20, 9_000) * MS);

@@ -190,6 +190,11 @@ record Mutant(String name, String breaks, List<Edit> edits) {
                         edit(DATABASE + "table.insert.RepeatNotices", "hasOtherRows", MutantAdvice.Skip.class)),
                 of("statement-stale-without-notice", "a replica that is behind answers as if it were current",
                         edit(DATABASE + "table.CurrentReplicas", "require", MutantAdvice.Skip.class)),
+                of("view-mutation-unseen", "a mutation does not break the cursors of views",
+                        edit("io.millrace.coordination.table.LogHead", "withViewsBrokenBy",
+                                MutationAdvice.BreaksNoCursor.class)),
+                of("view-merge-spans-cursor", "a merge mixes rows that a view has read with newer ones",
+                        edit("io.millrace.coordination.table.ViewCursor", "isCrossedBy", MutantAdvice.Skip.class)),
                 of("fetch-forgotten", "a fetch that failed is not tried again",
                         edit(REPLICA + "FetchQueue", "retryLater", MutantAdvice.Skip.class)));
     }
@@ -239,8 +244,10 @@ record Mutant(String name, String breaks, List<Edit> edits) {
         }
     }
 
-    /** Only worlds with SQL reach the code of jobs and of statements. */
+    /** Only worlds with SQL reach the code of jobs, statements and views. */
     private Plan.Size sizeFor(Plan.Size wanted) {
-        return name.startsWith("job-") ? Plan.Size.JOBS : name.startsWith("statement-") ? Plan.Size.STATEMENTS : wanted;
+        return name.startsWith("job-") ? Plan.Size.JOBS
+                : name.startsWith("statement-") ? Plan.Size.STATEMENTS
+                        : name.startsWith("view-") ? Plan.Size.VIEWS : wanted;
     }
 }

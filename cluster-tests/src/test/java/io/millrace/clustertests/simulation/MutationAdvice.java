@@ -1,5 +1,7 @@
 package io.millrace.clustertests.simulation;
 
+import io.millrace.coordination.table.LogHead;
+import io.millrace.coordination.table.ViewCursor;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.Mutator;
 import io.millrace.storage.merge.SortedRows;
@@ -17,6 +19,16 @@ final class MutationAdvice {
                 @Advice.Return(readOnly = false) SortedRows rows) {
             if (!(base instanceof Mutator)) { // only a mutation's own merge has the table's recipe unwrapped
                 rows = base.read(part);
+            }
+        }
+    }
+
+    static final class BreaksNoCursor {
+        @Advice.OnMethodExit
+        static void exit(@Advice.This LogHead head, @Advice.Argument(0) ViewCursor.Cause change,
+                @Advice.Return(readOnly = false) LogHead next) {
+            if (change == ViewCursor.Cause.MUTATION) {
+                next = head;
             }
         }
     }

@@ -269,7 +269,7 @@ final class NodeProcess {
                         ? new LogMaintenance(all, context, new Leases(znodes, ephemerals), "", limits, () -> true,
                                 () -> {})
                         : sql().newMaintenance(limits)));
-        if (!world.plan().hasStatements()) { // no file is damaged there
+        if (!world.plan().hasOnlySql()) { // no file is damaged there
             // Each round checks all parts, as the judge expects after the calm. A tiny part counts as 64 KiB.
             kept.push(new Scrub(all, context, new ScrubLimits(Duration.ofMillis(1_500), 1 << 28)));
         }

@@ -32,7 +32,9 @@ record Plan(long seed, int nodes, int partitions, int consumersPerNode, Duration
         /** Four nodes that run SQL and jobs. */
         JOBS,
         /** Nodes that run SQL, and users who send statements of all kinds. */
-        STATEMENTS;
+        STATEMENTS,
+        /** Three nodes in two shards that run incremental views. */
+        VIEWS;
 
         /** As an option of the command that runs such a world again. */
         String option() {
@@ -56,6 +58,9 @@ record Plan(long seed, int nodes, int partitions, int consumersPerNode, Duration
         }
         if (size == Size.STATEMENTS) {
             return withStatements(seed, faults, dice);
+        }
+        if (size == Size.VIEWS) {
+            return withViews(seed, faults, dice);
         }
         Themes.choose(faults, new Dice(seed).split("theme"));
         if (dice.oneIn(30)) {
@@ -110,6 +115,16 @@ record Plan(long seed, int nodes, int partitions, int consumersPerNode, Duration
                 10_000, false, faults, Size.STATEMENTS);
     }
 
+    /** The second shard has one replica, so no copy may be destroyed. Nothing reads Kafka. */
+    private static Plan withViews(long seed, Set<FaultKind> faults, Dice dice) {
+        keepAllData(faults);
+        faults.removeAll(EnumSet.range(FaultKind.KAFKA_REBALANCE, FaultKind.KAFKA_CALL_FAILS));
+        return new Plan(seed, 3, 1, 1, Duration.ofMillis(dice.between(6_000, 16_000)), 0, 0, 1, Duration.ofSeconds(1),
+                10, (int) dice.spread(200, 5_000), Duration.ofMillis(dice.spread(1_000, 8_000)),
+                Duration.ofMillis(dice.between(1_000, 3_000)), Duration.ofMillis(dice.between(4_000, 8_000)), 1000,
+                10_000, false, faults, Size.VIEWS);
+    }
+
     private static void keepAllData(Set<FaultKind> faults) {
         faults.retainAll(EnumSet.range(FaultKind.KILL_ONE, FaultKind.KAFKA_CALL_FAILS));
         faults.removeAll(DAMAGE);
@@ -125,13 +140,22 @@ record Plan(long seed, int nodes, int partitions, int consumersPerNode, Duration
         return size == Size.STATEMENTS;
     }
 
-    boolean hasSql() {
-        return hasJobs() || hasStatements();
+    boolean hasViews() {
+        return size == Size.VIEWS;
     }
 
-    /** The tables that each node opens without SQL, and that a consumer without views fills. A world of statements has none. */
+    /** Whether all tables are made by SQL. */
+    boolean hasOnlySql() {
+        return hasStatements() || hasViews();
+    }
+
+    boolean hasSql() {
+        return hasJobs() || hasOnlySql();
+    }
+
+    /** The tables that each node opens without SQL, and that a consumer without views fills. A world of statements or views has none. */
     List<Tables.Target> fixedTables() {
-        return hasStatements() ? List.of() : Tables.TARGETS;
+        return hasOnlySql() ? List.of() : Tables.TARGETS;
     }
 
     boolean hasMerges() {

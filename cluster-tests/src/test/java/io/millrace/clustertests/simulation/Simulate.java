@@ -36,6 +36,7 @@ public final class Simulate {
                 case "--small" -> size = Plan.Size.SMALL;
                 case "--jobs" -> size = Plan.Size.JOBS;
                 case "--statements" -> size = Plan.Size.STATEMENTS;
+                case "--views" -> size = Plan.Size.VIEWS;
                 case "--shards" -> theme = Optional.of(FaultKind.SHARDS);
                 case "--cold" -> theme = Optional.of(FaultKind.COLD);
                 case "--trace" -> isTraced = true;

@@ -49,7 +49,7 @@ final class SimulatedDisk {
     }
 
     Medium open() {
-        if (world.plan().hasStatements()) {
+        if (world.plan().hasOnlySql()) {
             disk.lookForDetachedPartsIn(Path.of("target", "unused"));
         }
         Medium opened = disk.open();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.millrace.database.refresh.RefreshFailpoints;
 import io.millrace.jobs.runner.JobFailpoints;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,6 +28,7 @@ final class SimulationIT {
     private static final long SMALL_SEEDS = IS_LONG ? 100 : 30;
     private static final long JOB_SEEDS = IS_LONG ? 8 : 3;
     private static final long STATEMENT_SEEDS = IS_LONG ? 40 : 12;
+    private static final long VIEW_SEEDS = IS_LONG ? 20 : 4;
     private static final long MAX_STATEMENT_SEEDS = 120;
     private static final Logger ROOT = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     private static Level level;
@@ -97,6 +99,14 @@ final class SimulationIT {
         }
     }
 
+    @Test
+    void theSameSeedGivesTheSameRoundsOfViews() {
+        World.Outcome first = new World(1, Plan.Size.VIEWS, false).run();
+
+        assertThat(new World(1, Plan.Size.VIEWS, false).run().traceHash()).isEqualTo(first.traceHash());
+        assertThat(first.counts().failpoints()).containsKey(RefreshFailpoints.AFTER_COMMIT);
+    }
+
     /** Any change of the code gives these seeds other runs. So it runs further ones until each kind has succeeded. */
     @Test
     void noHistoryOfStatementsHasAnAnomalyAndEachKindSucceeds() throws InterruptedException {
@@ -115,7 +125,7 @@ final class SimulationIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"ORDINARY", "SMALL", "JOBS"})
+    @EnumSource(names = {"ORDINARY", "SMALL", "JOBS", "VIEWS"})
     void noInvariantIsBrokenByAnyFault(Plan.Size size) throws InterruptedException {
         long from = Long.getLong("simulation.seed", 1);
         long seeds = Long.getLong("simulation.seeds", switch (size) {
@@ -123,6 +133,7 @@ final class SimulationIT {
             case SMALL -> SMALL_SEEDS;
             case JOBS -> JOB_SEEDS;
             case STATEMENTS -> STATEMENT_SEEDS;
+            case VIEWS -> VIEW_SEEDS;
         });
         System.out.println("simulation: " + seeds + " seeds from " + from + ", " + size);
         Batch batch = new Batch(from, seeds, size, () -> false, false, System.out::println);

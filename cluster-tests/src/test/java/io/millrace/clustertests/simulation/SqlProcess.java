@@ -31,6 +31,8 @@ import io.millrace.database.activity.Activity;
 import io.millrace.database.audit.AuditTrail;
 import io.millrace.database.feature.FeatureRegistry;
 import io.millrace.database.feature.OpenNode;
+import io.millrace.database.refresh.IncrementalRounds;
+import io.millrace.database.refresh.Refreshes;
 import io.millrace.database.resource.CpuShare;
 import io.millrace.database.resource.QueryResources;
 import io.millrace.database.resource.QueryThreads;
@@ -90,6 +92,7 @@ import io.millrace.database.table.engine.TableEngines;
 import io.millrace.database.table.insert.InsertCopies;
 import io.millrace.database.table.remote.FragmentService;
 import io.millrace.database.table.ttl.Retention;
+import io.millrace.incremental.feature.IncrementalFeature;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.jobs.feature.JobsFeature;
 import io.millrace.jobs.runner.JobServices;
@@ -128,7 +131,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -160,6 +162,8 @@ final class SqlProcess implements AutoCloseable {
     private final LiveTables tables;
     private final QueryResources resources;
     private final FeatureRegistry features;
+    /** Only in a world of views. Their loops would give the seeds of the other worlds other runs. */
+    private final Optional<Refreshes> refreshes;
     private @Nullable StatementRunner statements;
     private @Nullable DdlService ddl;
     private long statementCount;
@@ -185,7 +189,8 @@ final class SqlProcess implements AutoCloseable {
                 .findLaterTablesBy(
                         new ReusedUuids(node.znodes(), log, () -> catalog.catalog().ddlIndex())::isOfLaterTable);
         this.topologies = new Topologies(node.znodes(), node.ticker(),
-                new OwnNode(process.node(), node.fence().installationId(), macros.shard(), OptionalInt.empty()),
+                new OwnNode(process.node(), node.fence().installationId(), macros.shard(),
+                        world.viewWork().weightOf(macros.shard())),
                 new ReplicaSearch(node.znodes(), macros, catalog::catalog));
         CurrentCatalog current = new CurrentCatalog(log, node.fence(), catalog::catalog);
         this.retention = new Retention(node, process.merges(), current);
@@ -215,6 +220,14 @@ final class SqlProcess implements AutoCloseable {
         JobsFeature.register(JobServices.of(tables, current, resources), features);
         features.addDdlHook(new WeakOutputHook());
         RebalanceFeature.register(tables, catalog::catalog, resources, Meters.NONE, features);
+        this.refreshes = world.plan().hasViews() ? Optional.of(registerViews(current)) : Optional.empty();
+    }
+
+    private Refreshes registerViews(CurrentCatalog current) {
+        Refreshes made = new Refreshes(tables, tables.services(), current, resources, Meters.NONE,
+                () -> features.provided(IncrementalRounds.class));
+        IncrementalFeature.register(tables, current, resources, made::statuses, features);
+        return made;
     }
 
     private QueryContext newContext() {
@@ -231,10 +244,12 @@ final class SqlProcess implements AutoCloseable {
     void open(Consumer<Runnable> untilDone) {
         TableLifecycle lifecycle = new TableLifecycle(tables, changed -> {
             topologies.tablesChanged();
+            refreshes.ifPresent(views -> views.follow(changed));
             features.catalogOpened(changed);
             followed = changed;
         });
         kept.push(lifecycle);
+        refreshes.ifPresent(kept::push);
         DdlApplier applier = new DdlApplier(process.node(), log, progress, catalog, stored, lifecycle, position,
                 new DdlApplier.Hooks(Runnable::run, _ -> {}, topologies::enter, orders::lastDdlIndex), node.threads(),
                 node.faults(), node.failpoints());
@@ -269,7 +284,10 @@ final class SqlProcess implements AutoCloseable {
 
     LogMaintenance newMaintenance(MaintenanceLimits limits) {
         return new LogMaintenance(process.replicas(), node, new Leases(node.znodes(), node.ephemerals()),
-                tables.services().storage().macros().shard(), limits, position::hasCaughtUp, orders::sweep);
+                tables.services().storage().macros().shard(), limits, position::hasCaughtUp, () -> {
+                    refreshes.ifPresent(Refreshes::sweep);
+                    orders.sweep();
+                });
     }
 
     private StatementRunner statements(DdlService ddl, DdlApplier applier, Activity activity) {

@@ -44,6 +44,7 @@ final class World {
     private final ColdWork coldWork;
     private final JobWork jobWork;
     private final StatementWork statementWork;
+    private final ViewWork viewWork;
     private final SimulatedCalls calls;
     private final @Nullable StringBuilder trace;
     private Phase phase = Phase.CHAOS;
@@ -86,6 +87,7 @@ final class World {
         this.coldWork = new ColdWork(this);
         this.jobWork = new JobWork(this);
         this.statementWork = new StatementWork(this);
+        this.viewWork = new ViewWork(this);
         for (int i = 0; i < plan.nodes(); i++) {
             var _ = addNode(plan.hasStatements() ? statementWork.firstShardOf(i) : "0" + (1 + i % 2));
         }
@@ -100,6 +102,8 @@ final class World {
             nodes.forEach(node -> fibers.after(root.between(0, 500) * 1_000_000L, node::start));
             if (plan.hasStatements()) {
                 statementWork.start();
+            } else if (plan.hasViews()) {
+                viewWork.start();
             } else {
                 new Workload(this).start();
             }
@@ -144,17 +148,19 @@ final class World {
         }
         return new Outcome(seed, size, fibers.eventCount(), fibers.nowNs() - START_NS, fibers.traceHash(),
                 oracle.messageCount() + statementWork.messageCount(),
-                auditor.rowCount() + jobWork.rowCount() + statementWork.rowCount(), violation, counts);
+                auditor.rowCount() + jobWork.rowCount() + statementWork.rowCount() + viewWork.rowCount(), violation,
+                counts);
     }
 
     /** Faults wait for the first tables of a world with SQL, so that their time is left for statements. */
     private boolean isSettingUp() {
-        return jobWork.isSettingUp() || statementWork.isSettingUp();
+        return jobWork.isSettingUp() || statementWork.isSettingUp() || viewWork.isSettingUp();
     }
 
     /** What the users of SQL still wait for. */
     List<String> unfinishedSql() {
-        return plan.hasStatements() ? statementWork.unfinished() : jobWork.unfinished();
+        return plan.hasStatements() ? statementWork.unfinished()
+                : plan.hasViews() ? viewWork.unfinished() : jobWork.unfinished();
     }
 
     /** The node is not started yet. Its shard counts only in a world with SQL. */
@@ -309,6 +315,10 @@ final class World {
         return statementWork;
     }
 
+    ViewWork viewWork() {
+        return viewWork;
+    }
+
     SimulatedCalls calls() {
         return calls;
     }
@@ -363,6 +373,7 @@ final class World {
             coldWork.reached(name);
             jobWork.reached(node, process, name);
             statementWork.reached(node, name);
+            viewWork.reached(node, name);
             ambush.reached(node, process, name);
         };
     }
