@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * The statements that change the tables of a world of views. Each notes its states in {@link ViewSources} first, and is then repeated until it is
@@ -18,10 +19,15 @@ final class ViewChanges {
     private static final int ORDERS_PER_ACCOUNT = 4;
     private static final int COUNTRIES = 3;
     private static final String ON_CLUSTER = " ON CLUSTER default";
+    private static final String UNTIL_DONE = " SETTINGS mutations_sync = 2";
 
     private final StatementClient client;
     private final ViewSources sources;
     private final Dice dice;
+    /** By customer, the state that each version since the last mutation has given it. */
+    private final List<List<Long>> insertedCountries = Stream.<List<Long>> generate(ArrayList::new)
+            .limit(ViewSources.CUSTOMERS)
+            .toList();
     /** While an operator waits to have a whole table, no other client takes a part of it. */
     private boolean isTableWanted;
 
@@ -93,6 +99,7 @@ final class ViewChanges {
             long country = dice.between(1, COUNTRIES);
             boolean isDeleted = dice.oneIn(4);
             states.add(isDeleted ? ViewSources.NO_COUNTRY : country);
+            insertedCountries.get(customer).add(states.last());
             commit(List.of(states), StatementKind.INSERT, "INSERT INTO customers_all VALUES "
                     + values(customer, country, states.lastStep(), isDeleted ? 1 : 0));
         }
@@ -102,45 +109,39 @@ final class ViewChanges {
         return LongStream.of(columns).mapToObj(Long::toString).collect(Collectors.joining(", ", "(", ")"));
     }
 
-    /** It chooses rows by their key, so it changes all versions of an order alike. */
+    /** DELETE FROM hides all of its rows at once. UPDATE goes part by part, so it changes one order only, and has one step all the same. */
     void mutateOrders() {
         int account = dice.between(0, ViewSources.ACCOUNTS - 1);
         States<List<Order>> states = sources.accounts.get(account);
         if (!tryTake(states)) {
             return;
         }
-        long fromId = dice.between(0, ORDERS_PER_ACCOUNT - 2);
-        String where = " WHERE account = " + account + " AND id >= " + fromId;
+        long id = dice.between(0, ORDERS_PER_ACCOUNT - 2);
+        String where = " WHERE account = " + account + " AND id ";
         if (dice.oneIn(2)) {
             long total = dice.between(1, 99);
             states.add(states.last()
                     .stream()
-                    .map(old -> old.id() < fromId ? old
-                            : new Order(account, old.id(), old.customer(), total, old.stamp()))
+                    .map(old -> old.id() == id ? new Order(account, id, old.customer(), total, old.stamp()) : old)
                     .toList());
             commit(List.of(states), StatementKind.ALTER_UPDATE,
-                    "ALTER TABLE orders" + ON_CLUSTER + " UPDATE total = " + total + where);
+                    "ALTER TABLE orders" + ON_CLUSTER + " UPDATE total = " + total + where + "= " + id + UNTIL_DONE);
         } else {
-            states.add(states.last().stream().filter(old -> old.id() < fromId).toList());
-            delete(states, "orders", where);
+            states.add(states.last().stream().filter(old -> old.id() < id).toList());
+            commit(List.of(states), StatementKind.DELETE_FROM, "DELETE FROM orders" + ON_CLUSTER + where + ">= " + id);
         }
     }
 
+    /** It goes part by part. So FINAL may show earlier versions of the customer again, from the newest to the oldest, before it shows none. */
     void deleteCustomer() {
         int customer = dice.between(0, ViewSources.CUSTOMERS - 1);
         States<Long> states = sources.countries.get(customer);
         if (tryTake(states)) {
+            insertedCountries.get(customer).reversed().forEach(states::add);
+            insertedCountries.get(customer).clear();
             states.add(ViewSources.NO_COUNTRY);
-            delete(states, "customers", " WHERE id = " + customer);
-        }
-    }
-
-    private void delete(States<?> states, String table, String where) {
-        if (dice.oneIn(2)) {
-            commit(List.of(states), StatementKind.DELETE_FROM, "DELETE FROM " + table + ON_CLUSTER + where);
-        } else {
             commit(List.of(states), StatementKind.ALTER_DELETE,
-                    "ALTER TABLE " + table + ON_CLUSTER + " DELETE" + where);
+                    "ALTER TABLE customers" + ON_CLUSTER + " DELETE WHERE id = " + customer + UNTIL_DONE);
         }
     }
 

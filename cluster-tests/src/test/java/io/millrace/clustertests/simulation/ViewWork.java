@@ -3,6 +3,7 @@ package io.millrace.clustertests.simulation;
 import io.millrace.clustertests.simulation.ViewSources.Cut;
 import io.millrace.clustertests.simulation.Violation.Kind;
 import io.millrace.database.refresh.RefreshFailpoints;
+import io.millrace.storage.replica.ReplicaFailpoints;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class ViewWork {
     private static final long MS = 1_000_000;
-    /** After the last change, the views have this long to show it on all nodes. Nobody asks them for a round meanwhile. */
-    private static final long CATCH_UP_MS = 90_000;
+    /** After the last change, the views have this long to show it on all nodes. Nobody asks them for a round meanwhile. It is less than the minute after which a stuck view loses its cursors, and is healed by a full computation. */
+    private static final long CATCH_UP_MS = 45_000;
     private static final int FIRST_SHARD_WEIGHT = 3;
     private static final Set<String> SLOW_STEPS = Set.of(RefreshFailpoints.AFTER_CLAIM, RefreshFailpoints.AFTER_QUERY,
-            RefreshFailpoints.BEFORE_COMMIT, RefreshFailpoints.AFTER_COMMIT);
+            RefreshFailpoints.BEFORE_COMMIT, RefreshFailpoints.AFTER_COMMIT, ReplicaFailpoints.BEFORE_FETCH);
 
     private record Replica(String node, ModelView view) {}
 
@@ -139,11 +140,11 @@ final class ViewWork {
         isRebalancing = false;
     }
 
-    /** Some rounds take long, so that changes, faults and the rounds of other nodes fall between their steps. */
+    /** Some rounds take long, so that changes, faults and the rounds of other nodes fall between their steps. So do some fetches, so that replicas lag. */
     void reached(SimulatedNode node, String failpoint) {
         if (world.isChaos() && isSetUp && SLOW_STEPS.contains(failpoint) && dice.oneIn(12)) {
             world.trace(node + " is slow at " + failpoint);
-            client.pause(20, 1_500);
+            client.pause(100, 2_500);
         }
     }
 
