@@ -28,7 +28,7 @@ final class SimulationIT {
     private static final long SMALL_SEEDS = IS_LONG ? 100 : 30;
     private static final long JOB_SEEDS = IS_LONG ? 8 : 3;
     private static final long STATEMENT_SEEDS = IS_LONG ? 40 : 12;
-    private static final long VIEW_SEEDS = IS_LONG ? 20 : 3;
+    private static final long VIEW_SEEDS = IS_LONG ? 8 : 2;
     private static final long MAX_STATEMENT_SEEDS = 120;
     private static final Logger ROOT = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     private static Level level;

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ViewWork {
     private static final long MS = 1_000_000;
-    /** After the last change, the views have this long to show it on all nodes. Nobody asks them for a round meanwhile. It is less than the minute after which a stuck view loses its cursors, and is healed by a full computation. */
+    /**
+     * After the last change, the views have this long to show it on all nodes. Nobody asks them for a round meanwhile. It is less than the minute
+     * after which a stuck view loses its cursors, and is healed by a full computation.
+     */
     private static final long CATCH_UP_MS = 45_000;
     private static final int FIRST_SHARD_WEIGHT = 3;
     private static final Set<String> SLOW_STEPS = Set.of(RefreshFailpoints.AFTER_CLAIM, RefreshFailpoints.AFTER_QUERY,
