@@ -5,11 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.server.main.TestNode;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** The console's page Cluster. */
 final class ClusterPageCases {
+    private static final String VIEW_ROWS = "[aria-label='Incremental views'] tbody tr";
+    /** Renames a column in the page's statements, so that the node refuses them as one of an earlier release does. */
+    private static final String WITHOUT_THE_COLUMNS = """
+            const plain = fetch;
+            window.refusals = 0;
+            window.fetch = (url, options) => String(options?.body).includes('is_incremental')
+                ? plain(url, {...options, body: options.body.replace('is_incremental', 'no_such_column')})
+                    .finally(() => window.refusals++)
+                : plain(url, options)""";
+
     private final TestNode node;
     private final Browser browser;
 
@@ -53,6 +65,57 @@ final class ClusterPageCases {
 
         browser.see("Cancelled");
         assertThat(node.ask("SELECT status FROM system.jobs WHERE database = 'works'")).isEqualTo("cancelled");
+    }
+
+    void showsIncrementalViews() throws Exception {
+        node.run("CREATE DATABASE sums",
+                "CREATE TABLE sums.rows (id UInt64, text String) ENGINE = ReplacingMergeTree ORDER BY id",
+                "INSERT INTO sums.rows VALUES (1, '5'), (2, '7')",
+                "CREATE MATERIALIZED VIEW sums.whole REFRESH EVERY 1 HOUR ORDER BY id AS SELECT id FROM sums.rows");
+        try {
+            browser.open("cluster");
+            browser.see("Shard 01", "sums.rows");
+            assertThat(browser.text()).doesNotContain("Incremental views");
+
+            node.run("CREATE MATERIALIZED VIEW sums.`<img src=v>` REFRESH EVERY 1 SECOND INCREMENTAL AS"
+                    + " SELECT id, sum(toInt64(text)) AS total FROM sums.rows GROUP BY id");
+            browser.await("the view has its figures", () -> shownViews()
+                    .matches("sums.<img src=v> Following [\\d.]+ m?s [\\d.]+ m?s \\d+% [1-9]\\d* 2 1"));
+            browser.inspect("cluster-views");
+
+            node.run("TRUNCATE TABLE sums.rows");
+            browser.await("the second full computation is counted", () -> shownViews().endsWith(" 4 2"));
+            node.run("INSERT INTO sums.rows VALUES (3, '<img src=e>')");
+            browser.await("the view fails", () -> shownViews().contains("Failing"));
+            browser.find(VIEW_ROWS).click();
+            browser.see("<img src=e>");
+            List<String> reasons = node.ask("SELECT arrayJoin(arrayReverse(full_computation_reasons))"
+                    + " FROM system.view_refreshes WHERE database = 'sums' FORMAT TSVRaw").lines().toList();
+            assertThat(browser.all("dialog li")).hasSize(2)
+                    .zipSatisfy(reasons, (item, reason) -> assertThat(item.getText()).startsWith(reason)
+                            .containsPattern("(just now| ago)$"));
+            assertThat(browser.all("main img, main [role=alert]")).isEmpty();
+            browser.inspect("cluster-view");
+
+            assertThat(browser.script(WITHOUT_THE_COLUMNS)).isNull();
+            browser.click("Close");
+            browser.open("sql");
+            browser.seeNo("Incremental views");
+            browser.open("cluster");
+            browser.await("the node has refused twice", () -> (Boolean) browser.script("return window.refusals > 1"));
+            browser.see("Shard 01", "Jobs");
+            assertThat(browser.text()).doesNotContain("Incremental views");
+            assertThat(browser.all("main [role=alert]")).isEmpty();
+        } finally {
+            node.run("DROP DATABASE sums");
+        }
+    }
+
+    private String shownViews() {
+        return browser.all(VIEW_ROWS)
+                .stream()
+                .map(row -> row.getText().replaceAll("\\s+", " "))
+                .collect(Collectors.joining("\n"));
     }
 
     void showsAReaderOnlyWhatIsGranted() throws Exception {

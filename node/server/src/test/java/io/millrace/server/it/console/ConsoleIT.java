@@ -96,6 +96,11 @@ final class ConsoleIT {
     }
 
     @Test
+    void theClusterPageShowsIncrementalViews() throws Exception {
+        new ClusterPageCases(rig).showsIncrementalViews();
+    }
+
+    @Test
     void theClusterPageShowsAReaderOnlyWhatIsGranted() throws Exception {
         new ClusterPageCases(rig).showsAReaderOnlyWhatIsGranted();
     }
