@@ -1,6 +1,5 @@
 package io.millrace.clustertests.mirror;
 
-import io.millrace.clustertests.process.Await;
 import io.millrace.clustertests.process.ChildProcess;
 import io.millrace.clustertests.process.Cluster;
 import io.millrace.clustertests.process.ClusterFixture;
@@ -8,13 +7,9 @@ import io.millrace.clustertests.process.Node;
 import io.millrace.clustertests.process.Setup;
 import io.millrace.clustertests.report.Report;
 import io.millrace.clustertests.sql.SqlClient;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,8 +21,7 @@ final class RandomMirrorIT {
     private static final int ROUNDS = Integer.getInteger("mirrors.rounds", 12);
     private static final String DATABASE = "shop";
 
-    private static final Cluster.Spec SPEC = new Cluster.Spec("random-mirrors", 2, 4_000, 6_000,
-            new Cluster.Faulty(false, 1, 1, ""));
+    private static final Cluster.Spec SPEC = TwoShards.spec("random-mirrors");
 
     private final RandomGenerator random = new SplittableRandom(SEED);
 
@@ -49,7 +43,7 @@ final class RandomMirrorIT {
     }
 
     private void run(Cluster cluster, int rounds) throws Exception {
-        List<Node> nodes = startTwoShards(cluster);
+        List<Node> nodes = TwoShards.start(cluster);
         SqlClient sql = nodes.getFirst().sql();
         RandomSource source = new RandomSource(cluster, DATABASE, random);
         Mirror.create(cluster, source.topics());
@@ -79,21 +73,5 @@ final class RandomMirrorIT {
         for (Node node : nodes) {
             source.awaitEqual(node.sql(), "on " + node.name());
         }
-    }
-
-    /** The first has two replicas. */
-    private static List<Node> startTwoShards(Cluster cluster) throws IOException, InterruptedException {
-        cluster.startAll();
-        Node second = cluster.spares().getFirst();
-        Path config = second.directory().resolve("config.yaml");
-        Files.writeString(config, Files.readString(config).replace("shard: \"01\"", "shard: \"02\""));
-        second.process().start();
-        second.awaitReady(Cluster.START_TIMEOUT);
-        List<Node> nodes = Stream.concat(cluster.nodes().stream(), Stream.of(second)).toList();
-        for (Node node : nodes) {
-            Await.until(node.name() + " knows both shards", Programs.TIMEOUT,
-                    () -> node.sql().number("SELECT uniqExact(shard_num) FROM system.clusters") == 2);
-        }
-        return nodes;
     }
 }
