@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** A mirrored database, as its user deals with it. */
 record Mirror(MirrorComparison comparison, Predicate<String> isCompared) {
-    private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("mirrors.timeoutSeconds", 300));
+    static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("mirrors.timeoutSeconds", 300));
 
     /** With the manual's command. */
     static void create(Cluster cluster, String topics, String... options) throws IOException, InterruptedException {

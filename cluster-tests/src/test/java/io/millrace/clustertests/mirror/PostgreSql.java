@@ -45,7 +45,19 @@ final class PostgreSql implements SourceDatabase {
         return Programs
                 .run(List.of(bin.resolve("psql").toString(), "--no-psqlrc", "--quiet", "--no-align", "--tuples-only",
                         "--field-separator=\t", "--set=ON_ERROR_STOP=1",
-                        "host=" + Programs.HOST + " port=" + port + " user=postgres client_encoding=UTF8"), sql);
+                        connection()), sql);
+    }
+
+    /** The command that runs pgbench on this server. */
+    List<String> pgbench(String... options) {
+        List<String> command = new ArrayList<>(List.of(bin.resolve("pgbench").toString()));
+        command.addAll(List.of(options));
+        command.add(connection());
+        return command;
+    }
+
+    private String connection() {
+        return "host=" + Programs.HOST + " port=" + port + " user=postgres client_encoding=UTF8";
     }
 
     @Override
