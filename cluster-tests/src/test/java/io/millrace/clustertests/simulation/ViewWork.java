@@ -152,7 +152,7 @@ final class ViewWork {
     }
 
     private void readAny() {
-        var _ = read(client.anyNode(), ModelView.values()[dice.between(0, ModelView.values().length - 1)],
+        var _ = read(client.anyNode(), List.of(ModelView.values()).get(dice.between(0, ModelView.values().length - 1)),
                 dice.oneIn(5));
     }
 

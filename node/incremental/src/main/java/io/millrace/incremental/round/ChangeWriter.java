@@ -6,7 +6,6 @@ import io.millrace.database.table.insert.InsertPlan;
 import io.millrace.database.table.insert.StagedInsert;
 import io.millrace.incremental.shape.ChangeReceiver;
 import io.millrace.incremental.shape.Planning;
-import io.millrace.incremental.shape.ResultTable;
 import io.millrace.incremental.shape.ViewShape;
 import io.millrace.incremental.shape.ViewTableColumns;
 import io.millrace.sql.expression.Batch;

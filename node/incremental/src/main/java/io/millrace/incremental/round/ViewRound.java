@@ -12,7 +12,6 @@ import io.millrace.database.table.insert.InsertPlanner;
 import io.millrace.database.table.insert.StagedInsert;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.incremental.shape.Planning;
-import io.millrace.incremental.shape.ResultTable;
 import io.millrace.incremental.shape.ViewDefinition;
 import io.millrace.incremental.shape.ViewShape;
 import io.millrace.sql.syntax.SqlText;

@@ -6,13 +6,11 @@ import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.ForwardingResolver;
 import io.millrace.database.table.distributed.ForwardedSource;
 import io.millrace.sql.syntax.QualifiedName;
-import io.millrace.sql.table.ClusterCall;
 import io.millrace.sql.table.ClusterTables;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 
 /** Finds each table as this node's shard has it, also behind a Distributed table. A round reads all shards by itself. */
 record OwnShardTables(LiveTables tables, Catalog catalog) implements ForwardingResolver {

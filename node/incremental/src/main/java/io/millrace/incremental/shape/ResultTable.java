@@ -1,9 +1,7 @@
 package io.millrace.incremental.shape;
 
-import io.millrace.catalog.definition.CatalogColumn;
 import io.millrace.catalog.definition.DictionaryUses;
 import io.millrace.catalog.definition.IncrementalResults;
-import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.sql.expression.Bound;
@@ -16,13 +14,10 @@ import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.number.NumberType;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
