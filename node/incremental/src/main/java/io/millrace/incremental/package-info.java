@@ -31,6 +31,9 @@
  * the cursor still holds its bound, and whatever changes stored rows breaks the cursor in its own transaction. So no round mixes two states of a
  * table. Rows that move between shards write the heads of both logs, so step 1 sees each move in both or in neither.
  *
+ * <p>When the query gets another column, a round first adds it to the result under a hidden name, and then fills it. The next round, which follows at
+ * once, gives it its name. See {@link io.millrace.incremental.shape.ViewTableColumns}.
+ *
  * <h2>After a crash</h2>
  * All progress is in step 5. Another node ends the claim, and repeats the round with later bounds. If ZooKeeper was recovered from the disks, or
  * the tables from a backup, the cursors are missing, and a full computation writes the difference to what is stored.
