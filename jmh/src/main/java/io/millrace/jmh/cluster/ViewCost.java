@@ -217,6 +217,9 @@ public final class ViewCost {
 
     private void compare(ProcessUsage own, MeasuredProcess clickHouse) throws IOException, InterruptedException {
         ShopChanges shop = shops.apply(options.orderCount);
+        // The default database of the embedded ClickHouse takes no refreshable view.
+        clickHouse.ask("CREATE DATABASE shop ENGINE = Atomic");
+        clickHouse.ask("USE shop");
         for (String statement : shop.setUp()) {
             clickHouse.ask(statement);
         }
