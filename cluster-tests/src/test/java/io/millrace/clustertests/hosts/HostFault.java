@@ -8,10 +8,12 @@ import io.millrace.clustertests.process.Await;
 import io.millrace.clustertests.process.ChildProcess;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -42,6 +44,8 @@ enum HostFault {
     PAUSE,
     /** The node's clock jumps three hours ahead. */
     FAST_CLOCK,
+    /** The node's clock is set back by half an hour, and its Kafka clients then need new connections and leaders. */
+    CLOCK_SET_BACK,
     /** The host's name gets another address, and the old one is gone. */
     NEW_ADDRESS,
     /** The host's broker is killed, so topic partitions and groups get other leaders. */
@@ -109,6 +113,7 @@ enum HostFault {
             }
             case PAUSE -> pause(host);
             case FAST_CLOCK -> jumpAhead(site, host);
+            case CLOCK_SET_BACK -> setBack(site, host);
             case NEW_ADDRESS -> {
                 host.changeNamedAddress();
                 site.publishNames();
@@ -164,9 +169,7 @@ enum HostFault {
     private static Outage jumpAhead(HostSite site, Host host) throws Exception {
         host.sql().run("CREATE TABLE expiring (at DateTime) ENGINE = MergeTree ORDER BY at TTL at + INTERVAL 2 HOUR");
         host.sql().run("INSERT INTO expiring VALUES (now()), (now() - INTERVAL 1 DAY)");
-        host.setClockAhead(Duration.ofHours(3));
-        Await.until("the clock has jumped", TIMEOUT,
-                () -> host.sql().value("SELECT now() > max(at) + INTERVAL 2 HOUR FROM expiring").equals("1"));
+        setClock(host, Duration.ofHours(3));
         host.sql().run("OPTIMIZE TABLE expiring FINAL");
         return Outage.until(() -> {
             host.setClockAhead(Duration.ZERO);
@@ -178,6 +181,29 @@ enum HostFault {
                         .isEqualTo("1");
             }
         });
+    }
+
+    /** The topic for the INSERTs has a partition on each broker, and the one of the node's own host is killed. */
+    private static Outage setBack(HostSite site, Host host) throws Exception {
+        site.admin().createTopics(List.of(new NewTopic("written", Host.COUNT, (short) Host.COUNT))).all().get();
+        host.sql()
+                .run("CREATE TABLE written (n UInt64, _key String) ENGINE = Kafka('{broker}', 'written', 'unused', 'CSV')");
+        String insert = "INSERT INTO written SELECT number, toString(number) FROM numbers(100)";
+        setClock(host, Duration.ofMinutes(30)); // Brokers refuse messages that are more than an hour ahead.
+        host.sql().run(insert);
+        setClock(host, Duration.ZERO);
+        host.broker.kill();
+        return Outage.until(() -> {
+            host.broker.start();
+            host.sql().run("DROP TABLE written SYNC");
+        }).checking(() -> host.sql().run(insert));
+    }
+
+    private static void setClock(Host host, Duration ahead) throws IOException, InterruptedException {
+        host.setClockAhead(ahead);
+        Await.until("the clock has jumped", TIMEOUT,
+                () -> Math.abs(Long.parseLong(host.sql().value("SELECT toUnixTimestamp(now())"))
+                        - Instant.now().plus(ahead).getEpochSecond()) < 60);
     }
 
     /** The nodes read all that the old leader has before it goes, so that the checker knows which messages they must have. */

@@ -38,6 +38,7 @@ public final class PooledLink implements BrokerLink, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PooledLink.class);
     private static final long IDLE_MS = 1000;
 
+    private final Time time = new SteadyTime();
     private final Metrics metrics = new Metrics();
     private final KafkaClient network;
     /** At most one request of each waiting thread. */
@@ -55,8 +56,8 @@ public final class PooledLink implements BrokerLink, AutoCloseable {
     public PooledLink(AdminClientConfig config) {
         LogContext log = new LogContext("[shared connections] ");
         Selector selector = new Selector(AnswerLimit.of(config),
-                config.getLong(AdminClientConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG), metrics, Time.SYSTEM, "link",
-                Map.of(), false, ClientUtils.createChannelBuilder(config, Time.SYSTEM, log), log);
+                config.getLong(AdminClientConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG), metrics, time, "link",
+                Map.of(), false, ClientUtils.createChannelBuilder(config, time, log), log);
         this.network = new NetworkClient(selector, new ManualMetadataUpdater(), "millrace", 1,
                 config.getLong(AdminClientConfig.RECONNECT_BACKOFF_MS_CONFIG),
                 config.getLong(AdminClientConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG),
@@ -64,7 +65,7 @@ public final class PooledLink implements BrokerLink, AutoCloseable {
                 config.getInt(AdminClientConfig.RECEIVE_BUFFER_CONFIG),
                 config.getInt(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG),
                 config.getLong(AdminClientConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG),
-                config.getLong(AdminClientConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG), Time.SYSTEM, true,
+                config.getLong(AdminClientConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG), time, true,
                 new ApiVersions(), log, MetadataRecoveryStrategy.NONE);
         var _ = Threads.PLATFORM.start("kafka-link", this::run);
     }
@@ -73,7 +74,7 @@ public final class PooledLink implements BrokerLink, AutoCloseable {
     public AbstractResponse ask(Node broker, Lane lane, String clientId, AbstractRequest.Builder<?> body,
             Duration timeout) {
         BrokerRequest request = new BrokerRequest(new BrokerRequest.Route(broker.host(), broker.port(), lane), clientId,
-                body, Time.SYSTEM.milliseconds(), new CompletableFuture<>());
+                body, time.milliseconds(), new CompletableFuture<>());
         if (isClosed) {
             throw new IllegalStateException("the connections to the brokers are closed");
         }
@@ -119,7 +120,7 @@ public final class PooledLink implements BrokerLink, AutoCloseable {
         for (BrokerRequest next = incoming.poll(); next != null; next = incoming.poll()) {
             pools.computeIfAbsent(next.route(), route -> new ConnectionPool(route, network, () -> ++lastId)).add(next);
         }
-        long nowMs = Time.SYSTEM.milliseconds();
+        long nowMs = time.milliseconds();
         boolean hasWaiting = false;
         int open = 0;
         for (Iterator<ConnectionPool> all = pools.values().iterator(); all.hasNext();) {

@@ -17,6 +17,7 @@ import io.millrace.ingest.block.OneColumnDecoder;
 import io.millrace.ingest.block.RecordDecoder;
 import io.millrace.ingest.budget.CommitBudget;
 import io.millrace.ingest.budget.IngestBudget;
+import io.millrace.ingest.connection.ClockWatch;
 import io.millrace.ingest.pin.Pins;
 import io.millrace.ingest.pin.ShardRules;
 import io.millrace.ingest.settings.KafkaClientConfig;
@@ -40,9 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.TopicPartition;
@@ -55,9 +54,6 @@ public final class KafkaTableConsumer implements AutoCloseable {
     private static final Duration LAG_INTERVAL = Duration.ofSeconds(5);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** A clock that is set back by less delays a Kafka client by no more than a heartbeat. */
-    private static final Duration HARMLESS_CLOCK_STEP = Duration.ofSeconds(3);
-
     private final ConsumerSetup setup;
     private final RecordSources connection;
     private final SeekRequests seeks = new SeekRequests();
@@ -65,8 +61,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
     private final Signal watchStop;
     private final Optional<LagWatch> lag;
     private final Optional<StallReport> stalls;
-    /** How far the time of day was ahead of the ticker at the watch's last look. */
-    private OptionalLong clockLeadMs = OptionalLong.empty();
+    private final ClockWatch clock;
     private boolean isStarted;
     private volatile boolean isStopped;
 
@@ -171,6 +166,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
         this.stalls = connection.newView(settings.topics())
                 .map(view -> new StallReport(setup, view, () -> slots.getFirst().thread.rejoin()));
         this.watchStop = environment.threads().newSignal();
+        this.clock = new ClockWatch(environment.clock(), environment.ticker());
     }
 
     static Supplier<RecordDecoder> decoders(Schema schema, KafkaTableSettings settings, FormatSettings base) {
@@ -258,16 +254,8 @@ public final class KafkaTableConsumer implements AutoCloseable {
         }
     }
 
-    /** Kafka's client keeps its deadlines by the time of day. When that is set back, it waits until the time has come again, which can take hours. */
-    private boolean wasClockSetBack() {
-        long leadMs = setup.timing().clock().millis() - TimeUnit.NANOSECONDS.toMillis(setup.timing().nowNs());
-        long stepMs = clockLeadMs.orElse(leadMs) - leadMs;
-        clockLeadMs = OptionalLong.of(leadMs);
-        return stepMs > HARMLESS_CLOCK_STEP.toMillis();
-    }
-
     private synchronized void replaceHanging() {
-        boolean isSetBack = wasClockSetBack();
+        boolean isSetBack = clock.wasSetBack();
         for (Slot slot : slots) {
             if (!isStopped && (isSetBack || slot.thread.isHanging())) {
                 slot.log.record((isSetBack ? "the clock was set back under the Kafka client"

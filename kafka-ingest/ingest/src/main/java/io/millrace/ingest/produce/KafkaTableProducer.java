@@ -4,6 +4,7 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.formats.layout.SchemalessLayout;
 import io.millrace.formats.output.OutputFormats;
+import io.millrace.ingest.connection.ClockWatch;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.TopicPattern;
@@ -43,6 +44,7 @@ public final class KafkaTableProducer implements TransactionalTopic, AutoCloseab
     private final String clientId;
     private final KeyPartitioner partitioner;
     private final TopicTimestamps timestamps;
+    private final ClockWatch clock = ClockWatch.ofSystem();
     private @Nullable Producer<byte[], byte[]> client;
     private @Nullable Producer<byte[], byte[]> largeClient;
     private boolean isClosed;
@@ -234,6 +236,9 @@ public final class KafkaTableProducer implements TransactionalTopic, AutoCloseab
 
     private synchronized Producer<byte[], byte[]> client() {
         requireOpen();
+        if (clock.wasSetBack()) {
+            takeClients().forEach(each -> each.close(Duration.ZERO));
+        }
         if (client == null) {
             client = newClient(ProducerProperties.of(config, clientId));
         }
@@ -269,12 +274,18 @@ public final class KafkaTableProducer implements TransactionalTopic, AutoCloseab
         List<Producer<byte[], byte[]>> open;
         synchronized (this) {
             isClosed = true;
-            open = Stream.of(Optional.ofNullable(largeClient), Optional.ofNullable(client))
-                    .flatMap(Optional::stream)
-                    .toList();
-            largeClient = null;
-            client = null;
+            open = takeClients();
         }
         open.forEach(each -> each.close(CLOSE_TIMEOUT));
+    }
+
+    /** Returns the open clients for the caller to close. The next INSERT gets new ones. */
+    private synchronized List<Producer<byte[], byte[]>> takeClients() {
+        List<Producer<byte[], byte[]>> open = Stream.of(Optional.ofNullable(largeClient), Optional.ofNullable(client))
+                .flatMap(Optional::stream)
+                .toList();
+        largeClient = null;
+        client = null;
+        return open;
     }
 }

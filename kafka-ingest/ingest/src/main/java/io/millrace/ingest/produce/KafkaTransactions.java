@@ -1,6 +1,7 @@
 package io.millrace.ingest.produce;
 
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.ingest.connection.ClockWatch;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.values.type.Block;
 import java.time.Duration;
@@ -37,6 +38,7 @@ final class KafkaTransactions implements TopicTransactions {
     private final KafkaConsumer<byte[], byte[]> group;
     private final TopicTimestamps timestamps;
     private final TopicCheck brokers;
+    private final ClockWatch clock = ClockWatch.ofSystem();
     /** Of the open transaction, or the next. */
     private TopicTimestamps.Delivery delivery;
     private boolean isInTransaction;
@@ -156,6 +158,7 @@ final class KafkaTransactions implements TopicTransactions {
 
     @Override
     public boolean isReusable() {
+        isReusable &= !clock.wasSetBack();
         return isReusable;
     }
 

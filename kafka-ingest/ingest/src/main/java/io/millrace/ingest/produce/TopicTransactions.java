@@ -35,6 +35,7 @@ public interface TopicTransactions extends AutoCloseable {
     /**
      * False if this client must not begin another transaction, because a request of its last one may still be on its way to a broker.
      * Without KIP-890 such a request has the epoch of the next transaction too, and could end it. A new client has a higher epoch.
+     * It is also false after the clock was set back under this client.
      */
     boolean isReusable();
 
