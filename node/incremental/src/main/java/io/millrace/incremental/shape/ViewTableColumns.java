@@ -71,12 +71,13 @@ public record ViewTableColumns(TableEntry table, ViewShape shape, List<Integer> 
      * Returns the actions of the next ALTER; none if the table has the query's columns. A column whose new type could change a value is dropped, and
      * added by the ALTER after that.
      *
-     * @param keepsRows whether some rows are immutable, so that a dropped column could not be computed again
+     * @param keepsRows whether some rows are immutable, so that no column can be computed for them. A new one that can be NULL is NULL there
      */
     public List<String> alterations(boolean keepsRows) {
         Schema wanted = ResultTable.columnsOf(shape);
         List<String> actions = new ArrayList<>();
         List<CatalogColumn> dropped = new ArrayList<>(table.columns());
+        List<String> lacking = new ArrayList<>();
         String place = "FIRST";
         for (Field field : wanted.fields()) {
             CatalogColumn column = stored(field.name()).orElse(null);
@@ -84,6 +85,10 @@ public record ViewTableColumns(TableEntry table, ViewShape shape, List<Integer> 
                     : field.name().equals(ResultTable.STATE) ? field.name() : NEW + field.name());
             String typed = name + " " + field.declaredType().text();
             if (column == null) {
+                if (keepsRows && !field.name().equals(ResultTable.STATE) && !field.declaredType().isNullable()) {
+                    lacking.add("ADD COLUMN " + SqlText.identifier(field.name()) + " " + field.declaredType().text()
+                            + " DEFAULT " + ResultTable.defaultOf(field) + " " + place);
+                }
                 actions.add("ADD COLUMN " + typed + " MATERIALIZED " + ResultTable.defaultOf(field) + " " + place);
             } else if (canStay(column, field)) {
                 dropped.remove(column);
@@ -99,6 +104,12 @@ public record ViewTableColumns(TableEntry table, ViewShape shape, List<Integer> 
                 throw wouldLose(column);
             }
             actions.add("DROP COLUMN " + SqlText.identifier(column.name()));
+        }
+        if (!lacking.isEmpty()) {
+            throw new UserException(ErrorCode.ALTER_OF_COLUMN_IS_FORBIDDEN,
+                    "The query has a new column, whose values in IMMUTABLE rows cannot be computed."
+                            + " Say with its DEFAULT what they show. The view goes on after ALTER TABLE "
+                            + SqlText.name(table.name()) + " " + lacking.getFirst());
         }
         return actions;
     }

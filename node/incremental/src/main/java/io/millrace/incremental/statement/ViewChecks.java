@@ -62,6 +62,7 @@ public record ViewChecks(LiveTables tables, QueryResources resources) implements
                     default -> Stream.<TableEntry> empty();
                 }).toList();
                 defined.stream().filter(TableEntry::isIncremental).forEach(view -> checkView(view, step.next()));
+                defined.forEach(view -> checkSourceGetsRows(view, step.next()));
                 notices.clear();
                 defined.forEach(view -> versionNotice(view, step.next()).ifPresent(notices::add));
                 defined.forEach(view -> replacementRisk(view, before)
@@ -101,6 +102,16 @@ public record ViewChecks(LiveTables tables, QueryResources resources) implements
                                                 + receiver.table().name() + " lacks");
                             }));
         }
+    }
+
+    /** An ordinary view runs for the rows that are inserted into its source, and nothing is ever inserted into an incremental view. */
+    private static void checkSourceGetsRows(TableEntry view, Catalog catalog) {
+        ViewSources.of(view).flatMap(catalog::entry).filter(TableEntry::isIncremental).ifPresent(source -> {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "View " + view.name() + " would get no rows, because " + source.name()
+                            + " is an INCREMENTAL view. Make it INCREMENTAL too, or let it read a table to which "
+                            + source.name() + " sends its changes with TO");
+        });
     }
 
     /** Most people keep a roll-up for longer than its rows, and would not expect it to shrink. */

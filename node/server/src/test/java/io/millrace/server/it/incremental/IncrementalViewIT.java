@@ -3,7 +3,6 @@ package io.millrace.server.it.incremental;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.ingest.consume.EmbeddedBroker;
-import io.millrace.server.main.TestNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,85 +10,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Incremental views on one node. Each view has a long period, so it has a round just when a test waits for one. */
-final class IncrementalViewIT {
-
-    private static final String REVENUE = "SELECT c.country AS country, toDate(o.created) AS day, count() AS orders, sum(o.total) AS total, max(o.total) AS largest"
-            + " FROM orders AS o LEFT JOIN customers AS c ON c.id = o.customer_id WHERE o.status != 'cancelled' GROUP BY country, day";
-
-    @TempDir
-    private static Path dir;
-    private static TestNode node;
-
-    @BeforeAll
-    static void start() throws Exception {
-        node = TestNode.alone(dir, "");
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
-    @BeforeEach
-    void createShop() throws Exception {
-        for (String table : node.ask(
-                "SELECT name FROM system.tables WHERE database = 'default' AND name NOT LIKE '.%' ORDER BY engine LIKE '%View' DESC")
-                .lines()
-                .toList()) {
-            node.run("DROP TABLE " + table + " SYNC");
-        }
-        node.run(
-                "CREATE TABLE orders (id UInt32, customer_id UInt32, created DateTime, status String, total Int32, version UInt32, deleted UInt8)"
-                        + " ENGINE = ReplacingMergeTree(version, deleted) ORDER BY id",
-                "CREATE TABLE customers (id UInt32, country String, name String) ENGINE = ReplacingMergeTree ORDER BY id",
-                "CREATE TABLE log (n UInt32, x Float64) ORDER BY n",
-                "INSERT INTO customers VALUES (1, 'de', 'Ada'), (2, 'fr', 'Bob')");
-        order(1, 1, 10, 1);
-        order(2, 1, 40, 1);
-        order(3, 2, 20, 1);
-    }
-
-    private static void order(long id, int customer, long total, int version) throws Exception {
-        node.run("INSERT INTO orders (id, customer_id, created, status, total, version) VALUES (" + id + ", " + customer
-                + ", '2027-01-01 10:00:00', 'new', " + total + ", " + version + ")");
-    }
-
-    private static void delete(int id) throws Exception {
-        node.run("INSERT INTO orders (id, version, deleted) VALUES (" + id + ", 99, 1)");
-    }
-
-    private static String definition(String clauses, String query) {
-        return "CREATE MATERIALIZED VIEW v REFRESH EVERY 1 YEAR INCREMENTAL " + clauses + " AS " + query;
-    }
-
-    private static void create(String clauses, String query) throws Exception {
-        node.run(definition(clauses, query), "SYSTEM WAIT VIEW v");
-    }
-
-    private static String rows(String table) throws Exception {
-        node.run("SYSTEM WAIT VIEW v");
-        return node.ask("SELECT * FROM " + table + " ORDER BY ALL").replace('\t', ' ').replace("\n", "; ");
-    }
-
-    private static String status(String columns) throws Exception {
-        return node.ask("SELECT " + columns + " FROM system.view_refreshes WHERE view = 'v'");
-    }
-
-    private static void assertEqualsQuery(String query) throws Exception {
-        node.run("SYSTEM WAIT VIEW v");
-        assertThat(node.ask("SELECT * FROM v ORDER BY ALL"))
-                .isEqualTo(node.ask("final=1", "SELECT * FROM (" + query + ") ORDER BY ALL"));
-    }
+/** Incremental views on one node. */
+final class IncrementalViewIT extends ShopWithView {
 
     @Test
     void followsUpdatesDeletesAndLateCustomersWithoutItsWholeQuery() throws Exception {
@@ -234,31 +161,6 @@ final class IncrementalViewIT {
         assertThat(node.ask("SYSTEM WAIT VIEW v")).contains("for the group customer_id = 2");
     }
 
-    @Test
-    void aWideTableFollowsTheColumnsOfItsSource() throws Exception {
-        create("ORDER BY (status, id)", "SELECT * EXCEPT (version, deleted, created) FROM orders");
-        node.run("ALTER TABLE orders ADD COLUMN note String DEFAULT 'none', DROP COLUMN customer_id",
-                "ALTER TABLE orders MODIFY COLUMN total Int64",
-                "INSERT INTO orders (id, status, total, version) VALUES (1, 'paid', 5000000000, 2)");
-        assertThat(rows("v")).isEqualTo("1 paid 5000000000 none; 2 new 40 none; 3 new 20 none");
-
-        node.run("INSERT INTO orders (id, status, total, version) VALUES (2, 'paid', 40, 2)");
-        assertThat(rows("(SELECT status, count() FROM v GROUP BY status)")).isEqualTo("new 1; paid 2");
-    }
-
-    @Test
-    void aKeyThatOutgrowsItsTypeAndAColumnThatIsGoneStopTheViewAndNotItsSource() throws Exception {
-        create("", "SELECT total, count() AS c FROM orders GROUP BY total");
-        node.run("ALTER TABLE orders MODIFY COLUMN total Int64");
-        order(4, 1, 10, 1);
-        assertThat(rows("v")).isEqualTo("10 2; 20 1; 40 1");
-        order(5, 1, 5_000_000_000L, 1);
-        assertThat(node.ask("SYSTEM WAIT VIEW v")).contains("Code: 730", "Int32");
-
-        node.run("ALTER TABLE orders RENAME COLUMN total TO amount");
-        assertThat(node.ask("SYSTEM WAIT VIEW v")).contains("UNKNOWN_IDENTIFIER");
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"TRUNCATE TABLE v", "DELETE FROM v WHERE 1", "ALTER TABLE v UPDATE total = 0 WHERE 1",
         "ALTER TABLE v DROP PARTITION tuple()"})
@@ -274,74 +176,6 @@ final class IncrementalViewIT {
         order(1, 1, 11, 2);
 
         assertThat(rows("(SELECT * FROM v SETTINGS final = 0)")).isEqualTo("1 51");
-    }
-
-    @Test
-    void aKeyThatWouldLoseDigitsStopsTheView() throws Exception {
-        node.run("CREATE TABLE prices (id UInt8, price Decimal(10, 1)) ENGINE = ReplacingMergeTree ORDER BY id",
-                "INSERT INTO prices VALUES (1, 1.1)");
-        create("", "SELECT price, count() AS c FROM prices GROUP BY price");
-        assertThat(node.ask(
-                "ALTER TABLE v MODIFY QUERY SELECT toInt8(price) AS price, count() AS c FROM prices GROUP BY price"))
-                .contains("Code: 524");
-
-        node.run("ALTER TABLE prices MODIFY COLUMN price Decimal(12, 3)", "INSERT INTO prices VALUES (2, 1.123)");
-
-        assertThat(node.ask("SYSTEM WAIT VIEW v")).contains("price = 1.123 does not fit");
-        assertThat(node.ask("SELECT * FROM v")).isEqualTo("1.1\t1");
-    }
-
-    @Test
-    void anEnumInItsKeyGetsNewValues() throws Exception {
-        node.run("CREATE TABLE moods (id UInt8, mood Enum8('good' = 1)) ENGINE = ReplacingMergeTree ORDER BY id",
-                "INSERT INTO moods VALUES (1, 'good')");
-        create("", "SELECT mood, count() AS c FROM moods GROUP BY mood");
-
-        node.run("ALTER TABLE moods MODIFY COLUMN mood Enum8('good' = 1, 'bad' = 2)",
-                "INSERT INTO moods VALUES (2, 'bad')");
-
-        assertThat(rows("v")).isEqualTo("good 1; bad 1");
-    }
-
-    @Test
-    void aNewColumnIsSeenOnlyOnceARoundHasFilledIt() throws Exception {
-        create("", "SELECT id, status AS x FROM orders");
-
-        node.run("ALTER TABLE v MODIFY QUERY SELECT id, intDiv(100, total - 10) AS x FROM orders");
-        assertThat(node.ask("SYSTEM WAIT VIEW v")).contains("Division by zero");
-        assertThat(node.ask("SELECT x FROM v")).contains("UNKNOWN_IDENTIFIER");
-        assertThat(node.ask("SELECT * FROM v WHERE id = 1")).isEqualTo("1");
-
-        order(1, 1, 11, 2);
-        assertThat(rows("v")).isEqualTo("1 100; 2 3; 3 10");
-        assertThat(status("full_computations")).isEqualTo("2");
-    }
-
-    @Test
-    void theTableAfterToFollowsAColumnOfAnotherTypeAndOneThatItGetsLater() throws Exception {
-        node.run(
-                "CREATE TABLE t (id UInt32, x Float64, _version UInt64, _deleted UInt8) ENGINE = ReplacingMergeTree(_version, _deleted) ORDER BY id");
-        create("TO t", "SELECT id, total / 16 AS x FROM orders");
-
-        node.run("ALTER TABLE v MODIFY QUERY SELECT id, intDiv(total, 16) AS x FROM orders");
-        assertThat(rows("(SELECT id, x FROM t FINAL)")).isEqualTo("1 0; 2 2; 3 1");
-        node.run("ALTER TABLE t DROP COLUMN x", "SYSTEM WAIT VIEW v", "ALTER TABLE t ADD COLUMN x UInt8");
-        assertThat(rows("(SELECT id, x FROM t FINAL)")).isEqualTo("1 0; 2 2; 3 1");
-        assertThat(node.ask("exactly_once=strict",
-                definition("TO t", "SELECT id FROM orders").replace("CREATE", "CREATE OR REPLACE")))
-                .contains("Code: 344", "MODIFY QUERY");
-    }
-
-    @Test
-    void immutableRowsLoseNoColumnUntilTheUserSaysSo() throws Exception {
-        create("IMMUTABLE WHERE id = 1", "SELECT id, total, status FROM orders");
-
-        node.run("ALTER TABLE v MODIFY QUERY SELECT id, total FROM orders");
-        String error = node.ask("SYSTEM WAIT VIEW v");
-        assertThat(node.ask("SELECT status FROM v WHERE id = 1")).isEqualTo("new");
-
-        node.run(error.substring(error.indexOf("ALTER TABLE"), error.indexOf("COLUMN status")) + "COLUMN status");
-        assertThat(rows("v")).isEqualTo("1 10; 2 40; 3 20");
     }
 
     @Test
@@ -386,15 +220,6 @@ final class IncrementalViewIT {
                 .headers()
                 .firstValue("X-Millrace-Notice")
                 .orElseThrow()).contains("default.v will lose");
-    }
-
-    @Test
-    void aDefaultThatIsComputedOnReadingStopsTheViewUntilItIsStored() throws Exception {
-        node.run("ALTER TABLE orders ADD COLUMN luck UInt32 DEFAULT rand()",
-                definition("", "SELECT sum(luck) AS s FROM orders"));
-        assertThat(node.ask("SYSTEM WAIT VIEW v")).contains("MATERIALIZE COLUMN");
-        node.run("ALTER TABLE orders MATERIALIZE COLUMN luck SETTINGS mutations_sync = 1");
-        assertEqualsQuery("SELECT sum(luck) FROM orders");
     }
 
     @Test
@@ -504,6 +329,7 @@ final class IncrementalViewIT {
             SELECT id, rand() AS r FROM orders                                                   | rand()
             SELECT id, _part FROM orders                                                         | does not store
             SELECT count() FROM numbers(3)                                                       | no mirror
+            SELECT count() FROM cluster(default, default.orders)                                 | no mirror
             SELECT id FROM orders SETTINGS final = 0                                             | final = 0
             SELECT n FROM log                                                                    | several rows with one key
             SELECT total FROM orders                                                             | does not select id
@@ -598,5 +424,22 @@ final class IncrementalViewIT {
         assertThat(node.send("", "CREATE MATERIALIZED VIEW w ORDER BY n AS SELECT n FROM log")
                 .headers()
                 .firstValue("X-Millrace-Notice")).isEmpty();
+    }
+
+    @Test
+    void anOrdinaryViewThatWouldGetNoRowsFromItIsRefused() throws Exception {
+        create("", REVENUE);
+
+        assertThat(node.ask("CREATE MATERIALIZED VIEW w ORDER BY day AS SELECT day FROM v")).contains("Code: 36",
+                "would get no rows", "TO");
+    }
+
+    @Test
+    void aRoundThatIsAskedForDoesNotWaitForTheViewItDependsOn() throws Exception {
+        node.run("CREATE MATERIALIZED VIEW first REFRESH EVERY 1 YEAR ORDER BY n EMPTY AS SELECT n FROM log",
+                "SYSTEM STOP VIEW first",
+                "CREATE MATERIALIZED VIEW v REFRESH EVERY 1 YEAR DEPENDS ON first INCREMENTAL AS SELECT id FROM orders");
+
+        assertThat(rows("v")).isEqualTo("1; 2; 3");
     }
 }
