@@ -24,7 +24,8 @@ record RefreshSchedule(RefreshClause clause, long seed, List<Dependency> depende
     /** Periods count from the Monday before 1970, so that weeks start on Mondays. */
     private static final long MONDAY_MS = Duration.ofDays(-3).toMillis();
 
-    /** An incremental view rests twice as long as its round took, so that it leaves most of the time to ingestion, but no longer than this. */
+    /** An incremental view rests twice as long as its round has exceeded this time. Rounds are longer when changes pile up, or the cores are busy. */
+    private static final long SHORT_ROUND_MS = 1000;
     private static final long LONGEST_REST_MS = 10_000;
 
     record Dependency(String uuid, RefreshClause clause, RefreshState.Success success) {}
@@ -134,7 +135,7 @@ record RefreshSchedule(RefreshClause clause, long seed, List<Dependency> depende
     }
 
     private RefreshState ended(RefreshState claimed, long nowMs, String error) {
-        long restMs = Math.clamp(2 * (nowMs - claimed.attempt().atMs()), 0, LONGEST_REST_MS);
+        long restMs = Math.clamp(2 * (nowMs - claimed.attempt().atMs() - SHORT_ROUND_MS), 0, LONGEST_REST_MS);
         return claimed.ended(nowMs, error).restingUntil(clause.isIncremental() ? nowMs + restMs : 0);
     }
 

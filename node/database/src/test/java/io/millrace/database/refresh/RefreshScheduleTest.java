@@ -66,6 +66,16 @@ final class RefreshScheduleTest {
                 .isEqualTo(at("18:50:00"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"700, 1000", "3000, 7000", "60000, 70000"})
+    void anIncrementalViewRestsOnlyAfterALongRound(long roundMs, long nextAfterMs) {
+        RefreshSchedule schedule = schedule("EVERY 1 SECOND INCREMENTAL");
+
+        RefreshState state = schedule.succeeded(schedule.first("i", NOW).claimed("n", "i", NOW), NOW + roundMs);
+
+        assertThat(schedule.dueMs(state)).isEqualTo(NOW + nextAfterMs);
+    }
+
     @Test
     void randomTimesKeepOneRefreshForEachSlot() {
         RefreshSchedule schedule = schedule("EVERY 1 HOUR RANDOMIZE FOR 20 MINUTE EMPTY");
