@@ -2,6 +2,7 @@ package io.millrace.sql.bulk;
 
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.LongColumn;
 import io.millrace.values.hash.IntHash;
 import io.millrace.values.type.DataType;
 import java.util.Arrays;
@@ -58,11 +59,18 @@ public final class FewNumbers {
 
     /** 1 where the row is in the set, else 0. */
     public byte[] contains(Column column, int rowCount) {
+        if (column instanceof LongColumn longs) {
+            return contains(longs.values(), longs.offset(), rowCount);
+        }
         long[] bits = new long[Allowance.arrayLength(rowCount, Long.BYTES)];
         KeyBits.read(column, rowCount, bits);
+        return contains(bits, 0, rowCount);
+    }
+
+    private byte[] contains(long[] bits, int offset, int rowCount) {
         byte[] out = new byte[rowCount];
         for (int i = 0; i < rowCount; i++) {
-            long difference = slots[slotOf(bits[i])] ^ bits[i];
+            long difference = slots[slotOf(bits[offset + i])] ^ bits[offset + i];
             out[i] = (byte) ((difference - 1 & ~difference) >>> 63);
         }
         return out;
