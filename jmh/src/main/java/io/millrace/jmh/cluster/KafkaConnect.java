@@ -38,22 +38,10 @@ final class KafkaConnect {
         this.lakes = lakes;
     }
 
-    /** Has Maven fetch what {@code jmh/connect/pom.xml} names, and returns the class path. */
-    private static String installed(Path scratch, Teardown teardown) throws IOException, InterruptedException {
-        Path file = scratch.resolve("classpath");
-        MeasuredProcess maven = teardown.add(MeasuredProcess.startSilent("Maven", List.of("mvn", "-B", "-q", "-f",
-                "jmh/connect/pom.xml", "dependency:build-classpath", "-Dmdep.outputFile=" + file), Map.of(),
-                scratch.resolve("maven.log")));
-        if (maven.awaitExit() != 0) {
-            throw new CommandException("Maven could not fetch Kafka Connect:\n" + maven.explain());
-        }
-        return Files.readString(file).strip();
-    }
-
     /** With the heap and the collector that Kafka's own script gives it. */
     static KafkaConnect start(String bootstrap, Path lakes, Path scratch, Teardown teardown)
             throws IOException, InterruptedException {
-        String classPath = installed(scratch, teardown);
+        String classPath = PeerLibraries.fetch("jmh/connect/pom.xml", scratch, teardown);
         var _ = Topics.ensure(bootstrap, "control-iceberg", 1);
         URI address = URI.create("http://127.0.0.1:" + freePort());
         Path settings = Files.write(scratch.resolve("worker.properties"), List.of(

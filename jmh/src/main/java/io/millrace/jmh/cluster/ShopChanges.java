@@ -60,7 +60,7 @@ final class ShopChanges {
     List<String> setUp() throws IOException, InterruptedException {
         List<String> statements = new ArrayList<>();
         for (String table : List.of("orders", "customers")) {
-            Topics.ensure(bootstrap, prefix + table, 1);
+            Topics.ensure(bootstrap, topic(table), 1);
             String columns = table.equals("orders") ? ORDER : CUSTOMER;
             statements.addAll(List.of(
                     "CREATE TABLE " + table + " (" + columns
@@ -82,11 +82,36 @@ final class ShopChanges {
         return statements;
     }
 
+    /** Creates the topics, and sends the customers that {@link #setUp} inserts. It also sends one order, whose customer comes last. */
+    void sendCustomers() throws InterruptedException {
+        for (String table : List.of("orders", "customers")) {
+            var _ = Topics.ensure(bootstrap, topic(table), 1);
+        }
+        for (long i = 1; i <= CUSTOMERS + 1; i++) {
+            long id = (customerOf(1) + i) % (CUSTOMERS + 1);
+            customer(id, id == 0 ? PROBE : "c" + random.nextInt(COUNTRIES));
+        }
+        order(1, customerOf(1), "paid", false);
+        flush();
+    }
+
+    /** Sends as many orders as {@link #setUp} inserts, and returns how many of them the query counts. */
+    long sendOrders() {
+        for (long id = 0; id < firstCount; id++) {
+            order(id, customerOf(id), id % 20 == 0 ? "cancelled" : "paid", false);
+        }
+        flush();
+        return firstCount - Math.ceilDiv(firstCount, 20);
+    }
+
+    String topic(String table) {
+        return prefix + table;
+    }
+
     void send(Mix mix, long count) {
         for (long i = 0; i < count; i++) {
             if (mix != Mix.RECENT_WITHOUT_CUSTOMERS && i % 100 == 0) {
-                send("customers", "{\"id\":" + (1 + random.nextLong(CUSTOMERS)) + ",\"country\":\"c"
-                        + random.nextInt(COUNTRIES) + "\",\"version\":" + ++version + "}");
+                customer(1 + random.nextLong(CUSTOMERS), "c" + random.nextInt(COUNTRIES));
             } else if (mix != Mix.ANY && random.nextBoolean()) {
                 long id = orderCount++;
                 order(id, customerOf(id), "new", false);
@@ -96,6 +121,10 @@ final class ShopChanges {
                 order(id, customerOf(id), random.nextInt(10) == 0 ? "cancelled" : "paid", random.nextInt(20) == 0);
             }
         }
+        flush();
+    }
+
+    private void flush() {
         producer.flush();
         failure.throwIfAny(bootstrap);
     }
@@ -114,6 +143,10 @@ final class ShopChanges {
         return FIRST_SECOND + order * SECONDS_APART;
     }
 
+    private void customer(long id, String country) {
+        send("customers", "{\"id\":" + id + ",\"country\":\"" + country + "\",\"version\":" + ++version + "}");
+    }
+
     private void order(long id, long customer, String status, boolean isDeleted) {
         send("orders",
                 "{\"id\":" + id + ",\"customer_id\":" + customer + ",\"created\":" + createdOf(id) + ",\"status\":\""
@@ -123,7 +156,7 @@ final class ShopChanges {
     }
 
     private void send(String table, String message) {
-        var _ = producer.send(new ProducerRecord<>(prefix + table, message.getBytes(StandardCharsets.US_ASCII)),
+        var _ = producer.send(new ProducerRecord<>(topic(table), message.getBytes(StandardCharsets.US_ASCII)),
                 failure);
     }
 }

@@ -18,6 +18,7 @@ import io.millrace.jmh.measure.Spread;
 import io.millrace.jmh.measure.Teardown;
 import io.millrace.jmh.measure.Verdicts;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,16 +43,17 @@ public final class ViewCost {
     /** The merges that an insert causes have ended after this time, and so do not count for a round. */
     private static final Duration MERGES = Duration.ofMillis(300);
     private static final Duration DEADLINE = Duration.ofMinutes(10);
+    private static final String PROBES = "SELECT sum(orders) FROM revenue WHERE country = '" + ShopChanges.PROBE + "'";
 
     /** What it can measure. */
     private enum Step {
-        ROUNDS, STREAM, INGESTION
+        ROUNDS, STREAM, FLINK, INGESTION
     }
 
     @Command(name = "./jmh/run views", description = """
             One node keeps revenue by country and day current with an incremental view, while orders and customers change.
             It compares the CPU time of a round with that of the whole query, and with a tenth of the orders.
-            Then it measures the delay of a steady stream, whose CPU time and memory it compares with ClickHouse's refreshable view.
+            Then it measures the delay of a steady stream, whose CPU time and memory it compares with ClickHouse's refreshable view and Flink's SQL.
             Last, it reads a backlog with and without the view.
             """)
     private static final class Options {
@@ -63,7 +65,7 @@ public final class ViewCost {
         @Within(least = 1, most = 3600)
         int seconds = 30;
 
-        @Option(names = "--only", paramLabel = "STEP", description = "rounds, stream or ingestion; without it, all three")
+        @Option(names = "--only", paramLabel = "STEP", description = "rounds, stream, flink or ingestion; without it, all of them")
         @Nullable
         Step only;
 
@@ -109,10 +111,17 @@ public final class ViewCost {
                 if (options.has(Step.ROUNDS)) {
                     cost.measureRounds();
                 }
-                if (options.has(Step.STREAM)) {
+                if (options.has(Step.STREAM) || options.has(Step.FLINK)) {
                     ProcessUsage own = cost.measureStream();
-                    cost.compare(own, teardown.add(ClickHouse.installed(System.err::println, teardown)
-                            .startAnswering(scratch.sub("clickhouse"))));
+                    if (options.has(Step.STREAM)) {
+                        cost.compare(own, "ClickHouse",
+                                cost.streamToClickHouse(teardown.add(ClickHouse.installed(System.err::println, teardown)
+                                        .startAnswering(scratch.sub("clickhouse")))));
+                    }
+                    if (options.has(Step.FLINK)) {
+                        cost.compare(own, "Flink",
+                                cost.streamToFlink(services.bootstrap(), scratch.sub("flink"), teardown));
+                    }
                 }
                 if (options.has(Step.INGESTION)) {
                     cost.measureIngestion();
@@ -192,10 +201,10 @@ public final class ViewCost {
         sql.run("SELECT (SELECT count() FROM orders), (SELECT count() FROM customers) SETTINGS wait_for_kafka = 1, wait_for_kafka_timeout_ms = 600000");
     }
 
-    /** Asks one of the two systems. */
+    /** Asks a view how many probes it has. */
     @FunctionalInterface
-    private interface Client {
-        String run(String statement) throws IOException, InterruptedException;
+    private interface Probes {
+        long count() throws IOException, InterruptedException;
     }
 
     @FunctionalInterface
@@ -207,15 +216,17 @@ public final class ViewCost {
     private record Streamed(double delayP99Seconds, ProcessUsage usage) {}
 
     private ProcessUsage measureStream() throws IOException, InterruptedException {
-        Streamed own = stream(open(options.orderCount, "1 SECOND"), sql::run, node::usage);
+        Streamed own = stream(open(options.orderCount, "1 SECOND"), () -> Long.parseLong(sql.run(PROBES).strip()),
+                node::usage);
         close();
         verdicts.atMost("seconds from a message to the view, p99", own.delayP99Seconds(), 3);
         verdicts.add("cores that the node takes for the stream and the view",
                 own.usage().cpuSeconds() / options.seconds);
+        verdicts.add("its peak memory in MiB", own.usage().peakBytes() >> 20);
         return own.usage();
     }
 
-    private void compare(ProcessUsage own, MeasuredProcess clickHouse) throws IOException, InterruptedException {
+    private Streamed streamToClickHouse(MeasuredProcess clickHouse) throws IOException, InterruptedException {
         ShopChanges shop = shops.apply(options.orderCount);
         // The default database of the embedded ClickHouse takes no refreshable view.
         clickHouse.ask("CREATE DATABASE shop ENGINE = Atomic");
@@ -226,16 +237,34 @@ public final class ViewCost {
         clickHouse.ask(
                 "CREATE MATERIALIZED VIEW revenue REFRESH EVERY 1 SECOND ENGINE = MergeTree ORDER BY (country, day) AS "
                         + ShopChanges.QUERY + " SETTINGS final = 1");
-        Streamed other = stream(shop, clickHouse::ask, clickHouse::usage);
-        clickHouse.close();
-        verdicts.add("seconds from a message to ClickHouse's refreshable view, p99", other.delayP99Seconds());
-        verdicts.atMost("CPU time by that of ClickHouse", own.cpuSeconds() / other.usage().cpuSeconds(), 1 / 3.0);
-        verdicts.atMost("peak memory by that of ClickHouse", (double) own.peakBytes() / other.usage().peakBytes(),
+        try (clickHouse) {
+            return stream(shop, () -> Long.parseLong(clickHouse.ask(PROBES)), clickHouse::usage);
+        }
+    }
+
+    /** Flink has no tables to fill, so it first reads the history from the topics. */
+    private Streamed streamToFlink(String bootstrap, Path scratch, Teardown teardown)
+            throws IOException, InterruptedException {
+        ShopChanges shop = shops.apply(options.orderCount);
+        shop.sendCustomers();
+        try (FlinkRevenue flink = FlinkRevenue.start(shop, bootstrap, scratch, teardown)) {
+            flink.awaitOrders(1); // An order that comes before its customer would be counted, taken back and counted again.
+            flink.awaitOrders(shop.sendOrders());
+            return stream(shop, flink::probeCount, flink::usage);
+        }
+    }
+
+    private void compare(ProcessUsage own, String name, Streamed other) {
+        verdicts.add("seconds from a message to the view in " + name + ", p99", other.delayP99Seconds());
+        verdicts.add("cores that " + name + " takes", other.usage().cpuSeconds() / options.seconds);
+        verdicts.add("its peak memory in MiB", other.usage().peakBytes() >> 20);
+        verdicts.atMost("CPU time by that of " + name, own.cpuSeconds() / other.usage().cpuSeconds(), 1 / 3.0);
+        verdicts.atMost("peak memory by that of " + name, (double) own.peakBytes() / other.usage().peakBytes(),
                 1 / 3.0);
     }
 
     /** Ten times a second, it sends changes and a probe, and asks the view how many probes it has. */
-    private Streamed stream(ShopChanges shop, Client client, Usage usage) throws IOException, InterruptedException {
+    private Streamed stream(ShopChanges shop, Probes probes, Usage usage) throws IOException, InterruptedException {
         int ticks = options.seconds * TICKS_A_SECOND;
         List<Long> sentNs = new ArrayList<>();
         List<Double> delays = new ArrayList<>();
@@ -251,8 +280,7 @@ public final class ViewCost {
             if (System.nanoTime() - startNs > DEADLINE.plusSeconds(2L * options.seconds).toNanos()) {
                 throw new CommandException("the view has only " + delays.size() + " of " + sentNs.size() + " probes");
             }
-            long seen = Long.parseLong(
-                    client.run("SELECT sum(orders) FROM revenue WHERE country = '" + ShopChanges.PROBE + "'").strip());
+            long seen = probes.count();
             while (delays.size() < seen) {
                 delays.add((System.nanoTime() - sentNs.get(delays.size())) / 1e9);
             }
