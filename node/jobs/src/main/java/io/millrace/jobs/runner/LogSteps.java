@@ -1,6 +1,7 @@
 package io.millrace.jobs.runner;
 
 import io.millrace.catalog.definition.TableEntry;
+import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.table.CursorPhase;
 import io.millrace.coordination.table.JobCursor;
 import io.millrace.coordination.table.JobMarks;
@@ -103,8 +104,19 @@ record LogSteps(JobServices services, Batches batches, RoundTimers timers) {
     Duration copy(RunningJob running, JobCursor cursor) {
         MergeTreeSource source = services.mergeTree(running.source());
         services.rounds().awaitParts(source.replica(), cursor.round());
-        return batches.copy(running, cursor.round().isFirst(), RoundBatch.unreadRows(source, cursor.round()),
-                readerAt(running, source.replica().path(), cursor));
+        try {
+            return batches.copy(running, cursor.round().isFirst(), RoundBatch.unreadRows(source, cursor.round()),
+                    readerAt(running, source.replica().path(), cursor));
+        } catch (UserException e) {
+            // If this node has stood still, another may have ended the round. Its parts can then be merged or gone, which is no fault of the job.
+            if (ownPosition(running).marks()
+                    .cursorOf(running.job().mark())
+                    .map(JobCursor::heldBlocks)
+                    .equals(Optional.of(cursor.heldBlocks()))) {
+                throw e;
+            }
+            throw new StaleBlockException("another node has ended the round");
+        }
     }
 
     private Batches.Reader readerAt(RunningJob running, TablePath log, JobCursor cursor) {
