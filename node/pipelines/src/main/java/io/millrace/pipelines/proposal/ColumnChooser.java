@@ -48,9 +48,9 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, boolean 
     ColumnChoice choose(FieldSample field, boolean isKey) {
         Optional<ConnectField> connect = Optional.ofNullable(declared.get(field.name()));
         ColumnChoice choice = connect.flatMap(known -> known.logicalColumn(field))
+                .or(() -> connect.flatMap(ConnectField::numberType).map(type -> ofSchema(field, type)))
                 .or(() -> isKey && !(field.plainType() instanceof TimeType) ? Optional.empty()
                         : TimeFields.recognise(field))
-                .or(() -> connect.flatMap(ConnectField::numberType).map(type -> ofSchema(field, type)))
                 .orElseGet(() -> ofValues(field));
         if (isKey || !ColumnRules.mayBeNullable(choice.type())) {
             return choice;

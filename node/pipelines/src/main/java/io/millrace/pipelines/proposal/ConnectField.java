@@ -28,6 +28,7 @@ record ConnectField(String type, String logicalName, boolean isOptional, String 
     private static final Schema SCHEMA = new Schema(List.of(new Field("schema",
             DataTypes.parse("Tuple(fields Array(Tuple(" + MEMBERS + ", fields Array(Tuple(" + MEMBERS + ")))))"))));
     private static final int DECIMAL_DIGITS = 38;
+    private static final int VARIABLE_SCALE = 30;
 
     /**
      * By name. Of several declarations of a field the first counts, which is the newest.
@@ -73,6 +74,9 @@ record ConnectField(String type, String logicalName, boolean isOptional, String 
                 Optional.of(ColumnChoice.plain(field.name(), EpochUnit.MICROS.type(false), "A time in the schema")
                         .around(TimeFields.usualDay(field)));
             case "Decimal" -> decimal(field);
+            case "io.debezium.data.VariableScaleDecimal" -> Optional.of(variableDecimal(field));
+            case "io.debezium.data.Uuid" ->
+                Optional.of(ColumnChoice.plain(field.name(), DataTypes.parse("UUID"), "A UUID in the schema"));
             default -> Optional.empty();
         };
     }
@@ -89,12 +93,28 @@ record ConnectField(String type, String logicalName, boolean isOptional, String 
         if (field.plainType() != StringType.STRING) {
             return Optional.of(ColumnChoice.plain(field.name(), decimal, "A decimal in the schema"));
         }
-        // The digits are big-endian and as short as they can be, so the sign must be extended.
-        UnaryOperator<String> decode = text -> "reinterpret(reinterpretAsInt128(concat(reverse(base64Decode(" + text
-                + ")), repeat(unhex(if(hex(base64Decode(" + text + ")) >= '8', 'FF', '00')), 16))), '" + decimal.text()
-                + "')";
+        UnaryOperator<String> decode = text -> "reinterpret(" + digits(text, 16) + ", '" + decimal.text() + "')";
         return Optional.of(new ColumnChoice(field.name(), decimal, StringType.STRING, decode,
                 "A decimal in the schema, which is sent as Base64 of its digits", Optional.empty()));
+    }
+
+    /** A value with more digits than the column has makes the view fail, and is not cut. */
+    private static ColumnChoice variableDecimal(FieldSample field) {
+        UnaryOperator<String> decode = json -> {
+            String scale = "JSONExtractInt(" + json + ", 'scale')";
+            String base64 = "JSONExtractString(" + json + ", 'value')";
+            return "toDecimal256(concat(toString(" + digits(base64, 32) + "), 'e', toString(throwIf(" + scale + " > "
+                    + VARIABLE_SCALE + " OR length(" + base64
+                    + ") > 40, 'The decimal has too many digits') - " + scale + ")), " + VARIABLE_SCALE + ")";
+        };
+        return new ColumnChoice(field.name(), new DecimalType(76, VARIABLE_SCALE), StringType.STRING, decode,
+                "A decimal in the schema, which is sent with its scale and the Base64 of its digits", Optional.empty());
+    }
+
+    /** The digits are big-endian and as short as they can be, so the sign must be extended. */
+    private static String digits(String base64, int bytes) {
+        return "reinterpretAsInt" + Byte.SIZE * bytes + "(concat(reverse(base64Decode(" + base64
+                + ")), repeat(unhex(if(hex(base64Decode(" + base64 + ")) >= '8', 'FF', '00')), " + bytes + ")))";
     }
 
     /** Empty for texts, bytes and composite types, whose values tell as much. */
