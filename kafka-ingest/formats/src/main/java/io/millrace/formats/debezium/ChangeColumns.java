@@ -1,12 +1,16 @@
 package io.millrace.formats.debezium;
 
+import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.ValueText;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
@@ -42,6 +46,14 @@ public final class ChangeColumns {
      */
     public static final String MOVES_TO_NEXT = "";
 
+    /**
+    * Begins a special entry in the {@link #OMITTED} list of a delete, which says what the deleted row had in a column. The column's name follows,
+    * then this text again, and then the value as text.
+    */
+    public static final String HAD = "\0";
+    /** The {@link #HAD} entry of a delete whose key may be no real value, but what Debezium puts in place of one that it does not know. */
+    public static final String DOUBTFUL_KEY = HAD;
+
     private static final Map<String, DataType> TYPES = Map.of(VERSION, DataTypes.parse("UInt256"), DELETED,
             NumberType.UINT8, OPERATION, DataTypes.parse("LowCardinality(String)"), OMITTED,
             new ArrayType(StringType.STRING));
@@ -50,6 +62,13 @@ public final class ChangeColumns {
 
     public static boolean includes(String name) {
         return TYPES.containsKey(name);
+    }
+
+    /** Returns a value as a {@link #HAD} entry has it. */
+    public static String textOf(DataType type, Column values, int row, FormatSettings settings) {
+        ByteSink text = new ByteSink(32);
+        new ValueText(type, settings).write(values, row, text);
+        return text.copyString();
     }
 
     public static Field field(String name) {

@@ -7,7 +7,8 @@ import java.nio.ByteBuffer;
 
 /**
  * The position of one change among all changes of its source table. Positions are ordered by {@code timeMs}, {@code file}, {@code place}
- * and {@code offset}, in that order, and are stored as the version of a row.
+ * and {@code offset}, in that order, and are stored as the version of a row. Versions of one row may be ordered
+ * {@linkplain #writeVersionByOffset by offset} before the place.
  *
  * <p>The Kafka offset alone would order changes only while a key stays in its topic partition. The position in the source's log
  * ({@code place}) alone would not do either: it starts anew on another server, an incremental snapshot has none, and a transaction that was
@@ -28,7 +29,7 @@ public record ChangePosition(long timeMs, long file, long place, long offset,
 
     /**
      * The index of the lowest of the four 64-bit words of a row's version number. This word takes no part in the order of changes. It holds
-     * the source's commit time, shifted left by one bit. Its lowest bit is set in the row for a delete that carries the deleted row's last
+     * the source's commit time, shifted left by one bit, and above that the number of the source table. Its lowest bit is set in the row for a delete that carries the deleted row's last
      * values.
      */
     public static final int SOURCE_TIME_WORD = 0;
@@ -44,11 +45,29 @@ public record ChangePosition(long timeMs, long file, long place, long offset,
     private static final int FILE_BITS = 20;
     static final long MAX_FILE = (1 << FILE_BITS) - 1;
 
+    /** Set in {@link #PLACE_WORD} if that word has the offset, and {@link #OFFSET_WORD} the place. */
+    private static final long BY_OFFSET = Long.MIN_VALUE;
+    private static final int TABLE_SHIFT = 44;
+    private static final long SOURCE_TIME_BITS = MAX_TIME_MS << 1;
+
     /** Decodes the position of a stored row from its value in the version column. */
     public static ChangePosition of(FixedBytesColumn versions, int row) {
         long top = versions.wordAt(row, TIME_WORD);
-        return new ChangePosition(top >>> FILE_BITS, top & MAX_FILE, versions.wordAt(row, PLACE_WORD),
-                versions.wordAt(row, OFFSET_WORD), versions.wordAt(row, SOURCE_TIME_WORD) >>> 1);
+        long high = versions.wordAt(row, PLACE_WORD);
+        long low = versions.wordAt(row, OFFSET_WORD);
+        boolean isByOffset = isByOffset(versions, row);
+        return new ChangePosition(top >>> FILE_BITS, top & MAX_FILE, isByOffset ? low : high,
+                isByOffset ? high & ~BY_OFFSET : low,
+                (versions.wordAt(row, SOURCE_TIME_WORD) & SOURCE_TIME_BITS) >>> 1);
+    }
+
+    public static boolean isByOffset(FixedBytesColumn versions, int row) {
+        return (versions.wordAt(row, PLACE_WORD) & BY_OFFSET) != 0;
+    }
+
+    /** Returns the number that the source table of a stored row has in {@link SourceNotes#tables}, or 0. */
+    public static int tableOf(FixedBytesColumn versions, int row) {
+        return (int) (versions.wordAt(row, SOURCE_TIME_WORD) >>> TABLE_SHIFT);
     }
 
     @Override
@@ -107,6 +126,11 @@ public record ChangePosition(long timeMs, long file, long place, long offset,
         return isInLog() && hasPlaceOf(other) && sourceTimeMs == other.sourceTimeMs;
     }
 
+    /** Whether this change came before a TRUNCATE or is that one, also if the connector has sent it again since. */
+    boolean isRemovedBy(ChangePosition truncate) {
+        return compareTo(truncate) <= 0 || isEarlierInLog(truncate) || isSameInLog(truncate);
+    }
+
     private boolean isInLog() {
         return place > 0 && sourceTimeMs > 0;
     }
@@ -119,20 +143,45 @@ public record ChangePosition(long timeMs, long file, long place, long offset,
         JsonScan.LONGS.set(out, SOURCE_TIME_WORD * Long.BYTES, sourceTimeMs << 1);
         JsonScan.LONGS.set(out, OFFSET_WORD * Long.BYTES, offset);
         JsonScan.LONGS.set(out, PLACE_WORD * Long.BYTES, place);
-        JsonScan.LONGS.set(out, TIME_WORD * Long.BYTES, timeMs << FILE_BITS | file);
+        JsonScan.LONGS.set(out, TIME_WORD * Long.BYTES, timeWord());
+    }
+
+    /**
+     * As {@link #writeVersion}, for a mirror with {@link SourceNotes}. Within a millisecond, such versions are ordered by their offsets, which
+     * is the order of the commits. PostgreSQL writes an INSERT to its log before it waits for a DELETE of the same key, so places would not do.
+     */
+    void writeVersionByOffset(byte[] out, int table) {
+        JsonScan.LONGS.set(out, SOURCE_TIME_WORD * Long.BYTES, (long) table << TABLE_SHIFT | sourceTimeMs << 1);
+        JsonScan.LONGS.set(out, OFFSET_WORD * Long.BYTES, place);
+        JsonScan.LONGS.set(out, PLACE_WORD * Long.BYTES, BY_OFFSET | offset);
+        JsonScan.LONGS.set(out, TIME_WORD * Long.BYTES, timeWord());
+    }
+
+    private long timeWord() {
+        return timeMs << FILE_BITS | file;
     }
 
     /** Returns the SQL condition that selects the stored rows whose changes came before this position. */
     public String rowsBefore() {
-        return ChangeColumns.VERSION + " < " + number(timeMs << FILE_BITS | file, place, offset);
+        String storedPlace = masked(0, 0, -1, 0);
+        return "(" + ChangeColumns.VERSION + " < " + number(timeWord(), place, offset, 0) + " OR "
+                + masked(-1, BY_OFFSET, 0, 0) + " = " + number(timeWord(), BY_OFFSET, 0, 0) + " AND (" + storedPlace
+                + " < " + number(0, 0, place, 0)
+                + " OR " + storedPlace + " = " + number(0, 0, place, 0) + " AND " + ChangeColumns.VERSION + " < "
+                + number(timeWord(), BY_OFFSET | offset, 0, 0) + "))";
     }
 
     /**
      * Returns the SQL condition that selects the stored rows which a snapshot lacks, if this position is the end of that snapshot. These
      * are the earlier rows that the snapshot has not sent itself.
      */
-    public String rowsBeforeSnapshot() {
+    String rowsBeforeSnapshot() {
         return rowsBefore() + " AND NOT " + rowsWithPlace();
+    }
+
+    /** The same for a source without places. A snapshot has sent those rows of any snapshot that came after the end of the previous one. */
+    String rowsBeforeSnapshotFrom(long fromMs) {
+        return rowsBefore() + " AND (" + streamedRows() + " OR " + rowsBeforeTime(fromMs) + ")";
     }
 
     /**
@@ -140,17 +189,36 @@ public record ChangePosition(long timeMs, long file, long place, long offset,
      * that snapshot.
      */
     public String rowsOfSnapshotUntil(long untilMs) {
-        return new ChangePosition(untilMs + 1, 0, 0, 0, 0).rowsBefore() + " AND " + rowsWithPlace();
+        return rowsBeforeTime(untilMs + 1) + " AND " + rowsWithPlace();
+    }
+
+    /** Returns the SQL condition that selects the stored rows which no snapshot has sent. */
+    public static String streamedRows() {
+        return masked(0, 0, 0, SOURCE_TIME_BITS) + " != 0";
+    }
+
+    /** Returns the SQL condition that selects the stored rows of the source table with this number. */
+    public static String rowsOfTable(int table) {
+        return masked(0, 0, 0, -1L << TABLE_SHIFT) + " = " + number(0, 0, 0, (long) table << TABLE_SHIFT);
+    }
+
+    public static String rowsBeforeTime(long timeMs) {
+        return ChangeColumns.VERSION + " < " + number(timeMs << FILE_BITS, 0, 0, 0);
     }
 
     private String rowsWithPlace() {
-        return "bitAnd(" + ChangeColumns.VERSION + ", " + number(MAX_FILE, Long.MAX_VALUE, 0) + ") = "
-                + number(file, place, 0);
+        return "(" + masked(MAX_FILE, -1, 0, 0) + " = " + number(file, place, 0, 0) + " OR "
+                + masked(MAX_FILE, BY_OFFSET, -1, 0) + " = " + number(file, BY_OFFSET, place, 0) + ")";
     }
 
-    private static String number(long timeWord, long placeWord, long offsetWord) {
-        return "toUInt256('" + new BigInteger(
-                ByteBuffer.allocate(VERSION_BYTES).putLong(timeWord).putLong(placeWord).putLong(offsetWord).array())
-                + "')";
+    private static String masked(long... words) {
+        return "bitAnd(" + ChangeColumns.VERSION + ", " + number(words) + ")";
+    }
+
+    /** @param words from the highest */
+    private static String number(long... words) {
+        ByteBuffer bytes = ByteBuffer.allocate(VERSION_BYTES);
+        bytes.asLongBuffer().put(words);
+        return "toUInt256('" + new BigInteger(1, bytes.array()) + "')";
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.formats.debezium;
 
+import io.millrace.formats.debezium.SourceEvent.SnapshotBound.Mark;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
@@ -62,10 +63,14 @@ final class ChangeReader {
     private static final int FILE = 4;
     private static final int POS = 5;
     private static final int TABLE = 6;
+    private static final int SCHEMA = 7;
+    private static final int DATABASE = 8;
+    private static final int COLLECTION = 9;
 
     static final String DOCUMENT_KEY = "_key";
     private static final String KEY_SCHEMA_HEADER = "__key_schema_id";
     private static final byte[] MONGODB = json("\"mongodb\"");
+    private static final byte[] POSTGRESQL = json("\"postgresql\"");
     private static final ConnectSchema DOCUMENT = ConnectSchema.parse("""
             {"fields": [{"field": "%s", "type": "string"}, {"field": "document", "type": "string"}]}"""
             .formatted(DOCUMENT_KEY));
@@ -73,7 +78,8 @@ final class ChangeReader {
     private final JsonMembers before = new JsonMembers();
     private final JsonMembers after = new JsonMembers();
     private final JsonMembers source = new JsonMembers(
-            List.of("connector", "ts_ms", "snapshot", "lsn", "file", "pos", "table"), Map.of());
+            List.of("connector", "ts_ms", "snapshot", "lsn", "file", "pos", "table", "schema", "db", "collection"),
+            Map.of());
     private final JsonMembers top = new JsonMembers(
             List.of("op", "before", "after", "source", "ts_ms", "__deleted", "__op"),
             Map.of("before", before, "after", after, "source", source));
@@ -86,6 +92,12 @@ final class ChangeReader {
     private ChangePosition position = ChangePosition.START;
     private boolean isFlat;
     private boolean hasSource;
+    private boolean isDocument;
+    private boolean lacksDocument;
+    /** The JSON of the two names in the last {@link #sourceTable}, and that result. */
+    private byte[] lastSchema = new byte[0];
+    private byte[] lastTable = new byte[0];
+    private String lastSourceTable = "";
     private @Nullable JsonMembers row;
     private @Nullable ConnectSchema rowSchema;
     private @Nullable JsonMembers key;
@@ -115,6 +127,8 @@ final class ChangeReader {
      */
     void read(KafkaMessage message, byte[] b, int from, int end) {
         hasSource = false;
+        isDocument = false;
+        lacksDocument = false;
         boolean hasPayload = read(values, "value", message, SchemaId.HEADER, b, from, end);
         key = read(keys, "key", message, KEY_SCHEMA_HEADER, message.keyBytes(), message.keyAt(),
                 message.keyAt() + message.keyLength()) && !keys.members().names().isEmpty() ? keys.members() : null;
@@ -219,15 +233,34 @@ final class ChangeReader {
      * JSON.
      */
     private void readDocument(boolean isDelete) {
-        if (key == null || (!isDelete && top.kind(top.find(AFTER)) != JsonKind.STRING)) {
-            throw new UserException(ErrorCode.INCORRECT_DATA, "A change of MongoDB lacks its key or its document."
-                    + " The connector needs capture.mode = change_streams_update_full");
+        isDocument = true;
+        lacksDocument = !isDelete && top.kind(top.find(AFTER)) != JsonKind.STRING;
+        if (key == null || (lacksDocument && operation != Operation.UPDATE)) {
+            throw missingDocument();
         }
         String id = "{\"" + DOCUMENT_KEY + "\":" + key.json(0);
         key = parsed(documentKey, id + "}");
         row = parsed(after, id + ",\"document\":" + top.json(top.find(AFTER)) + "}");
         rowSchema = DOCUMENT;
         keySchema = DOCUMENT;
+    }
+
+    static UserException missingDocument() {
+        return new UserException(ErrorCode.INCORRECT_DATA, "A change of MongoDB lacks its key or its document."
+                + " The connector needs capture.mode = change_streams_update_full. With that, the document was deleted before the connector could read it");
+    }
+
+    boolean isDocument() {
+        return isDocument;
+    }
+
+    /** Whether the current message is an update of MongoDB without the document. */
+    boolean lacksDocument() {
+        return lacksDocument;
+    }
+
+    boolean isOfPostgreSql() {
+        return hasSource && source.is(source.find(CONNECTOR), POSTGRESQL);
     }
 
     private static JsonMembers parsed(JsonMembers members, String text) {
@@ -293,18 +326,42 @@ final class ChangeReader {
     SourceEvent.@Nullable SnapshotBound snapshotBound() {
         int mark = isOfFullSnapshot() ? source.find(SNAPSHOT) : JsonMembers.ABSENT;
         byte letter = letterOf(source, mark);
-        boolean isStart = letter == 'f' && source.json(mark).startsWith("\"first_");
-        return isStart || letter == 'l' ? new SourceEvent.SnapshotBound(!isStart) : null;
+        if (letter == 'l') {
+            return new SourceEvent.SnapshotBound(source.json(mark).equals("\"last\"") ? Mark.LAST_OF_ALL : Mark.LAST);
+        }
+        return letter == 'f' && source.json(mark).startsWith("\"first_") ? new SourceEvent.SnapshotBound(Mark.FIRST)
+                : null;
     }
 
     /** Returns the name of the source table, if the current message is an envelope whose {@code source} has it. */
     Optional<String> tableName() {
-        if (!hasSource || source.kind(source.find(TABLE)) != JsonKind.STRING) {
-            return Optional.empty();
+        return isNamed(TABLE) ? Optional.of(nameAt(source.find(TABLE))) : Optional.empty();
+    }
+
+    /** Returns the name of the source table with that of its schema or database. It is empty if the message names no table. */
+    String sourceTable() {
+        int schema = isNamed(SCHEMA) ? SCHEMA : DATABASE;
+        int table = isNamed(TABLE) ? TABLE : COLLECTION;
+        if (!isNamed(table)) {
+            return "";
         }
+        if (!source.is(source.find(table), lastTable)
+                || (isNamed(schema) ? !source.is(source.find(schema), lastSchema) : lastSchema.length > 0)) {
+            lastTable = json(source.json(source.find(table)));
+            lastSchema = json(isNamed(schema) ? source.json(source.find(schema)) : "");
+            lastSourceTable = (isNamed(schema) ? nameAt(source.find(schema)) + "." : "") + nameAt(source.find(table));
+        }
+        return lastSourceTable;
+    }
+
+    private boolean isNamed(int name) {
+        return hasSource && source.kind(source.find(name)) == JsonKind.STRING;
+    }
+
+    private String nameAt(int member) {
         JsonText text = new JsonText();
-        var _ = text.read(source.bytes(), source.start(source.find(TABLE)), source.end(source.find(TABLE)));
-        return Optional.of(new String(text.source, text.from, text.length, StandardCharsets.UTF_8));
+        var _ = text.read(source.bytes(), source.start(member), source.end(member));
+        return new String(text.source, text.from, text.length, StandardCharsets.UTF_8);
     }
 
     /**

@@ -13,6 +13,7 @@ import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,9 @@ final class ChangeRows {
     private final ChangeReader change;
     private final Placeholders placeholders;
     private final ConnectReader oldKeys;
+    private final DeletedValues deletedValues;
+    /** The number of the current change's source table; empty unless the table is a mirror with {@link SourceNotes}. */
+    private OptionalInt table = OptionalInt.empty();
     /**
      * Whether the rows go to a table that keeps the latest version of each source row, by key (a mirror with a key). If so, a delete
      * becomes a row that has only the key, and a large value that Debezium has replaced by a placeholder is later taken from the previous
@@ -60,6 +64,7 @@ final class ChangeRows {
         this.change = change;
         this.placeholders = placeholders;
         this.oldKeys = new ConnectReader(new JsonMembers(), settings);
+        this.deletedValues = new DeletedValues(change, placeholders, settings);
         this.versionAt = columns.indexOf(ChangeColumns.VERSION);
         this.deletedAt = columns.indexOf(ChangeColumns.DELETED);
         this.operationAt = columns.indexOf(ChangeColumns.OPERATION);
@@ -76,7 +81,8 @@ final class ChangeRows {
      * That is 1, or 2 if the source row has got a new key and the message leaves out some of its values. In that case a row that names the
      * old key comes first, so that those values can be found under the old key.
      */
-    int append(KafkaMessage message, Binding binding) {
+    int append(KafkaMessage message, Binding binding, OptionalInt sourceTable) {
+        table = sourceTable;
         omitted.clear();
         if (change.operation() == Operation.DELETE) {
             appendDelete(message, binding);
@@ -163,6 +169,9 @@ final class ChangeRows {
                 source.builder.appendDefault();
             }
         }
+        if (hasLookup && table.isPresent()) {
+            deletedValues.addTo(omitted, binding);
+        }
         endRow(Operation.DELETE, binding.target);
     }
 
@@ -210,7 +219,11 @@ final class ChangeRows {
 
     private void endRow(Operation operation, BlockBuilder target) {
         if (versionAt >= 0) {
-            change.position().writeVersion(scratch);
+            if (table.isPresent()) {
+                change.position().writeVersionByOffset(scratch, table.getAsInt());
+            } else {
+                change.position().writeVersion(scratch);
+            }
             Append.bytes(target.column(versionAt), scratch, 0, scratch.length);
         }
         if (deletedAt >= 0) {

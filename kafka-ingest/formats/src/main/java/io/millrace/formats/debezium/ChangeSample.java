@@ -21,6 +21,8 @@ public final class ChangeSample {
     private ChangePosition firstPosition = ChangePosition.START;
     private boolean beginsWithSnapshot;
     private boolean hasFirstRow;
+    private boolean beginsWithLaterChange;
+    private String sourceTable = "";
     private int snapshotRowCount;
     private Optional<String> tableName = Optional.empty();
     private int sureCount;
@@ -56,6 +58,9 @@ public final class ChangeSample {
             beginsWithSnapshot = change.isOfFullSnapshot();
             hasFirstRow = change.isFirstOfSnapshot();
             tableName = change.tableName();
+            sourceTable = change.sourceTable();
+            beginsWithLaterChange = change.operation() == ChangeReader.Operation.UPDATE
+                    || change.operation() == ChangeReader.Operation.DELETE;
         }
     }
 
@@ -118,6 +123,17 @@ public final class ChangeSample {
      */
     public boolean beginsWithFirstRow() {
         return hasFirstRow;
+    }
+
+    /** Whether the oldest sampled change is an update or a delete, so that the source had rows before the topic began. */
+    public boolean beginsWithLaterChange() {
+        return beginsWithLaterChange;
+    }
+
+    /** Returns the notes with which a new mirror begins. */
+    public SourceNotes notes() {
+        return SourceNotes.NONE.withTable(sourceTable)
+                .with(SourceNotes.Flag.IN_SNAPSHOT, beginsWithSnapshot && first != null && first.hasDocuments());
     }
 
     public Optional<String> tableName() {

@@ -1,6 +1,7 @@
 package io.millrace.formats.debezium;
 
 import io.millrace.formats.debezium.ChangeReader.Operation;
+import io.millrace.formats.debezium.SourceEvent.SnapshotBound.Mark;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.formats.input.RowDecoder;
@@ -8,10 +9,12 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.JsonKind;
 import io.millrace.values.type.Schema;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,9 +34,11 @@ public final class DebeziumDecoder implements RowDecoder {
         private final MessageFields fields;
         private final long hash;
         private final boolean hasPresentLayout;
+        private final boolean isOfSnapshot;
         private @Nullable Binding binding;
 
-        MessageShape(MessageFields fields, long hash, boolean hasPresentLayout) {
+        MessageShape(MessageFields fields, long hash, boolean hasPresentLayout, boolean isOfSnapshot) {
+            this.isOfSnapshot = isOfSnapshot;
             this.fields = fields;
             this.hash = hash;
             this.hasPresentLayout = hasPresentLayout;
@@ -52,6 +57,9 @@ public final class DebeziumDecoder implements RowDecoder {
     private final @Nullable MessageShape[] lastShapes = new MessageShape[3];
     private @Nullable KafkaMessage message;
     private @Nullable SourceEvent awaited;
+    /** The source table of the last message, and its number if the history has notes. */
+    private @Nullable String sourceTable;
+    private OptionalInt tableNumber = OptionalInt.empty();
 
     /**
      * Creates a decoder for a Kafka table with these columns.
@@ -68,7 +76,8 @@ public final class DebeziumDecoder implements RowDecoder {
         this.settings = strict(formats);
         this.history = history.orElse(null);
         this.change = new ChangeReader(settings, history.map(known -> known.layout().isFlat()).orElse(readsTombstones));
-        this.rows = new ChangeRows(change, columns, history.filter(known -> !known.key().isEmpty()).isPresent(),
+        this.rows = new ChangeRows(change, columns,
+                history.filter(known -> !known.key().isEmpty() && !known.isHeld()).isPresent(),
                 new Placeholders(placeholder), settings);
     }
 
@@ -124,8 +133,22 @@ public final class DebeziumDecoder implements RowDecoder {
                 || (history != null && history.hasRemoved(change.position()))) {
             return 0;
         }
+        SourceNotes notes = history == null ? null : history.notes();
+        if (notes != null) {
+            takeNote(notes);
+            if (notes.hasRemoved(tableNumber.orElseThrow(), change.position())) {
+                return 0;
+            }
+        }
+        if (change.lacksDocument()) {
+            if (notes == null) {
+                throw ChangeReader.missingDocument();
+            }
+            return 0; // The delete of the document follows.
+        }
         if (operation == Operation.TRUNCATE) {
-            throw history != null ? await(new SourceEvent.Truncate())
+
+            throw history != null ? await(new SourceEvent.Truncate(tableNumber.orElse(0)))
                     : new UserException(ErrorCode.INCORRECT_DATA,
                             "The source table was truncated, which only a mirror can follow");
         }
@@ -143,22 +166,54 @@ public final class DebeziumDecoder implements RowDecoder {
         }
         try {
             // Step 4: convert the values, and append them to the block.
-            return rows.append(kafka, binding);
+            return rows.append(kafka, binding, tableNumber);
         } catch (ChangeRows.UnfitValueException e) {
+            if (notes != null && hasNullInKey(e.column)) {
+                throw notes.has(SourceNotes.Flag.SETS_NULL_KEYS_ASIDE)
+                        ? new UserException(ErrorCode.INCORRECT_DATA,
+                                "The change has NULL in column " + e.column + " of its key")
+                        : await(new SourceEvent.NullKey(e.column));
+            }
             throw history == null ? e.error
                     : await(new SourceEvent.UnfitValue(e.column, String.valueOf(e.getMessage())));
         }
     }
 
+    private boolean hasNullInKey(String column) {
+        JsonMembers key = change.key();
+        return key != null && key.names().contains(column) && key.kind(key.names().indexOf(column)) == JsonKind.NULL;
+    }
+
+    /** @throws DecoderUnavailableException if the current message shows something that the notes lack */
+    private void takeNote(SourceNotes notes) {
+        SourceNotes next = notes;
+        String table = change.sourceTable();
+        if (!table.equals(sourceTable)) {
+            next = notes.withTable(table);
+            tableNumber = OptionalInt.of(notes.numberOf(table));
+        }
+        if (change.operation() == Operation.UPDATE && change.isDocument()) {
+            next = next.afterUpdate(!change.lacksDocument());
+        }
+        if (!next.equals(notes)) {
+            sourceTable = null;
+            throw await(new SourceEvent.NewNotes(next));
+        }
+        sourceTable = table;
+    }
+
     private MessageShape shapeOfMessage() {
         int kind = change.operation() != Operation.DELETE ? 0 : change.row() != null ? 1 : 2;
         MessageShape shape = lastShapes[kind];
-        if (shape == null || !shape.fields.isOf(change)) {
+        boolean isOfSnapshot = change.isOfFullSnapshot();
+        if (shape == null || !shape.fields.isOf(change) || shape.isOfSnapshot != isOfSnapshot) {
             MessageFields fields = MessageFields.of(change);
-            SourceLayout layout = new LayoutReader(change, fields, settings).layout();
+            SourceLayout sent = new LayoutReader(change, fields, settings).layout();
+            SourceLayout layout = history == null ? sent : history.completed(sent, isOfSnapshot);
             shape = new MessageShape(fields, layout.hash(), history == null
                     || (fields.fields().isEmpty() ? history.layout().key().equals(layout.key())
-                            : history.layout().takes(layout)));
+                            : history.layout().takes(layout)),
+                    isOfSnapshot);
             lastShapes[kind] = shape;
         }
         return shape;
@@ -177,13 +232,24 @@ public final class DebeziumDecoder implements RowDecoder {
             return countForOld(shape, followed.changes(), count);
         }
         if (!shape.hasPresentLayout) {
-            throw await(new LayoutReader(change, shape.fields, settings).event(followed.layout()));
+            SourceEvent.NewLayout sent = new LayoutReader(change, shape.fields, settings).event(followed.layout());
+            throw await(
+                    new SourceEvent.NewLayout(followed.completed(sent.layout(), shape.isOfSnapshot), sent.defaults()));
         }
-        SourceEvent.SnapshotBound bound = change.snapshotBound();
-        if (bound != null && followed.snapshotAt().isBefore(change.position().asBound(bound.isEnd()))) {
+        SourceEvent.SnapshotBound bound = snapshotBound(followed);
+        if (bound != null && followed.snapshotAt().isBefore(bound.at(change.position()))) {
             throw await(bound);
         }
         return count;
+    }
+
+    /** MongoDB's connector marks only the last document of its last collection. So there the kind of the messages tells a start and an end. */
+    private SourceEvent.@Nullable SnapshotBound snapshotBound(SourceHistory followed) {
+        if (followed.notes() != null && change.isDocument()
+                && change.isOfFullSnapshot() != followed.notes().has(SourceNotes.Flag.IN_SNAPSHOT)) {
+            return new SourceEvent.SnapshotBound(change.isOfFullSnapshot() ? Mark.FIRST : Mark.AFTER);
+        }
+        return change.snapshotBound();
     }
 
     /**

@@ -1,16 +1,12 @@
 package io.millrace.formats.debezium;
 
-import io.millrace.values.column.ColumnBuilder;
-import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
-import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.JsonKind;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.TypeTraits;
-import io.millrace.values.type.ValueText;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberType;
@@ -34,6 +30,9 @@ record LayoutReader(ChangeReader message, MessageFields fields, FormatSettings s
      * now()}. They are 0, an empty text, 1970-01-01 and the like.
      */
     private static final Pattern DUMMY_DEFAULT = Pattern.compile("(1970-01-01)?[0:. -]*|\\{}");
+    /** Debezium takes these functions of SQL, which have no parentheses, for texts. */
+    private static final Pattern FUNCTION_DEFAULT = Pattern
+            .compile("(CURRENT|SESSION|SYSTEM)_[A-Z]+|USER|LOCALTIME(STAMP)?");
 
     SourceLayout layout() {
         return fields.layout(field -> {
@@ -113,24 +112,11 @@ record LayoutReader(ChangeReader message, MessageFields fields, FormatSettings s
         Optional<String> own = holder == null || message.operation() == ChangeReader.Operation.DELETE ? Optional.empty()
                 : textOf(declared, holder.json(field.member()));
         return textOf(declared, declared.defaultJson()).map(text -> new SourceEvent.Default(text,
-                !DUMMY_DEFAULT.matcher(text).matches() || own.equals(Optional.of(text))));
+                !(DUMMY_DEFAULT.matcher(text).matches() || FUNCTION_DEFAULT.matcher(text).matches())
+                        || own.equals(Optional.of(text))));
     }
 
-    /**
-     * Converts a JSON value of a field to the text that the field's column type has for it. The result is empty for NULL, and for a value
-     * that the type cannot hold.
-     */
     private Optional<String> textOf(ConnectSchema.Member field, String json) {
-        DataType type = field.type().columnType();
-        ColumnBuilder value = type.newBuilder(1);
-        byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
-        try {
-            new ValueInput(field.type(), new Field(field.name(), type), settings, value).put(bytes, 0, bytes.length);
-        } catch (UserException _) {
-            return Optional.empty();
-        }
-        ByteSink text = new ByteSink(32);
-        new ValueText(type, settings).write(value.build(), 0, text);
-        return Optional.of(text.copyString());
+        return ValueInput.textOf(field.type(), new Field(field.name(), field.type().columnType()), json, settings);
     }
 }

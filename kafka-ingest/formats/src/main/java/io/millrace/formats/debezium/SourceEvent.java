@@ -45,17 +45,53 @@ public sealed interface SourceEvent {
         }
     }
 
-    record Truncate() implements SourceEvent {
+    /** A change has NULL in a column of its key, as when Debezium has taken a unique index for the key. */
+    record NullKey(String column) implements SourceEvent {
+        @Override
+        public String reason() {
+            return "a row has NULL in its key";
+        }
+    }
+
+    /** The message shows something that the mirror has to remember, and that changes no table. */
+    record NewNotes(SourceNotes notes) implements SourceEvent {
+        @Override
+        public String reason() {
+            return "the mirror takes note of something new about its source";
+        }
+    }
+
+    /** @param table the number that the source table has in {@link SourceNotes#tables}, or 0 */
+    record Truncate(int table) implements SourceEvent {
         @Override
         public String reason() {
             return "the source table was truncated";
         }
     }
 
-    record SnapshotBound(boolean isEnd) implements SourceEvent {
+    /** A snapshot of the source table starts or ends. */
+    record SnapshotBound(Mark mark) implements SourceEvent {
+        /** Where the message stands in the snapshot. */
+        public enum Mark {
+            FIRST, LAST,
+            /** It is the last row of all tables. */
+            LAST_OF_ALL,
+            /** It is the first change after a snapshot whose last row had no mark. */
+            AFTER
+        }
+
+        boolean isEnd() {
+            return mark != Mark.FIRST;
+        }
+
+        /** Returns the position of the start or the end, given that of the message. */
+        public ChangePosition at(ChangePosition message) {
+            return mark == Mark.AFTER ? message.justBefore() : message.asBound(isEnd());
+        }
+
         @Override
         public String reason() {
-            return isEnd ? "a snapshot ends" : "a snapshot begins";
+            return isEnd() ? "a snapshot ends" : "a snapshot begins";
         }
     }
 }

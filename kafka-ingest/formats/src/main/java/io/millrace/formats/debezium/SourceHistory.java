@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The schema changes, TRUNCATEs and snapshots of a source table that its copy, the mirror, has handled so far. The decoder uses it to read
@@ -20,9 +22,11 @@ import java.util.stream.Stream;
  * @param prunedAt the end of the last snapshot for which the user ran SYSTEM PRUNE MIRROR, which deletes the stored rows that the snapshot
  *     did not contain
  * @param isHeld whether the mirror's tables are being changed, so that no message may be read
+ * @param notes null while a node of release 0.4 may have to read this history. The mirror then behaves as in that release
  */
 public record SourceHistory(SourceLayout layout, List<String> key, List<SchemaChange> changes,
-        ChangePosition truncatedAt, ChangePosition snapshotAt, ChangePosition prunedAt, boolean isHeld) {
+        ChangePosition truncatedAt, ChangePosition snapshotAt, ChangePosition prunedAt, boolean isHeld,
+        @Nullable SourceNotes notes) {
     static final int KEPT_CHANGES = 50;
 
     /**
@@ -53,28 +57,84 @@ public record SourceHistory(SourceLayout layout, List<String> key, List<SchemaCh
 
     public static SourceHistory of(SourceLayout first) {
         return new SourceHistory(first, first.key(), List.of(), ChangePosition.START, ChangePosition.START,
-                ChangePosition.START, false);
+                ChangePosition.START, false, null);
     }
 
     public SourceHistory after(SchemaChange change, SourceLayout next, List<String> nextKey) {
         return new SourceHistory(next, nextKey, Stream.concat(changes.stream(), Stream.of(change)).toList(),
-                truncatedAt, snapshotAt, prunedAt, isHeld);
+                truncatedAt, snapshotAt, prunedAt, isHeld, notes);
+    }
+
+    /** Records that the last schema change has dropped the values which this column had under its former name. */
+    public SourceHistory withoutValuesOf(String formerName) {
+        if (changes.isEmpty()) {
+            return this;
+        }
+        SchemaChange last = changes.getLast();
+        Map<String, String> renamed = new TreeMap<>(last.renamed());
+        renamed.put(formerName, "");
+        return new SourceHistory(layout, key, changes.subList(0, changes.size() - 1), truncatedAt, snapshotAt, prunedAt,
+                isHeld, notes)
+                .after(new SchemaChange(last.at(), last.formerHash(), renamed, last.defaults()), layout, key);
     }
 
     public SourceHistory truncated(ChangePosition at) {
-        return new SourceHistory(layout, key, changes, at, snapshotAt, prunedAt, isHeld);
+        return new SourceHistory(layout, key, changes, at, snapshotAt, prunedAt, isHeld, notes);
     }
 
     public SourceHistory withSnapshotAt(ChangePosition at) {
-        return new SourceHistory(layout, key, changes, truncatedAt, at, prunedAt, isHeld);
+        return new SourceHistory(layout, key, changes, truncatedAt, at, prunedAt, isHeld, notes);
     }
 
     public SourceHistory pruned() {
-        return new SourceHistory(layout, key, changes, truncatedAt, snapshotAt, snapshotAt, isHeld);
+        return new SourceHistory(layout, key, changes, truncatedAt, snapshotAt, snapshotAt, isHeld, notes)
+                .noting(SourceNotes::pruned);
+    }
+
+    public SourceHistory with(SourceNotes next) {
+        return new SourceHistory(layout, key, changes, truncatedAt, snapshotAt, prunedAt, isHeld, next);
+    }
+
+    /** Changes the notes, if there are any. */
+    public SourceHistory noting(UnaryOperator<SourceNotes> change) {
+        return notes == null ? this : with(change.apply(notes));
+    }
+
+    /** Whether both have followed the same schema changes, TRUNCATEs and snapshots. */
+    public boolean hasFollowedAs(SourceHistory other) {
+        return with(SourceNotes.NONE).equals(other.with(SourceNotes.NONE))
+                && noted().truncatedAt().equals(other.noted().truncatedAt());
+    }
+
+    /** Returns the notes, or empty ones. */
+    public SourceNotes noted() {
+        return Objects.requireNonNullElse(notes, SourceNotes.NONE);
+    }
+
+    /** Whether the messages differ in their fields all the time, so that one which lacks a column says nothing about the others. */
+    public boolean hasVaryingColumns() {
+        return notes != null && (layout.hasFlatDocuments() || notes.hasSeveralTables());
+    }
+
+    /**
+    * Returns the layout of a message with the columns that it may lack.
+    *
+    * @param isOfSnapshot whether it is a row of a whole snapshot, which has every column of its table
+    */
+    public SourceLayout completed(SourceLayout sent, boolean isOfSnapshot) {
+        if (hasVaryingColumns()) {
+            return sent.inOrderOf(layout, noted().unsent());
+        }
+        return isOfSnapshot ? sent : sent.withColumnsOf(layout, noted().unsent());
+    }
+
+    /** Returns the SQL condition for the stored rows that the snapshot which ends at this position has not sent, and that are older. */
+    public String rowsBeforeSnapshot(ChangePosition end) {
+        return end.place() == 0 ? end.rowsBeforeSnapshotFrom(noted().times().fromMs()) : end.rowsBeforeSnapshot();
     }
 
     public SourceHistory held(boolean held) {
-        return new SourceHistory(layout, key, changes, truncatedAt, snapshotAt, prunedAt, held);
+        return new SourceHistory(layout, key, changes, truncatedAt, snapshotAt, prunedAt, held, notes);
     }
 
     /**
@@ -82,9 +142,10 @@ public record SourceHistory(SourceLayout layout, List<String> key, List<SchemaCh
      * that a snapshot of the source did not contain. The decoder drops such a change, because it would bring back a row that was deleted.
      */
     boolean hasRemoved(ChangePosition change) {
-        return change.compareTo(truncatedAt) <= 0 || change.isEarlierInLog(truncatedAt)
-                || change.isSameInLog(truncatedAt)
-                || (change.isBefore(prunedAt) && !change.hasPlaceOf(prunedAt));
+        return change.isRemovedBy(truncatedAt)
+                || (change.isBefore(prunedAt)
+                        && (!change.hasPlaceOf(prunedAt) || (prunedAt.place() == 0
+                                && (change.sourceTimeMs() > 0 || change.timeMs() < noted().times().prunedFromMs()))));
     }
 
     /**

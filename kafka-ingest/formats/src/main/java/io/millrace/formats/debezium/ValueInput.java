@@ -34,6 +34,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -91,6 +92,18 @@ final class ValueInput {
                 && column.precision() <= DecimalDigits.MOST
                         ? Integers.powerOfTen(column.precision())
                         : 0;
+    }
+
+    /** Returns the text that a column has for a JSON value. It is slow, and empty for a value that the column cannot hold. */
+    static Optional<String> textOf(ConnectType from, Field column, String json, FormatSettings settings) {
+        ColumnBuilder value = column.type().newBuilder(1);
+        byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
+        try {
+            new ValueInput(from, column, settings, value).put(bytes, 0, bytes.length);
+        } catch (UserException _) {
+            return Optional.empty();
+        }
+        return Optional.of(ChangeColumns.textOf(column.type(), value.build(), 0, settings));
     }
 
     private long storedBelow() {
@@ -242,7 +255,8 @@ final class ValueInput {
             }
             case TIMESTAMP -> {
                 if (type instanceof TimeType) {
-                    int scale = Math.max(from.scale(), 6);
+                    int scale = Math.max(Math.max(from.scale(), 6),
+                            type instanceof DateTime64Type time ? time.precision() : 0);
                     long ticks = IsoTimes.ticks(bytes, start, stop, scale);
                     if (scale != from.scale() || !tryPutStored(ticks)) {
                         to.putInstant(ticks, scale);

@@ -258,7 +258,7 @@ final class DebeziumDecoderTest {
     @Test
     void aTruncateRemovesByTheOrderOfTheSource() {
         assertThat(new Table(KEYED, Optional.of(SourceHistory.of(ID_AND_V))).awaited("", change('t', "null", 50, 50)))
-                .isEqualTo(new SourceEvent.Truncate());
+                .isEqualTo(new SourceEvent.Truncate(0));
         Table table = new Table(KEYED, Optional.of(SourceHistory.of(ID_AND_V).truncated(at(50, 50))));
         String row = "{'id':1,'v':'a'}";
 

@@ -12,7 +12,6 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.kafka.KafkaFeed;
 import io.millrace.database.table.kafka.TopicList;
 import io.millrace.database.table.mirror.MirrorTables;
-import io.millrace.ingest.settings.DebeziumSettings;
 import io.millrace.sql.syntax.QualifiedName;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -239,8 +238,9 @@ final class RewindChoice {
 
     private static boolean hasFollowed(TableEntry old, TableEntry now) {
         return !old.elements().equals(now.elements())
-                || !MirrorTables.setting(old, DebeziumSettings.HISTORY)
-                        .equals(MirrorTables.setting(now, DebeziumSettings.HISTORY));
+                || MirrorTables.isQueue(old) != MirrorTables.isQueue(now)
+                || (MirrorTables.isQueue(old)
+                        && !MirrorTables.historyOf(old).hasFollowedAs(MirrorTables.historyOf(now)));
     }
 
     private boolean leadsToRestored(TableEntry view) {

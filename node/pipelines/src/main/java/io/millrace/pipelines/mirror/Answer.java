@@ -20,7 +20,16 @@ public record Answer(Kind kind, String column, String value) {
         FILL,
         FILL_WITH_NULL,
         /** The column is a new part of the key, for which the stored rows have no value, so those rows are deleted. */
-        DELETE_ROWS
+        DELETE_ROWS,
+        /** A table that has kept every change as a row gets the key that the changes now have. {@code column} lists its columns. */
+        USE_KEY,
+        KEEP_LOG,
+        /** A change with NULL in this column of its key becomes a dead letter. */
+        SET_ASIDE,
+        /** The source tables of the topic are one table, so their changes may replace each other's rows. */
+        ONE_TABLE,
+        /** The user knows why the mirror may differ from its source, and wants no warning. */
+        ACCEPT
     }
 
     /** Returns the answer as a user writes it in SYSTEM ANSWER MIRROR, such as {@code rename a to b}. */
@@ -29,10 +38,19 @@ public record Answer(Kind kind, String column, String value) {
             case RENAME -> value.equals(column) ? "keep " + column : "rename " + column + " to " + value;
             case DROP -> "drop " + column;
             case RETYPE -> retypePrefix(column) + value;
-            case FILL -> "fill " + column + " with " + (value.isEmpty() ? "an empty text" : value);
-            case FILL_WITH_NULL -> "fill " + column + " with NULL";
+            case FILL -> fillPrefix(column) + (value.isEmpty() ? "an empty text" : value);
+            case FILL_WITH_NULL -> fillPrefix(column) + "NULL";
             case DELETE_ROWS -> "delete the rows without " + column;
+            case USE_KEY -> "use the key " + column;
+            case KEEP_LOG -> "keep the log";
+            case SET_ASIDE -> "set aside the rows without " + column;
+            case ONE_TABLE -> "treat the tables as one";
+            case ACCEPT -> "accept the rows as they are";
         };
+    }
+
+    static String fillPrefix(String column) {
+        return "fill " + column + " with ";
     }
 
     static String retypePrefix(String column) {

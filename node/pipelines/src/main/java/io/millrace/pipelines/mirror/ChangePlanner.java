@@ -7,14 +7,19 @@ import io.millrace.formats.debezium.SourceEvent;
 import io.millrace.formats.debezium.SourceHistory;
 import io.millrace.formats.debezium.SourceLayout;
 import io.millrace.formats.debezium.SourceLayout.SourceColumn;
+import io.millrace.formats.debezium.SourceNotes;
 import io.millrace.pipelines.mirror.Answer.Kind;
 import io.millrace.pipelines.mirror.TablePlan.PlannedColumn;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
+import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.ValueText;
+import java.nio.charset.StandardCharsets;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -82,18 +89,35 @@ record ChangePlanner(MirrorSettings now, Map<String, DataType> columns, ChangePo
      * Returns the state to store for a mirror (a copy of a source table) after the source got other columns or another key. It holds a
      * question for the user if the messages leave something open, such as whether a column was renamed or dropped. Otherwise it records the
      * new columns and key, with a plan of the changes if the mirror's tables need any.
+     *
+     * @param snapshotOnly the columns that only snapshots have had
      */
-    MirrorSettings after(SourceEvent.NewLayout event) {
-        for (String name : event.layout().names()) {
+    MirrorSettings after(SourceEvent.NewLayout sent, Set<String> snapshotOnly) {
+        for (String name : sent.layout().names()) {
             if (ChangeColumns.includes(name)) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS, "The source has a column " + name
                         + ", whose name a mirror needs. Leave it out with the connector's column.exclude.list");
             }
         }
-        ColumnQuestions questions = new ColumnQuestions(now.history(), event, now.state().answers());
+        List<String> unsent = new ColumnQuestions(now.history(), sent, now.state().answers(), snapshotOnly).unsent();
+        SourceHistory keeping = now.history()
+                .noting(notes -> notes.withUnsent(Stream.concat(notes.unsent().stream(), unsent.stream()).toList()));
+        SourceEvent.NewLayout event = unsent.isEmpty() ? sent
+                : new SourceEvent.NewLayout(keeping.completed(sent.layout(), false), sent.defaults());
+        List<Answer> answers = now.state()
+                .answers()
+                .stream()
+                .filter(answer -> isPossible(answer, event.layout()))
+                .toList();
+        ColumnQuestions questions = new ColumnQuestions(now.history(), event, answers, snapshotOnly);
         Optional<Question> open = questions.first();
         if (open.isPresent()) {
-            return now.with(now.state().asking(open.get()));
+            boolean hasFailed = !answers.equals(now.state().answers())
+                    && !answers.contains(now.state().answers().getLast());
+            return now.with(now.state()
+                    .asking(new Question(
+                            (hasFailed ? "The value of the last answer does not fit. " : "") + open.get().text(),
+                            open.get().answers())));
         }
         Map<String, String> origins = questions.origins();
         List<String> key = questions.key();
@@ -110,16 +134,52 @@ record ChangePlanner(MirrorSettings now, Map<String, DataType> columns, ChangePo
                 planned.add(new PlannedColumn(name, type.text(), name, false, null));
             }
         });
-        boolean deletes = now.state().answers().stream().anyMatch(answer -> answer.kind() == Kind.DELETE_ROWS);
-        TablePlan plan = new TablePlan(now.nextPlan(), deletes ? at.rowsBefore() : "", planned, columns.keySet()
-                .stream()
-                .filter(name -> planned.stream().noneMatch(column -> column.origin().equals(name)))
-                .toList());
-        SourceHistory history = (deletes ? now.history().truncated(at.justBefore()) : now.history())
-                .after(changeOf(plan, origins), event.layout(), key);
+        boolean deletes = questions.has(Kind.DELETE_ROWS);
+        TablePlan plan = new TablePlan(now.nextPlan(), deletes ? at.rowsBefore() : "", planned,
+                Stream.concat(columns.keySet().stream(),
+                        Stream.of(ChangeColumns.OPERATION).filter(_ -> questions.has(Kind.USE_KEY)))
+                        .filter(name -> planned.stream().noneMatch(column -> column.origin().equals(name)))
+                        .toList());
+        SourceHistory history = (deletes ? keeping.truncated(at.justBefore()) : keeping)
+                .after(changeOf(plan, origins),
+                        now.history().hasVaryingColumns() ? event.layout().retyped(widest(answers)) : event.layout(),
+                        key)
+                .noting(notes -> Doubts.afterChange(notes, answers, event.layout(),
+                        now.history().hasVaryingColumns() ? List.of() : unsent));
         String summary = summaryOf(plan, key);
         return new MirrorSettings(history, summary.isEmpty() ? now.state().withoutQuestion()
                 : now.state().withPlan(plan).logging(at.timeMs(), summary));
+    }
+
+    /** Returns the types that the user has chosen, and that take the values of others. Where types vary, those must not be asked about again. */
+    private static Map<String, String> widest(List<Answer> answers) {
+        return answers.stream()
+                .filter(answer -> answer.kind() == Kind.RETYPE
+                        && answer.value().matches("(Nullable\\()?(String|Float64)\\)?"))
+                .collect(Collectors.toMap(Answer::column, Answer::value, (_, last) -> last));
+    }
+
+    /** Whether the answer does not fill a column with a text that its type cannot read. */
+    private static boolean isPossible(Answer answer, SourceLayout layout) {
+        byte[] text = answer.value().getBytes(StandardCharsets.UTF_8);
+        return answer.kind() != Kind.FILL || layout.column(answer.column())
+                .map(column -> TypeTraits.plain(MirrorTypes.known(column.parsedType())))
+                .filter(type -> new ValueText(type, FormatSettings.defaults(ZoneOffset.UTC)).tryParse(text, 0,
+                        text.length, type.newBuilder(1)))
+                .isPresent();
+    }
+
+    /** Returns the state after a change had NULL in its key. Many rows may have that, so the table cannot store them by their key. */
+    MirrorSettings after(SourceEvent.NullKey event) {
+        Answer setAside = new Answer(Kind.SET_ASIDE, event.column(), "");
+        return now.state().answers().contains(setAside)
+                ? now.with(now.state().withoutQuestion())
+                        .noting(notes -> notes.with(SourceNotes.Flag.SETS_NULL_KEYS_ASIDE, true))
+                : now.with(now.state()
+                        .asking(new Question("A row has NULL in column " + event.column()
+                                + " of its key, so the key does not tell the rows apart."
+                                + " Debezium takes a unique index for the key if a table has no primary key. Give the table one, or set message.key.columns in the connector."
+                                + " Are such changes to become dead letters until then?", List.of(setAside))));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.millrace.pipelines.mirror;
 
+import io.millrace.formats.debezium.ChangeColumns;
 import io.millrace.formats.debezium.SourceEvent;
 import io.millrace.formats.debezium.SourceHistory;
 import io.millrace.formats.debezium.SourceLayout.SourceColumn;
@@ -29,8 +30,10 @@ import java.util.stream.Stream;
  * messages do not tell. Immutable.
  *
  * @param answers what the user has already answered about this change
+ * @param snapshotOnly the columns that only snapshots have had. PostgreSQL sends a generated column only in those
  */
-record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<Answer> answers) {
+record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<Answer> answers,
+        Set<String> snapshotOnly) {
     /** A pattern for the prefix or suffix that migrations commonly give to a column which will replace another, as in {@code price_new}. */
     private static final String SUCCESSOR = "_*(new|next|tmp|temp|v2)_*";
 
@@ -38,6 +41,24 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
         return answers.stream()
                 .filter(answer -> answer.column().equals(column) && List.of(kinds).contains(answer.kind()))
                 .reduce((_, last) -> last);
+    }
+
+    boolean has(Kind kind) {
+        return answers.stream().anyMatch(answer -> answer.kind() == kind);
+    }
+
+    /**
+    * Returns the columns that the message lacks, and that are kept all the same. It is empty while it is not known whether one of them was renamed.
+    */
+    List<String> unsent() {
+        return history.layout()
+                .names()
+                .stream()
+                .filter(old -> event.layout().column(old).isEmpty() && !history.key().contains(old))
+                .filter(old -> answer(old, Kind.RENAME, Kind.DROP).map(answer -> answer.value().equals(old))
+                        .orElseGet(() -> history.hasVaryingColumns()
+                                || (snapshotOnly.contains(old) && aboutNames().findAny().isEmpty())))
+                .toList();
     }
 
     /**
@@ -59,12 +80,12 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
 
     /**
      * Returns the key that the mirror, which is the copy of the source table, has after the source's schema change. A mirror without a key,
-     * which keeps every change as a row, never gets one. If the source has lost its key, the mirror keeps its old key, under the columns'
+     * which keeps every change as a row, gets one only by an answer. If the source has lost its key, the mirror keeps its old key, under the columns'
      * new names.
      */
     List<String> key() {
         if (history.key().isEmpty() || !event.layout().key().isEmpty()) {
-            return history.key().isEmpty() ? List.of() : event.layout().key();
+            return history.key().isEmpty() && !has(Kind.USE_KEY) ? List.of() : event.layout().key();
         }
         Map<String, String> origins = origins();
         return history.key()
@@ -89,6 +110,9 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
     }
 
     private Stream<Question> aboutNames() {
+        if (history.hasVaryingColumns()) {
+            return Stream.empty();
+        }
         Set<String> moved = moved();
         Set<String> taken = origins().keySet();
         List<String> free = event.layout().names().stream().filter(name -> !taken.contains(name)).toList();
@@ -106,7 +130,9 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
                                 : "Column " + old + " of the source is gone, and " + String.join(", ", free)
                                         + (free.size() > 1 ? " are" : " is") + " new. Was it renamed, or dropped?",
                         Stream.concat(
-                                Stream.concat(Stream.of(old).filter(moved::contains), free.stream())
+                                Stream.concat(
+                                        Stream.of(old).filter(_ -> moved.contains(old) || snapshotOnly.contains(old)),
+                                        free.stream())
                                         .map(name -> new Answer(Kind.RENAME, old, name)),
                                 Stream.of(new Answer(Kind.DROP, old, ""))).toList()));
     }
@@ -154,6 +180,16 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
     }
 
     private Stream<Question> aboutKey() {
+        if (history.notes() != null && history.key().isEmpty() && history.layout().key().isEmpty()
+                && !event.layout().key().isEmpty()) {
+            String key = String.join(", ", event.layout().key());
+            return has(Kind.USE_KEY) || has(Kind.KEEP_LOG) ? Stream.empty()
+                    : Stream.of(new Question("The changes have a key now: " + key
+                            + ". So far the table is a log of all changes. Is it to keep the latest row of each key instead?"
+                            + " It would lose the column " + ChangeColumns.OPERATION
+                            + ", and its view would get another query.",
+                            List.of(new Answer(Kind.USE_KEY, key, ""), new Answer(Kind.KEEP_LOG, "", ""))));
+        }
         if (history.key().isEmpty() || !event.layout().key().isEmpty() || history.layout().key().isEmpty()) {
             return Stream.empty();
         }
@@ -181,6 +217,8 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
                     + " is sure to give the same values. What becomes of the stored ones?",
                     Stream.concat(
                             Stream.of(column.parsedType(), both)
+                                    .filter(type -> !(type instanceof ArrayType)
+                                            || old.parsedType() instanceof ArrayType)
                                     .map(type -> (isNullable ? TypeTraits.asNullable(type) : type).text())
                                     .distinct()
                                     .map(type -> new Answer(Kind.RETYPE, column.name(), type)),
@@ -210,14 +248,15 @@ record ColumnQuestions(SourceHistory history, SourceEvent.NewLayout event, List<
         List<Answer> offered = new ArrayList<>();
         // If the new column is the whole key, one value for all older rows would merge them into one row, so that is not offered.
         if (!isKey || key.size() > 1) {
-            offered.add(new Answer(Kind.FILL, name, named != null ? named.text() : zeroOf(type)));
+            offered.add(new Answer(Kind.FILL, name,
+                    named != null && !named.text().matches("[A-Z_]+") ? named.text() : zeroOf(type)));
         }
         offered.add(new Answer(isKey ? Kind.DELETE_ROWS : Kind.FILL_WITH_NULL, name, ""));
         return Optional.of(new Question(
                 "Column " + name + " of the source is new, and the messages do not tell what older rows have in it"
                         + (named == null ? ""
                                 : ": Debezium names the same default for one that the source computes, such as now()")
-                        + ". A new snapshot brings their values. What do they get until then?",
+                        + ". A new snapshot brings their values. What do they get until then? You can name any value.",
                 offered));
     }
 

@@ -4,15 +4,19 @@ import io.millrace.catalog.ddl.CurrentCatalog;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.database.table.mirror.MirrorTables;
+import io.millrace.formats.debezium.ChangeColumns;
 import io.millrace.formats.debezium.ChangePosition;
 import io.millrace.formats.debezium.SourceEvent;
+import io.millrace.formats.debezium.SourceHistory;
+import io.millrace.formats.debezium.SourceLayout;
+import io.millrace.formats.debezium.SourceNotes;
 import io.millrace.pipelines.mirror.MirrorStep.WhileUnchanged;
 import io.millrace.sql.syntax.SqlText;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,12 +86,15 @@ final class Follower {
      * plan to change its tables, a question for the user, or the progress of a snapshot of the source (steps 1 and 2). Nothing is stored.
      */
     private MirrorSettings decide(MirrorSettings now) {
+        if (now.history().notes() == null && node.takesNotes()) {
+            return now.withNotes();
+        }
         Optional<TopicHeads.Head> head = new TopicHeads(node.engineOf(mirror.queue()), node.services()).oldest();
         reach(MirrorFailpoints.BEFORE_DECIDING);
-        ChangePosition snapshotAt = now.history().snapshotAt();
-        if (now.state().snapshot() == MirrorState.Snapshot.ENDING
-                && head.filter(next -> !snapshotAt.isBefore(next.position())).isEmpty()) {
-            return now.with(now.state().with(MirrorState.Snapshot.COMPLETE, countMissing(snapshotAt, now)));
+        Snapshots snapshots = new Snapshots(node, mirror, now);
+        Optional<MirrorSettings> ended = snapshots.endBefore(head.map(TopicHeads.Head::position));
+        if (ended.isPresent()) {
+            return ended.get();
         }
         SourceEvent event = head.flatMap(TopicHeads.Head::event).orElse(null);
         if (event == null) {
@@ -96,64 +103,49 @@ final class Follower {
         }
         ChangePosition at = head.orElseThrow().position();
         return switch (event) {
-            case SourceEvent.NewLayout layout -> ChangePlanner.of(mirror, at).after(layout);
+            case SourceEvent.NewLayout layout ->
+                ChangePlanner.of(mirror, at).after(layout, snapshotOnly(layout.layout(), at, now.history()));
+            case SourceEvent.NullKey key -> ChangePlanner.of(mirror, at).after(key);
+            case SourceEvent.NewNotes(SourceNotes notes) -> now.noting(_ -> notes);
             case SourceEvent.UnfitValue value -> ChangePlanner.of(mirror, at).after(value);
-            case SourceEvent.Truncate _ -> now.truncated(at);
-            case SourceEvent.SnapshotBound(boolean isEnd) -> isEnd ? afterSnapshot(at.asBound(true), now)
-                    : now.withSnapshotAt(at.asBound(false), MirrorState.Snapshot.RUNNING);
+            case SourceEvent.Truncate(int table) -> afterTruncate(table, at, now);
+            case SourceEvent.SnapshotBound bound -> snapshots.after(bound, at);
         };
     }
 
-    /**
-     * Returns the state to store for a mirror (a copy of a source table) when the last row of Debezium's snapshot of the source arrives.
-     * The snapshot counts as missed if the mirror has skipped some of its messages. Otherwise the stored rows that the snapshot lacks are
-     * counted, since the source no longer has them. The snapshot's last row is not stored yet, so a count above 0 only sets the state
-     * ENDING, and is taken again later.
-     */
-    private MirrorSettings afterSnapshot(ChangePosition end, MirrorSettings now) {
-        MirrorNode.Gaps gaps = node.gapsOf(mirror.queue());
-        if (now.hasMissedStartOf(end)
-                || (gaps.offsetCount() > now.state().gapCount() && hasBegunBy(gaps.lastMs(), end))) {
-            return now.withSnapshotAt(end, MirrorState.Snapshot.MISSED);
+    private MirrorSettings afterTruncate(int table, ChangePosition at, MirrorSettings now) {
+        if (!now.history().noted().hasSeveralTables()) {
+            return now.truncated(at)
+                    .noting(notes -> notes.tables().size() <= 1 ? notes
+                            : notes.doubting(Doubts.owed(
+                                    "A TRUNCATE of one source table has removed the rows of all, since they are treated as one.")));
         }
-        return now.with(now.state().withGapCount(gaps.offsetCount()))
-                .withSnapshotAt(end,
-                        countMissing(end, now) == 0 ? MirrorState.Snapshot.COMPLETE : MirrorState.Snapshot.ENDING);
+        boolean isExact = table != 0 && rows().count(ChangePosition.rowsOfTable(0), false) == 0;
+        return now.truncated(at, table)
+                .noting(notes -> isExact ? notes
+                        : notes.doubting(Doubts.owed(
+                                "One of the source tables was truncated, and of some rows it is not known which table has sent them.")));
     }
 
-    /**
-     * Whether the snapshot that ends at {@code end} had already sent a row by {@code timeMs}. The stored rows are asked, because the
-     * snapshot's first row need not have been marked as such, or read.
-     */
-    private boolean hasBegunBy(long timeMs, ChangePosition end) {
-        return end.timeMs() <= timeMs || count(end.rowsOfSnapshotUntil(timeMs), false) > 0;
-    }
-
-    private long countMissing(ChangePosition end, MirrorSettings now) {
-        return end.place() == 0 || now.history().key().isEmpty() ? 0 : count(end.rowsBeforeSnapshot(), true);
-    }
-
-    private long count(String condition, boolean isFinal) {
-        requireAllRows();
-        node.tables().catchUp(mirror.local());
-        return node.asDefinerOf(mirror.view())
-                .count("SELECT count() FROM " + SqlText.name(mirror.target().name()) + (isFinal ? " FINAL" : "")
-                        + " WHERE " + condition
-                        + MirrorTables.ALL_ROWS + (isFinal ? "" : ", final = 0"));
-    }
-
-    /**
-     * Throws unless a query of this node sees all rows of the mirror. A row policy could hide rows from the definer of the mirror's view,
-     * as whom the query runs. And any node may be the one that works on the mirror, also a node of a new shard, where a table from before
-     * that shard is empty unless a Distributed table covers it.
-     */
-    private void requireAllRows() {
-        mirror.requireUnfiltered(node.asDefinerOf(mirror.view()).author());
-        if (mirror.needsDistributedTable(node.services().storage().topologies().fresh())) {
-            throw new UserException(ErrorCode.UNFINISHED,
-                    "The cluster has got another shard, so " + mirror.target().name()
-                            + " needs a Distributed table. Run the statements that `millrace admin rebalance` prints");
+    /** Returns the columns that the message lacks, if it is the first with these columns that is not of a snapshot. */
+    private Set<String> snapshotOnly(SourceLayout sent, ChangePosition at, SourceHistory history) {
+        Set<String> gone = history.layout()
+                .names()
+                .stream()
+                .filter(name -> sent.column(name).isEmpty() && !history.key().contains(name))
+                .collect(Collectors.toSet());
+        ChangePosition since = history.changes().isEmpty() ? ChangePosition.START : history.changes().getLast().at();
+        if (gone.isEmpty() || history.notes() == null || at.sourceTimeMs() == 0 || since.sourceTimeMs() > 0) {
+            return Set.of();
         }
+        // A delete without a schema shows no columns.
+        String streamed = ChangePosition.streamedRows() + " AND NOT " + since.rowsBefore() + " AND NOT "
+                + (history.key().isEmpty() ? ChangeColumns.OPERATION + " = 'd'" : ChangeColumns.DELETED);
+        return rows().count(streamed, false) == 0 && rows().count("1", false) > 0 ? gone : Set.of();
+    }
+
+    private MirrorRows rows() {
+        return new MirrorRows(node, mirror);
     }
 
     /**
@@ -182,15 +174,17 @@ final class Follower {
         if (!plan.columns().isEmpty()) {
             if (!statements.get().hasColumns() && statements.get().needsCopy()) {
                 // If copying the table would miss rows, fail before the view is detached, while the user can still replace the view.
-                requireAllRows();
+                rows().requireAll();
             }
             String view = SqlText.name(mirror.view().name());
             if (!mirror.view().isDetached()) {
+                statements.get().prepareView().ifPresent(step -> run(step, now));
                 run(new WhileUnchanged("DETACH TABLE " + view), now);
             }
             changeTable(statements, now);
             run(statements.get().alterQueue(), now);
             run(new WhileUnchanged("ATTACH TABLE " + view), now);
+            statements.get().alterView().ifPresent(step -> run(step, now));
         }
         LOG.info("Mirror {} has followed its source: {}", mirror.target().name(), now.state().log().getLast().text());
     }
@@ -201,6 +195,7 @@ final class Follower {
             if (statements.get().needsCopy()) {
                 replaceByCopy(statements.get(), now);
             } else {
+                statements.get().rounding().ifPresent(step -> run(step, now));
                 run(statements.get().alterTable(), now);
             }
         }

@@ -9,6 +9,8 @@ import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.table.mirror.MirrorTables;
+import io.millrace.formats.debezium.SourceEvent;
+import io.millrace.formats.debezium.SourceLayout;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.GrantTarget;
@@ -20,7 +22,11 @@ import io.millrace.sql.syntax.SystemAction;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.string.StringType;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -38,6 +44,7 @@ public record MirrorCommands(Mirrors mirrors) implements StatementTask<Statement
      * continues after the statement has returned.
      */
     private static final Duration WAIT = Duration.ofSeconds(30);
+    private static final int MOST_TRIES = 5;
 
     @Override
     public QueryResult run(Statement.SystemCommand command, StatementCall call) {
@@ -50,19 +57,28 @@ public record MirrorCommands(Mirrors mirrors) implements StatementTask<Statement
                             + ", as system.mirrors shows it");
         }
         MirrorNode node = mirrors.node();
-        MirrorTables mirror = mirrorOf(call.fullName(written), node.catalog().get());
-        MirrorSettings now = MirrorSettings.of(mirror);
-        MirrorSettings next = given != null ? answered(now, given, mirror, call.context().principal())
-                : pruned(now.with(now.state().afterGaps(node.gapsOf(mirror.queue()).offsetCount())), mirror,
-                        node.context().clock().millis());
-        try {
-            new Follower(node, mirror).store(next);
-        } catch (RetriableException _) {
-            // The ALTER has stored the settings. The exception says that they have changed again since, which is only because a node has
-            // begun to act on them.
+        for (int tries = 1;; tries++) {
+            MirrorTables mirror = mirrorOf(call.fullName(written), node.catalog().get());
+            MirrorSettings now = MirrorSettings.of(mirror);
+            MirrorSettings next = given != null ? answered(now, given, mirror, call.context().principal())
+                    : pruned(now.with(now.state().afterGaps(node.gapsOf(mirror.queue()).offsetCount())), mirror,
+                            node.context().clock().millis());
+            try {
+                new Follower(node, mirror).store(next);
+            } catch (RetriableException _) {
+                // The ALTER has stored the settings. The exception says that they have changed again since, which is only because a node has
+                // begun to act on them.
+            } catch (UserException e) {
+                // A mirror that only has doubts goes on, and may have stored something meanwhile. Any other answer was meant for the old state.
+                if (e.code() == ErrorCode.ABORTED && tries < MOST_TRIES && given != null
+                        && now.state().question() == null && now.state().plan() == null) {
+                    continue;
+                }
+                throw e;
+            }
+            await(mirror, node, call.context());
+            return call.done();
         }
-        await(mirror, node, call.context());
-        return call.done();
     }
 
     private static MirrorTables mirrorOf(QualifiedName name, Catalog catalog) {
@@ -76,7 +92,10 @@ public record MirrorCommands(Mirrors mirrors) implements StatementTask<Statement
 
     private static MirrorSettings answered(MirrorSettings now, String given, MirrorTables mirror, Principal author) {
         TablePlan plan = now.state().plan();
-        Question question = (plan == null ? Optional.ofNullable(now.state().question()) : plan.otherTypes())
+        List<Answer> unasked = Doubts.possible(now.history().noted());
+        Question question = (plan != null ? plan.otherTypes(mirror)
+                : Optional.ofNullable(now.state().question())
+                        .or(() -> Optional.of(new Question("", unasked)).filter(_ -> !unasked.isEmpty())))
                 .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS,
                         "Mirror " + mirror.target().name() + " has no question"));
         Answer answer = question.find(given)
@@ -95,7 +114,43 @@ public record MirrorCommands(Mirrors mirrors) implements StatementTask<Statement
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "Column " + answer.column() + " has been converted already");
         }
-        return now.with(plan == null ? now.state().answered(answer) : now.state().withPlan(plan.with(answer)));
+        if (plan != null) {
+            return replanned(now, plan, answer);
+        }
+        return now.state().question() != null ? now.with(now.state().answered(answer)) : unasked(now, answer, mirror);
+    }
+
+    private static MirrorSettings replanned(MirrorSettings now, TablePlan plan, Answer answer) {
+        if (answer.kind() == Answer.Kind.RETYPE) {
+            return now.with(now.state().withPlan(plan.with(answer)));
+        }
+        TablePlan.PlannedColumn column = plan.column(answer.column()).orElseThrow();
+        DataType type = now.history()
+                .layout()
+                .column(column.name())
+                .map(sent -> MirrorTypes.known(sent.parsedType()))
+                .orElse(StringType.STRING);
+        return new MirrorSettings(now.history().withoutValuesOf(column.origin()),
+                now.state()
+                        .withPlan(plan.dropping(column.name(), type))
+                        .logging(now.state().log().getLast().timeMs(),
+                                "Dropped the values of " + column.name() + " instead"))
+                .noting(notes -> Doubts.afterChange(notes, List.of(answer), now.history().layout(), List.of()));
+    }
+
+    /** Applies an answer of {@link Doubts#possible}, for which no message waits. */
+    private static MirrorSettings unasked(MirrorSettings now, Answer answer, MirrorTables mirror) {
+        if (answer.kind() != Answer.Kind.DROP) {
+            return now.noting(notes -> answer.kind() == Answer.Kind.ONE_TABLE ? notes.asOneTable()
+                    : notes.withoutDoubts(_ -> true));
+        }
+        SourceLayout layout = now.history().layout();
+        SourceLayout without = new SourceLayout(
+                layout.columns().stream().filter(column -> !column.name().equals(answer.column())).toList(),
+                layout.key(), layout.isDeclared(), layout.isFlat());
+        ChangePlanner planner = ChangePlanner.of(mirror, now.history().changes().getLast().at());
+        return new ChangePlanner(now.with(now.state().answered(answer)), planner.columns(), planner.at())
+                .after(new SourceEvent.NewLayout(without, Map.of()), Set.of());
     }
 
     private static MirrorSettings pruned(MirrorSettings now, MirrorTables mirror, long nowMs) {

@@ -34,6 +34,14 @@ import java.util.stream.Stream;
  */
 public record MirrorDesign(Names names, List<Field> columns, List<String> key, boolean hasDocuments) {
     private static final String DOCUMENT_ID = "_id";
+    /**
+    * The document without the objects in which MongoDB's JSON wraps numbers, dates and ids. Neither pattern can match within a text, where a
+    * quote has a backslash. A date before 1970 has two such objects, so the numbers come first.
+    */
+    private static final String PLAIN_DOCUMENT = "plain String ALIAS replaceRegexpAll(replaceRegexpAll(document, "
+            + SqlText.string("[{]\"[$]number(?:Int|Long|Double|Decimal)\": ?\"(-?[0-9][0-9.eE+-]*)\"[}]")
+            + ", '\\\\1'), "
+            + SqlText.string("[{]\"[$](?:date|oid)\": ?(-?[0-9]+|\"[^\"]*\")[}]") + ", '\\\\1')";
 
     /**
      * The names of the objects of one mirrored table.
@@ -126,14 +134,18 @@ public record MirrorDesign(Names names, List<Field> columns, List<String> key, b
         return topic.removedCount() > 0 && (topic.partitionCount() > 1 || !sample.beginsWithFirstRow());
     }
 
-    /** Returns the settings that a new mirror's Kafka table needs, by name. The values are SQL literals. */
-    public Map<String, String> settings(ChangeSample sample, TopicSummary topic) {
+    /**
+    * Returns the settings that a new mirror's Kafka table needs, by name. The values are SQL literals.
+    *
+    * @param takesNotes whether no node has release 0.4
+    */
+    public Map<String, String> settings(ChangeSample sample, TopicSummary topic, boolean takesNotes) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("kafka_format", SqlText.string(DebeziumDecoder.FORMAT));
         settings.put("kafka_auto_offset_reset", "'earliest'");
         settings.put("kafka_handle_error_mode", "'dead_letter_queue'");
         settings.put(DebeziumSettings.VIEW, SqlText.string(names.view().name()));
-        settings.putAll(MirrorSettings.first(sample, topic).values());
+        settings.putAll(MirrorSettings.first(sample, topic, takesNotes).values());
         return settings;
     }
 
@@ -144,7 +156,8 @@ public record MirrorDesign(Names names, List<Field> columns, List<String> key, b
      * @param settings the table's settings by name, with SQL literals as values
      */
     public String queue(String engine, Map<String, String> settings) {
-        return "CREATE TABLE " + SqlText.name(names.queue()) + definitions(queueColumns()) + "\nENGINE = " + engine
+        return "CREATE TABLE " + SqlText.name(names.queue()) + definitions(queueColumns(), List.of()) + "\nENGINE = "
+                + engine
                 + "\nSETTINGS " + assignments(settings, ",\n    ");
     }
 
@@ -179,11 +192,15 @@ public record MirrorDesign(Names names, List<Field> columns, List<String> key, b
     }
 
     public String table() {
-        return "CREATE TABLE " + SqlText.name(names.local()) + definitions(tableColumns())
+        return "CREATE TABLE " + SqlText.name(names.local())
+                + definitions(tableColumns(), hasDocuments ? List.of(PLAIN_DOCUMENT) : List.of())
                 + (key.isEmpty() ? "\nENGINE = MergeTree\nORDER BY " + ChangeColumns.VERSION
-                        : "\nENGINE = ReplacingMergeTree(" + ChangeColumns.VERSION + ", " + ChangeColumns.DELETED
-                                + ")\nORDER BY " + tuple(tableKey())
-                                + "\nSETTINGS force_select_final = 1, allow_experimental_replacing_merge_with_cleanup = 1");
+                        : keyedStorage(tableKey()));
+    }
+
+    static String keyedStorage(List<String> key) {
+        return "\nENGINE = ReplacingMergeTree(" + ChangeColumns.VERSION + ", " + ChangeColumns.DELETED + ")\nORDER BY "
+                + tuple(key) + "\nSETTINGS force_select_final = 1, allow_experimental_replacing_merge_with_cleanup = 1";
     }
 
     /**
@@ -210,6 +227,11 @@ public record MirrorDesign(Names names, List<Field> columns, List<String> key, b
     }
 
     public String view() {
+        return "CREATE MATERIALIZED VIEW " + SqlText.name(names.view()) + " TO " + SqlText.name(names.target())
+                + " AS\n" + query();
+    }
+
+    String query() {
         String selected = hasDocuments
                 ? queueColumns().stream()
                         .map(Field::name)
@@ -221,14 +243,15 @@ public record MirrorDesign(Names names, List<Field> columns, List<String> key, b
                 : "\nWHERE " + ChangeColumns.VERSION + " != 0 AND NOT throwIf(notEmpty(" + ChangeColumns.OMITTED
                         + ") AND NOT " + ChangeColumns.DELETED
                         + ",\n    'The change leaves out a value that no earlier version has. Give the source table REPLICA IDENTITY FULL')";
-        return "CREATE MATERIALIZED VIEW " + SqlText.name(names.view()) + " TO " + SqlText.name(names.target())
-                + " AS\nSELECT " + selected + "\nFROM " + SqlText.name(names.queue()) + guard
+        return "SELECT " + selected + "\nFROM " + SqlText.name(names.queue()) + guard
                 + "\nSETTINGS materialized_view_error_mode = 'dead_letter_queue'";
     }
 
-    private static String definitions(List<Field> columns) {
-        return columns.stream()
-                .map(column -> SqlText.identifier(column.name()) + " " + column.declaredType().text())
+    private static String definitions(List<Field> columns, List<String> more) {
+        return Stream
+                .concat(columns.stream()
+                        .map(column -> SqlText.identifier(column.name()) + " " + column.declaredType().text()),
+                        more.stream())
                 .collect(Collectors.joining(",\n    ", "\n(\n    ", "\n)"));
     }
 

@@ -8,6 +8,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.lease.Leases;
 import io.millrace.coordination.ledger.Gap;
 import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.database.session.QueryService;
@@ -29,6 +30,11 @@ record MirrorNode(Supplier<Catalog> catalog, LiveTables tables, TableServices se
 
     ReplicaContext context() {
         return services.storage().context();
+    }
+
+    /** Whether all nodes can read {@link io.millrace.formats.debezium.SourceNotes}. */
+    boolean takesNotes() {
+        return new ClusterLevel(context().znodes()).behind().isEmpty();
     }
 
     DefinerStatements asDefinerOf(TableEntry view) {

@@ -5,11 +5,13 @@ import io.millrace.formats.debezium.ChangePosition;
 import io.millrace.formats.debezium.ChangeSample;
 import io.millrace.formats.debezium.SettingJson;
 import io.millrace.formats.debezium.SourceHistory;
+import io.millrace.formats.debezium.SourceNotes;
 import io.millrace.ingest.peek.TopicSummary;
 import io.millrace.ingest.settings.DebeziumSettings;
 import io.millrace.sql.syntax.SqlText;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * The two settings of its Kafka table in which a mirror (a copy of a source table) keeps all its durable state:
@@ -28,13 +30,30 @@ record MirrorSettings(SourceHistory history, MirrorState state) {
     /**
      * Returns the state that a new mirror (a copy of a source table) starts with: the source's columns and key from the sample, and whether
      * reading begins inside a snapshot or has already missed messages.
-     */
-    static MirrorSettings first(ChangeSample sample, TopicSummary topic) {
-        MirrorSettings plain = new MirrorSettings(SourceHistory.of(MirrorDesign.layoutOf(sample)), MirrorState.NEW);
-        if (MirrorDesign.missesRows(sample, topic)) {
+    *
+    * @param takesNotes whether all nodes can read {@link SourceNotes}
+    */
+    static MirrorSettings first(ChangeSample sample, TopicSummary topic, boolean takesNotes) {
+        SourceHistory history = SourceHistory.of(MirrorDesign.layoutOf(sample));
+        MirrorSettings plain = new MirrorSettings(takesNotes ? history.with(sample.notes()) : history, MirrorState.NEW);
+        if (MirrorDesign.missesRows(sample, topic) || sample.beginsWithLaterChange()) {
             return plain.withSnapshotAt(sample.start(), MirrorState.Snapshot.MISSED);
         }
-        return sample.beginsInSnapshot() ? plain.withSnapshotAt(sample.start(), MirrorState.Snapshot.RUNNING) : plain;
+        return sample.beginsInSnapshot() || plain.history.noted().has(SourceNotes.Flag.IN_SNAPSHOT)
+                ? plain.withSnapshotAt(sample.start(), MirrorState.Snapshot.RUNNING)
+                : plain;
+    }
+
+    /** Returns the state of a mirror of release 0.4 with its first notes. That release has left snapshots of MongoDB running for ever. */
+    MirrorSettings withNotes() {
+        return new MirrorSettings(history.with(SourceNotes.NONE),
+                history.layout().hasDocuments() && state.snapshot() == MirrorState.Snapshot.RUNNING
+                        ? state.with(MirrorState.Snapshot.NONE, 0)
+                        : state);
+    }
+
+    MirrorSettings noting(UnaryOperator<SourceNotes> change) {
+        return new MirrorSettings(history.noting(change), state);
     }
 
     /**
@@ -68,13 +87,23 @@ record MirrorSettings(SourceHistory history, MirrorState state) {
                 .logging(at.timeMs(), "Truncated"));
     }
 
+    /** Only the rows of one of the topic's source tables are removed. */
+    MirrorSettings truncated(ChangePosition at, int table) {
+        return new MirrorSettings(history.noting(notes -> notes.truncated(table, at)),
+                state.with(state.snapshot(), 0)
+                        .withPlan(TablePlan.deleting(nextPlan(),
+                                at.rowsBefore() + " AND " + ChangePosition.rowsOfTable(table)))
+                        .logging(at.timeMs(), "Truncated "
+                                + (table == 0 ? "one of the source tables" : history.noted().tables().get(table - 1))));
+    }
+
     MirrorSettings withSnapshotAt(ChangePosition at, MirrorState.Snapshot progress) {
         return new MirrorSettings(history.withSnapshotAt(at), state.withoutQuestion().with(progress, 0));
     }
 
     MirrorSettings pruned(long nowMs) {
         return new MirrorSettings(history.pruned(), state.with(state.snapshot(), 0)
-                .withPlan(TablePlan.deleting(nextPlan(), history.snapshotAt().rowsBeforeSnapshot()))
+                .withPlan(TablePlan.deleting(nextPlan(), history.rowsBeforeSnapshot(history.snapshotAt())))
                 .logging(nowMs, "Removed the " + state.missingRows() + " rows that the snapshot lacks"));
     }
 }

@@ -6,6 +6,8 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.loop.Loop;
 import io.millrace.coordination.loop.LoopSpec;
 import io.millrace.coordination.loop.OnFailure;
+import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.member.RecentLevel;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.session.QueryService;
@@ -61,8 +63,9 @@ public final class Mirrors {
      * the table definitions. Such work is looking for new topics, finishing a schema change, or checking an open question to the user.
      *
      * @param pauses by the table's UUID, the pause between two attempts
-     */
-    private record PendingWork(Catalog catalog, Map<UUID, Duration> pauses) {}
+    * @param withoutNotes the Kafka tables that get their notes when no node has release 0.4 any more
+    */
+    private record PendingWork(Catalog catalog, Map<UUID, Duration> pauses, List<UUID> withoutNotes) {}
 
     private final Supplier<Catalog> catalog;
     private final LiveTables tables;
@@ -71,7 +74,7 @@ public final class Mirrors {
     /** The running task of each Kafka table. Only the thread {@code mirrors} uses this field and the next two. */
     private final Map<UUID, Task> running = new HashMap<>();
     private final Map<UUID, Deadline> nextAttempts = new HashMap<>();
-    private PendingWork pending = new PendingWork(Catalog.EMPTY, Map.of());
+    private PendingWork pending = new PendingWork(Catalog.EMPTY, Map.of(), List.of());
     private volatile @Nullable MirrorNode node;
 
     public Mirrors(Supplier<Catalog> catalog, LiveTables tables, TableServices services) {
@@ -83,13 +86,14 @@ public final class Mirrors {
     public Loop start(QueryService statements) {
         MirrorNode started = new MirrorNode(catalog, tables, services, statements);
         node = started;
+        RecentLevel level = new RecentLevel(new ClusterLevel(started.context().znodes()), started.context().ticker());
         return started.context()
                 .loops()
                 .create(LoopSpec.of("mirrors", "following the sources of mirrors", OnFailure.RETRY, INTERVAL),
                         new Loop.Step() {
                             @Override
                             public void run(Loop loop) {
-                                startTasks(started);
+                                startTasks(started, level);
                             }
 
                             @Override
@@ -118,8 +122,11 @@ public final class Mirrors {
         return problems.values().stream().flatMap(List::stream).toList();
     }
 
-    private void startTasks(MirrorNode started) {
+    private void startTasks(MirrorNode started, RecentLevel level) {
         Map<UUID, Duration> wanted = new HashMap<>(pendingNow());
+        if (!pending.withoutNotes().isEmpty() && level.isCurrent()) {
+            pending.withoutNotes().forEach(table -> wanted.putIfAbsent(table, DISCOVERY_INTERVAL));
+        }
         for (Consumption.Consumed each : tables.consumption().consumed()) {
             if (MirrorTables.isQueue(each.table()) && each.consumers()
                     .stream()
@@ -160,9 +167,21 @@ public final class Mirrors {
                     .forEach(table -> pauseOf(table, now).ifPresent(pause -> pauses.put(table.uuid(), pause)));
             // A table whose pause has changed is tried at once, because the user's answer that it waited for may have come.
             nextAttempts.keySet().removeIf(table -> !Objects.equals(pauses.get(table), pending.pauses().get(table)));
-            pending = new PendingWork(now, pauses);
+            pending = new PendingWork(now, pauses,
+                    now.tables()
+                            .filter(table -> !table.isDetached() && lacksNotes(table))
+                            .map(TableEntry::uuid)
+                            .toList());
         }
         return pending.pauses();
+    }
+
+    private static boolean lacksNotes(TableEntry table) {
+        try {
+            return MirrorTables.isQueue(table) && MirrorTables.historyOf(table).notes() == null;
+        } catch (UserException _) {
+            return true; // the history cannot be parsed, which the table's task will report
+        }
     }
 
     private static Optional<Duration> pauseOf(TableEntry table, Catalog catalog) {
@@ -172,10 +191,18 @@ public final class Mirrors {
         try {
             MirrorState state = MirrorState.of(table);
             return state.question() != null ? Optional.of(WITH_QUESTION)
-                    : Optional.of(INTERVAL).filter(_ -> state.isUnfinished());
+                    : Optional.of(INTERVAL)
+                            .filter(_ -> state.isUnfinished() || hasSnapshotEnded(table, state, catalog));
         } catch (UserException _) {
             return Optional.of(AFTER_FAILURE); // the state cannot be parsed, which the table's task will report
         }
+    }
+
+    private static boolean hasSnapshotEnded(TableEntry table, MirrorState state, Catalog catalog) {
+        return (state.snapshot() == MirrorState.Snapshot.RUNNING || state.snapshot() == MirrorState.Snapshot.MISSED)
+                && MirrorTables.of(table, catalog)
+                        .filter(mirror -> Snapshots.endOfOthers(mirror, catalog).isPresent())
+                        .isPresent();
     }
 
     private void work(MirrorNode started, UUID table) {

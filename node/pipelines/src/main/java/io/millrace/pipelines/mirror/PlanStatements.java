@@ -10,6 +10,9 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.decimal.DecimalType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -81,12 +84,14 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
 
     /**
      * Whether the planned schema change needs the rows to be copied into a new table. ALTER and REBUILD TABLE suffice unless a column of
-     * the sorting key is renamed, is dropped, or both leaves the key and gets another type, or unless rows must move to other shards.
+     * the sorting key is renamed, is dropped, or both leaves the key and gets another type, unless rows must move to other shards, or unless a log gets a key.
      */
     boolean needsCopy() {
-        return !key.isEmpty() && (!sortingKey().stream().allMatch(this::staysInPlace) || shardingColumns().stream()
-                .anyMatch(
-                        name -> !key.contains(name) || plan.column(name).filter(PlannedColumn::isRetyped).isPresent()));
+        return !key.isEmpty() && (plan.endsLog() || !sortingKey().stream().allMatch(this::staysInPlace)
+                || shardingColumns().stream()
+                        .anyMatch(
+                                name -> !key.contains(name)
+                                        || plan.column(name).filter(PlannedColumn::isRetyped).isPresent()));
     }
 
     /**
@@ -108,6 +113,23 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
                 .stream()
                 .filter(column -> column.origin().isEmpty() || mirror.local().column(column.origin()).isPresent())
                 .toList();
+    }
+
+    /** Returns the statement that rounds the decimals which will get fewer digits. The source does that, and a conversion would cut them. */
+    Optional<MirrorStep> rounding() {
+        String updates = stored().stream()
+                .filter(column -> column.isRetyped() && !sortingKey().contains(column.origin()))
+                .flatMap(column -> TypeTraits
+                        .plain(mirror.local().column(column.origin()).orElseThrow().type()) instanceof DecimalType from
+                        && TypeTraits.plain(DataTypes.parse(column.type())) instanceof DecimalType to
+                        && to.scale() < from.scale()
+                                ? Stream.of("%s = round(%<s, %d)".formatted(SqlText.identifier(column.origin()),
+                                        to.scale()))
+                                : Stream.empty())
+                .collect(Collectors.joining(", "));
+        return updates.isEmpty() ? Optional.empty()
+                : Optional.of(new WhileUnchanged("ALTER TABLE " + local() + " ON CLUSTER default UPDATE " + updates
+                        + " WHERE 1 SETTINGS mutations_sync = 1"));
     }
 
     MirrorStep alterTable() {
@@ -191,11 +213,20 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
         unplannedColumns().filter(column -> column.written().defaultKind() == null
                 || column.written().defaultKind() == DdlStatement.DefaultKind.DEFAULT)
                 .forEach(column -> values.put(column.name(), SqlText.identifier(column.name())));
+        String rows = " FINAL";
+        if (plan.endsLog()) {
+            values.put(ChangeColumns.DELETED, ChangeColumns.OPERATION + " = 'd'");
+            rows = key.stream()
+                    .map(name -> plan.column(name).orElseThrow().origin())
+                    .filter(origin -> !origin.isEmpty())
+                    .map(origin -> " AND " + SqlText.identifier(origin) + " IS NOT NULL")
+                    .collect(Collectors.joining("", " WHERE 1", ""));
+        }
         statements.add(new WhileUnchanged(
                 "INSERT INTO " + SqlText.name(into) + " (" + MirrorDesign.list(List.copyOf(values.keySet()))
                         + ") SELECT "
                         + String.join(", ", values.values()) + " FROM " + SqlText.name(mirror.target().name())
-                        + " FINAL" + MirrorTables.ALL_ROWS));
+                        + rows + MirrorTables.ALL_ROWS));
         return statements;
     }
 
@@ -218,13 +249,15 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
 
     /**
      * Returns the CREATE TABLE statement for the copy of the mirror's table. The copy has the planned columns and key, and keeps the
-     * table's engine, indexes, TTL and settings.
+     * table's engine, indexes, TTL and settings. A log that gets a key keeps only its indexes.
      */
     private String createCopy(QualifiedName name, UUID id) {
         var planned = (DdlStatement.CreateTable) SqlParser.parse(stored().stream()
                 .map(PlannedColumn::definition)
                 .collect(Collectors.joining(", ", "CREATE TABLE t (", ", " + ChangeColumns.VERSION + " UInt256 COMMENT "
-                        + SqlText.string(planComment()) + ") ENGINE = MergeTree ORDER BY " + MirrorDesign.tuple(key))))
+                        + SqlText.string(planComment())
+                        + (plan.endsLog() ? ", " + ChangeColumns.DELETED + " UInt8)" : ")")
+                        + MirrorDesign.keyedStorage(key))))
                 .statement();
         DdlStatement.TableElements elements = mirror.local().elements();
         DdlStatement.Storage storage = mirror.local().storage();
@@ -236,8 +269,9 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
                                         .map(CatalogColumn::written))
                                 .toList(),
                         elements.indexes(), elements.constraints(), elements.projections()),
-                new DdlStatement.Storage(storage.engine(), storage.partitionBy(), null, planned.storage().orderBy(),
-                        storage.sampleBy(), storage.ttl(), storage.settings()),
+                plan.endsLog() ? planned.storage()
+                        : new DdlStatement.Storage(storage.engine(), storage.partitionBy(), null,
+                                planned.storage().orderBy(), storage.sampleBy(), storage.ttl(), storage.settings()),
                 null, mirror.local().comment().isEmpty() ? null : mirror.local().comment()));
     }
 
@@ -283,7 +317,35 @@ record PlanStatements(MirrorTables mirror, TablePlan plan, List<String> key) {
                 .reversed()
                 .forEach(column -> actions
                         .add("ADD COLUMN " + SqlText.identifier(column.name()) + " " + column.type() + " FIRST"));
+        if (plan.endsLog()) {
+            actions.add("DROP COLUMN IF EXISTS " + ChangeColumns.OPERATION);
+            Stream.of(ChangeColumns.DELETED, ChangeColumns.OMITTED)
+                    .forEach(name -> actions
+                            .add("ADD COLUMN IF NOT EXISTS " + name + " " + ChangeColumns.field(name).type().text()));
+        }
         return new WhileUnchanged(
                 "ALTER TABLE " + SqlText.name(mirror.queue().name()) + " " + String.join(", ", actions));
+    }
+
+    /**
+    * Returns the statement that gives the view of a log a query that also fits the table with a key, so that the view can be attached again. No
+    * message is read meanwhile.
+    */
+    Optional<MirrorStep> prepareView() {
+        return withQuery("SELECT " + ChangeColumns.VERSION + " FROM " + SqlText.name(mirror.queue().name()));
+    }
+
+    /** Returns the statement that gives the view of a former log the query of a mirror with a key. */
+    Optional<MirrorStep> alterView() {
+        MirrorDesign design = new MirrorDesign(new MirrorDesign.Names(mirror.local().name(), mirror.target().name(),
+                mirror.queue().name(), mirror.view().name()), List.of(), key, false);
+        return withQuery(design.query());
+    }
+
+    private Optional<MirrorStep> withQuery(String query) {
+        return plan.endsLog()
+                ? Optional.of(new WhileUnchanged(
+                        "ALTER TABLE " + SqlText.name(mirror.view().name()) + " MODIFY QUERY " + query))
+                : Optional.empty();
     }
 }

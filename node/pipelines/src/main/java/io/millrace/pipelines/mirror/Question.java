@@ -5,6 +5,7 @@ import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.registry.DataTypes;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * A question that a mirror (a copy of a source table) asks the user when its messages do not tell what has happened to the source, with the
@@ -17,19 +18,26 @@ public record Question(String text, List<Answer> answers) {
 
     /**
      * Finds the offered answer that a user's text means, or returns empty if there is none. If the question offers to convert a column to
-     * some type, the user may name any other type instead.
+     * some type or to fill it with some value, the user may name any other instead. A value may stand in single quotes.
      */
     Optional<Answer> find(String given) {
         return answers.stream()
                 .filter(answer -> answer.text().equals(given))
                 .findFirst()
-                .or(() -> answers.stream()
-                        .filter(answer -> answer.kind() == Answer.Kind.RETYPE)
-                        .map(Answer::column)
-                        .filter(column -> given.startsWith(Answer.retypePrefix(column)))
-                        .findFirst()
-                        .map(column -> new Answer(Answer.Kind.RETYPE, column,
-                                DataTypes.parse(given.substring(Answer.retypePrefix(column).length())).text())));
+                .or(() -> varied(Answer.Kind.RETYPE, Answer::retypePrefix, given, type -> DataTypes.parse(type).text()))
+                .or(() -> varied(Answer.Kind.FILL, Answer::fillPrefix, given, value -> value.matches("(?s)'.*'")
+                        ? value.substring(1, value.length() - 1).replace("''", "'")
+                        : value).filter(fill -> !given.equals(Answer.fillPrefix(fill.column()) + "NULL")));
+    }
+
+    private Optional<Answer> varied(Answer.Kind kind, UnaryOperator<String> prefix, String given,
+            UnaryOperator<String> value) {
+        return answers.stream()
+                .filter(answer -> answer.kind() == kind)
+                .map(Answer::column)
+                .filter(column -> given.startsWith(prefix.apply(column)))
+                .findFirst()
+                .map(column -> new Answer(kind, column, value.apply(given.substring(prefix.apply(column).length()))));
     }
 
     public List<String> statements(QualifiedName table) {

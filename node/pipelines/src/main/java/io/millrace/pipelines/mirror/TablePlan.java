@@ -1,9 +1,18 @@
 package io.millrace.pipelines.mirror;
 
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.database.table.mirror.MirrorTables;
+import io.millrace.formats.debezium.ChangeColumns;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.string.StringType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,18 +65,42 @@ public record TablePlan(long number, String deletion, List<PlannedColumn> column
         return columns.stream().filter(column -> column.name().equals(name)).findFirst();
     }
 
+    /** Whether a table that has kept every change as a row gets a key. It loses the column with the operation then. */
+    boolean endsLog() {
+        return dropped.contains(ChangeColumns.OPERATION);
+    }
+
     /**
      * Returns the choices that a user has if a planned change of a column's type fails on the stored values, as answers for SYSTEM ANSWER
-     * MIRROR. For each converted column, one answer offers String (an array of strings for an array), which takes any value. The result is
-     * empty if the plan converts no column.
+     * MIRROR. Each converted column can become text, which takes any value, and one outside the key can lose its values. The result is empty if the
+     * plan converts no column.
      */
-    public Optional<Question> otherTypes() {
-        List<Answer> answers = columns.stream()
-                .filter(PlannedColumn::isRetyped)
-                .map(column -> new Answer(Answer.Kind.RETYPE, column.name(),
-                        MirrorTypes.textFor(DataTypes.parse(column.type())).text()))
-                .toList();
+    public Optional<Question> otherTypes(MirrorTables mirror) {
+        List<Answer> answers = new ArrayList<>();
+        for (PlannedColumn column : columns.stream().filter(PlannedColumn::isRetyped).toList()) {
+            DataType wanted = DataTypes.parse(column.type());
+            DataType stored = mirror.queue().column(column.origin()).map(CatalogColumn::type).orElse(wanted);
+            DataType text = MirrorTypes
+                    .textFor(stored instanceof ArrayType == wanted instanceof ArrayType ? wanted : StringType.STRING);
+            boolean isKey = mirror.history().key().contains(column.name());
+            answers.add(new Answer(Answer.Kind.RETYPE, column.name(),
+                    (stored.isNullable() && !isKey ? TypeTraits.asNullable(text) : text).text()));
+            if (!isKey) {
+                answers.add(new Answer(Answer.Kind.DROP, column.name(), ""));
+            }
+        }
         return Optional.of(new Question("", answers)).filter(_ -> !answers.isEmpty());
+    }
+
+    /** Returns the plan in which a column loses its stored values, and is added anew with this type. */
+    TablePlan dropping(String name, DataType type) {
+        return new TablePlan(number, deletion,
+                columns.stream()
+                        .map(column -> column.name().equals(name)
+                                ? new PlannedColumn(name, TypeTraits.asNullable(type).text(), "", false, null)
+                                : column)
+                        .toList(),
+                Stream.concat(dropped.stream(), Stream.of(column(name).orElseThrow().origin())).toList());
     }
 
     TablePlan with(Answer retype) {

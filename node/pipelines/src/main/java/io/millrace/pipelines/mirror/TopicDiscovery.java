@@ -114,7 +114,7 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
         MirrorDesign design = MirrorDesign.of(
                 namesOf(freeName(name.substring(0, Math.min(name.length(), MAX_NAME_CHARS)))),
                 sample, Optional.empty());
-        Map<String, String> settings = new LinkedHashMap<>(design.settings(sample, oldest.topic()));
+        Map<String, String> settings = new LinkedHashMap<>(design.settings(sample, oldest.topic(), node.takesNotes()));
         topics.storage()
                 .settings()
                 .forEach(setting -> settings.put(setting.name(),

@@ -4,18 +4,20 @@
  * the other terms.
  *
  * <h2>Terms</h2> An <i>event</i> is something that the mirror must follow before it can read a message: a new layout of the source, a value
- * that does not fit its column, a TRUNCATE, or the start or end of a snapshot. The <i>head</i> of a topic partition is its first change that
+ * that does not fit its column, a TRUNCATE, the start or end of a snapshot, or something to take note of, such as another source table.
+ * A <i>doubt</i> is a reason why a mirror that goes on may differ from its source. The <i>head</i> of a topic partition is its first change that
  * is not committed. A <i>plan</i> says which rows the mirror's table must lose, and which columns its tables must get.
  *
  * <h2>Layout</h2> All durable state is in the settings of the mirror's Kafka table, so it is part of the catalog and of backups.
  * <pre>
  * kafka_mirror_view      the name of the view that writes to the mirror's table
- * kafka_mirror_history   a SourceHistory, which the format Debezium reads
+ * kafka_mirror_history   a SourceHistory with its SourceNotes, which the format Debezium reads
  * kafka_mirror_state     a MirrorState: the open question, the plan, the progress of a snapshot, and a log
  * /leases/mirror-{uuid}  ephemeral   held by the node that works on this Kafka table's mirror, or looks for its database's topics
  * </pre>
  *
- * <h2>Steps</h2> A node takes these steps when one of its consumers waits at a message, or when it finds a stored plan:
+ * <h2>Steps</h2> A node takes these steps when one of its consumers waits at a message, or when it finds a stored plan.
+ * It also takes them once to give a mirror of release 0.4 its notes, and when another mirror has seen the end of a snapshot of MongoDB:
  * <ol>
  * <li>The node takes the lease, and reads the heads of all topic partitions. Only the oldest head counts, so all earlier changes are
  * committed before an event is followed.

@@ -43,8 +43,9 @@ public record MirrorProposer(PipelineRequest request) {
     /**
      * @param oldest the first messages of the topic
      * @param parsers gives the parser of a Kafka table
-     */
-    public Proposal ofTopic(TopicSample oldest, ChangeSample changes,
+    * @param takesNotes whether no node has release 0.4
+    */
+    public Proposal ofTopic(TopicSample oldest, ChangeSample changes, boolean takesNotes,
             Function<DdlStatement.CreateTable, SampleParser> parsers) {
         String topic = oldest.topic().name();
         FreeNames names = FreeNames.of(request, topic);
@@ -53,7 +54,7 @@ public record MirrorProposer(PipelineRequest request) {
                 request.structure());
         SourceLayout layout = MirrorDesign.layoutOf(changes);
         String queue = design.queue("Kafka(" + SqlText.format(request.brokers()) + ")",
-                settings(design, changes, oldest.topic()));
+                settings(design, changes, oldest.topic(), takesNotes));
         List<Proposal.Line> lines = new ArrayList<>(statements(design, queue));
         lines.add(new Proposal.Line(Proposal.Kind.FORMAT, DebeziumDecoder.FORMAT, DebeziumDecoder.FORMAT,
                 "The messages are Debezium's change events" + (layout.isFlat() ? ", without their envelopes" : "")
@@ -74,6 +75,9 @@ public record MirrorProposer(PipelineRequest request) {
         lines.add(Proposal.Line.note("query", firstQuery(design), "A first query to try."));
         if (MirrorDesign.missesRows(changes, oldest.topic())) {
             lines.add(noteOnRemoved(List.of(topic)));
+        } else if (changes.beginsWithLaterChange()) {
+            lines.add(Proposal.Line.note("no_snapshot", "",
+                    "The topic begins with an update or a delete, so the source has older rows. They are missing until the connector takes a snapshot."));
         }
         addWarnings(layout, (name, reason) -> lines.add(Proposal.Line.note(name, "", reason)));
         lines.addAll(dryRun(oldest.messages(), design,
@@ -108,12 +112,13 @@ public record MirrorProposer(PipelineRequest request) {
                 .orElse("SELECT *" + from + " LIMIT 20");
     }
 
-    private Map<String, String> settings(MirrorDesign design, ChangeSample changes, TopicSummary topic) {
+    private Map<String, String> settings(MirrorDesign design, ChangeSample changes, TopicSummary topic,
+            boolean takesNotes) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("kafka_topic_list", SqlText.string(topic.name()));
         settings.put("kafka_group_name", SqlText.string(request.group()
                 .orElse("millrace-" + FreeNames.ofTopic(design.names().local().name()) + "-" + request.unique())));
-        settings.putAll(design.settings(changes, topic));
+        settings.putAll(design.settings(changes, topic, takesNotes));
         settings.keySet().removeAll(request.fixed());
         settings.putAll(given());
         return settings;
@@ -192,7 +197,9 @@ public record MirrorProposer(PipelineRequest request) {
                 switch (((DebeziumDecoder) decoder.rows()).awaited().orElseThrow(() -> e.toUser(message.toString()))) {
                     case SourceEvent.UnfitValue value -> rejected.add(
                             new RejectedMessage(message, value.error() + ". The table would wait, and ask for a type"));
-                    case SourceEvent.NewLayout _,SourceEvent.SnapshotBound _ -> rowCount++;
+                    case SourceEvent.NullKey key -> rejected.add(new RejectedMessage(message,
+                            "Column " + key.column() + " of the key is NULL. The table would wait, and ask"));
+                    case SourceEvent.NewLayout _,SourceEvent.SnapshotBound _,SourceEvent.NewNotes _ -> rowCount++;
                     case SourceEvent.Truncate _ -> {} // it has no row
                 }
             }

@@ -2,13 +2,18 @@ package io.millrace.pipelines.state;
 
 import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.shard.Topology;
+import io.millrace.database.table.mirror.LookupSink;
 import io.millrace.database.table.mirror.MirrorTables;
+import io.millrace.formats.debezium.SourceNotes;
 import io.millrace.ingest.consume.PartitionPhase;
+import io.millrace.pipelines.mirror.Doubts;
 import io.millrace.pipelines.mirror.MirrorState;
+import io.millrace.pipelines.mirror.Question;
 import io.millrace.pipelines.state.PipelineVerdict.Severity;
 import io.millrace.pipelines.state.PipelineVerdict.State;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
+import java.util.Optional;
 
 /** The findings about a mirror, which waits at messages and detaches its view as a part of its work. Pure. */
 final class MirrorVerdicts {
@@ -28,10 +33,7 @@ final class MirrorVerdicts {
         PipelineVerdict usual = Diagnosis.of(facts);
         boolean waits = facts.firstIn(PartitionPhase.DECODER_UNAVAILABLE).isPresent() && usual.state() == State.BLOCKED;
         if (state.question() != null) {
-            return PipelineVerdict.of(State.BLOCKED, Severity.ERROR,
-                    "The mirror waits for an answer about a change of its source.",
-                    "The console's page Mirrors and system.mirrors have the question, and a statement for each answer.")
-                    .because(waits ? usual.error() : "");
+            return waitingForAnswer(waits ? usual.error() : "");
         }
         if (state.plan() != null || waits) {
             return PipelineVerdict
@@ -39,22 +41,54 @@ final class MirrorVerdicts {
                             "If that lasts, see the console's page Mirrors, or system.mirrors.")
                     .because(waits ? usual.error() : "");
         }
-        if (state.missingRows() > 0 && usual.severity().compareTo(Severity.WARNING) < 0) {
-            return PipelineVerdict.of(usual.state(), Severity.WARNING,
-                    "The mirror has rows that a complete snapshot lacks.",
-                    "If the source has deleted them, run " + prune(mirror.target().name()) + ".");
+        if (overwriting(mirror, usual).isPresent()) {
+            return waitingForAnswer(usual.error());
         }
-        if (state.snapshot() == MirrorState.Snapshot.MISSED && usual.severity().compareTo(Severity.WARNING) < 0) {
-            return PipelineVerdict.of(usual.state(), Severity.WARNING,
-                    "The mirror may lack rows, since retention or a seek has kept it from reading some messages.",
-                    "Have the connector take a new snapshot that is not incremental.");
+        return usual.severity().compareTo(Severity.WARNING) >= 0 ? usual
+                : warning(mirror, state, facts, cluster).map(
+                        found -> PipelineVerdict.of(usual.state(), Severity.WARNING, found.problem(), found.remedy()))
+                        .orElse(usual);
+    }
+
+    private static PipelineVerdict waitingForAnswer(String error) {
+        return PipelineVerdict.of(State.BLOCKED, Severity.ERROR,
+                "The mirror waits for an answer about a change of its source.",
+                "The console's page Mirrors and system.mirrors have the question, and a statement for each answer.")
+                .because(error);
+    }
+
+    /** Returns the question of a mirror whose consumer has found that a change would overwrite a row of another source table. */
+    static Optional<Question> overwriting(MirrorTables mirror, PipelineVerdict verdict) {
+        return verdict.state() == State.BLOCKED && verdict.error().contains(LookupSink.OVERWRITES)
+                && mirror.history().noted().hasSeveralTables()
+                        ? Optional.of(Doubts.ofOverwriting(mirror.history().noted()))
+                        : Optional.empty();
+    }
+
+    private record Warning(String problem, String remedy) {}
+
+    private static Optional<Warning> warning(MirrorTables mirror, MirrorState state, PipelineFacts facts,
+            Topology cluster) {
+        SourceNotes notes = mirror.history().noted();
+        if (state.missingRows() > 0) {
+            return Optional.of(new Warning("The mirror has rows that a complete snapshot lacks.",
+                    "If the source has deleted them, run " + prune(mirror.target().name()) + "."));
         }
-        if (mirror.needsDistributedTable(cluster) && usual.severity().compareTo(Severity.WARNING) < 0) {
-            return PipelineVerdict.of(usual.state(), Severity.WARNING,
-                    "Queries of the mirror read only one of the shards.",
-                    "Run the statements that millrace admin rebalance prints, and query the new Distributed table.");
+        if (state.snapshot() == MirrorState.Snapshot.MISSED) {
+            return Optional.of(new Warning(
+                    "The mirror may lack rows, since retention or a seek has kept it from reading some messages, or its topic began without a snapshot.",
+                    "Have the connector take a new snapshot that is not incremental."));
         }
-        return usual;
+        if (mirror.needsDistributedTable(cluster)) {
+            return Optional.of(new Warning("Queries of the mirror read only one of the shards.",
+                    "Run the statements that millrace admin rebalance prints, and query the new Distributed table."));
+        }
+        if (notes.doubts().isEmpty() && notes.has(SourceNotes.Flag.IN_SNAPSHOT) && facts.lag().messages() == 0) {
+            return Optional.of(new Warning(
+                    "A snapshot has begun, and no message has shown its end. Until then, deleted documents are not found.",
+                    "MongoDB's connector marks only the last document of its last collection. Mirror that one into the same database, or change a document of this one."));
+        }
+        return Doubts.of(notes).map(doubts -> new Warning(doubts.text(), "See the answers in system.mirrors."));
     }
 
     static String prune(QualifiedName table) {

@@ -6,10 +6,11 @@ import io.millrace.database.system.Disclosure;
 import io.millrace.database.system.RowSink;
 import io.millrace.database.system.RowTable;
 import io.millrace.database.table.mirror.MirrorTables;
+import io.millrace.formats.debezium.SourceNotes;
+import io.millrace.pipelines.mirror.Doubts;
 import io.millrace.pipelines.mirror.MirrorState;
 import io.millrace.pipelines.mirror.Mirrors;
 import io.millrace.pipelines.mirror.Question;
-import io.millrace.pipelines.mirror.TablePlan;
 import io.millrace.sql.syntax.QualifiedName;
 import java.time.Instant;
 import java.util.List;
@@ -90,15 +91,28 @@ record MirrorsTable(ClusterPipelines pipelines) {
                 : "The topics cannot be listed.";
     }
 
+    private static String snapshotWord(MirrorState state, SourceNotes notes) {
+        return switch (state.snapshot()) {
+            case RUNNING, ENDING -> "running";
+            case MISSED -> "missed";
+            case NONE, COMPLETE -> notes.doubts().stream().anyMatch(SourceNotes.Doubt::isOwed) ? "owed"
+                    : PipelineTables.word(state.snapshot());
+        };
+    }
+
     private void row(RowSink sink, MirrorTables mirror, PipelineFacts facts, Optional<Mirrors.Problem> problem) {
         MirrorState state = MirrorVerdicts.stateOf(mirror, facts);
         PipelineVerdict verdict = MirrorVerdicts.of(mirror, facts, pipelines.topology());
         QualifiedName table = mirror.target().name();
-        Optional<Question> question = Optional.ofNullable(state.question());
+        Optional<Question> question = Optional.ofNullable(state.question())
+                .or(() -> MirrorVerdicts.overwriting(mirror, verdict));
+        SourceNotes notes = mirror.history().noted();
         boolean offersPrune = question.isEmpty() && state.missingRows() > 0;
         List<String> answers = offersPrune ? List.of(MirrorVerdicts.prune(table))
                 : question.or(
-                        () -> problem.flatMap(_ -> Optional.ofNullable(state.plan())).flatMap(TablePlan::otherTypes))
+                        () -> problem.flatMap(_ -> Optional.ofNullable(state.plan()))
+                                .flatMap(plan -> plan.otherTypes(mirror)))
+                        .or(() -> Doubts.of(notes).filter(_ -> state.plan() == null))
                         .map(each -> each.statements(table))
                         .orElse(List.of());
         Lag lag = facts.lag();
@@ -107,11 +121,13 @@ record MirrorsTable(ClusterPipelines pipelines) {
                 mirror.history().key(),
                 question.isPresent() ? "question"
                         : problem.isPresent() ? "failing" : PipelineTables.word(verdict.state()),
-                state.snapshot() == MirrorState.Snapshot.ENDING ? "running" : PipelineTables.word(state.snapshot()),
+                snapshotWord(state, notes),
                 PipelineTables.known(lag.messages()), PipelineTables.known(lag.seconds()),
                 facts.lettersWaiting().orElse(null),
                 state.missingRows(),
                 offersPrune ? "A complete snapshot lacks rows of the table. Are they to be removed?"
+                        + (notes.hasSeveralTables() ? " Do that only if it was of all the source tables in the topic."
+                                : "")
                         : question.map(Question::text).orElse(""),
                 answers,
                 problem.map(_ -> "The table cannot follow its source, and tries again.").orElse(verdict.problem()),

@@ -2,6 +2,7 @@ package io.millrace.pipelines.topic;
 
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.namedcollection.NamedCollection;
+import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.database.statement.define.DiscreetErrors;
 import io.millrace.database.statement.need.RequestScope;
 import io.millrace.database.system.Disclosure;
@@ -196,6 +197,7 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables,
                 : held(peek.sample(options.call().topic(), options.limit(), Optional.of(Instant.EPOCH)), context);
         PipelineRequest request = request(options, table, context);
         return Optional.of(new MirrorProposer(request).ofTopic(oldest, parser.changes(oldest.messages()),
+                new ClusterLevel(services.storage().context().znodes()).behind().isEmpty(),
                 queue -> new TransientKafkaTable(queue, request.database(), services)
                         .parser(services.server().formats())));
     }

@@ -8,10 +8,12 @@ import io.millrace.formats.debezium.SourceEvent;
 import io.millrace.formats.debezium.SourceHistory;
 import io.millrace.formats.debezium.SourceLayout;
 import io.millrace.formats.debezium.SourceLayout.SourceColumn;
+import io.millrace.formats.debezium.SourceNotes;
 import io.millrace.values.type.DataType;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,10 +46,10 @@ final class ChangePlannerTest {
     private static String follow(SourceLayout before, Map<String, DataType> columns, SourceEvent.NewLayout event,
             List<String> answers) {
         MirrorSettings now = new ChangePlanner(new MirrorSettings(SourceHistory.of(before), MirrorState.NEW), columns,
-                AT).after(event);
+                AT).after(event, Set.of());
         for (String answer : answers) {
             now = new ChangePlanner(now.with(now.state().answered(now.state().question().find(answer).orElseThrow())),
-                    columns, AT).after(event);
+                    columns, AT).after(event, Set.of());
         }
         Question question = now.state().question();
         if (question != null) {
@@ -121,7 +123,7 @@ final class ChangePlannerTest {
                 .answered(new Answer(Answer.Kind.DELETE_ROWS, "code", ""));
         ChangePosition removedUpTo = new ChangePlanner(new MirrorSettings(SourceHistory.of(before), answered),
                 columnsOf(before), AT)
-                .after(new SourceEvent.NewLayout(layout("code String"), Map.of()))
+                .after(new SourceEvent.NewLayout(layout("code String"), Map.of()), Set.of())
                 .history()
                 .truncatedAt();
         assertThat(removedUpTo).isStrictlyBetween(new ChangePosition(9, 0, 8, 5, 9), AT);
@@ -167,5 +169,24 @@ final class ChangePlannerTest {
         assertThat(SettingJson.text(state)).isEqualTo(text);
         assertThat(SettingJson.parse("s", text, MirrorState.class)).isEqualTo(state);
         assertThat(SettingJson.text(state.withGapCount(4))).endsWith("}],\"gapCount\":4}");
+    }
+
+    @Test
+    void theStoredNotesKeepTheirText() {
+        SourceNotes notes = SourceNotes.NONE.withTable("s.t")
+                .withUnsent(List.of("a"))
+                .with(SourceNotes.Flag.ONE_TABLE, true)
+                .doubting(new SourceNotes.Doubt("d", true))
+                .withSnapshotFrom(1)
+                .withLastMark(2)
+                .truncated(1, AT);
+        String text = """
+                {"tables":["s.t"],"unsent":["a"],"flags":["ONE_TABLE"],"doubts":[{"text":"d","isOwed":true}],\
+                "times":{"fromMs":1,"lastMarkMs":2},"truncatedAt":{"1":{"timeMs":9,"place":9,"sourceTimeMs":9}}}""";
+
+        assertThat(SettingJson.text(notes)).isEqualTo(text);
+        assertThat(SettingJson.parse("s", text, SourceNotes.class)).isEqualTo(notes);
+        assertThat(SettingJson.text(SourceHistory.of(layout("id Int32")))).as("what release 0.4 must read")
+                .doesNotContain("notes");
     }
 }

@@ -45,7 +45,7 @@ const COLUMNS = [
   },
   {
     title: 'Snapshot',
-    cell: (row) => (row.snapshot === 'missed' ? h(Badge, { tone: 'warn' }, row.snapshot) : row.snapshot),
+    cell: (row) => (['missed', 'owed'].includes(row.snapshot) ? h(Badge, { tone: 'warn' }, row.snapshot) : row.snapshot),
     sortBy: (row) => row.snapshot,
   },
   {
@@ -73,7 +73,7 @@ export function Page() {
       'div',
       { class: 'stack' },
       mirrors
-        .filter(({ question, state }) => question || state === 'failing')
+        .filter(({ question, state, answers }) => question || state === 'failing' || answers.length > 0)
         .map((mirror) => h(Waiting, { key: mirror.name + mirror.topic, mirror, onAnswer: choose })),
       h(Card, { isFlush: true }, h(Table, { label: 'Mirrors', columns: COLUMNS, rows: mirrors, onOpen: open })),
     );

@@ -7,7 +7,6 @@ import io.millrace.database.session.TemporaryTable;
 import io.millrace.database.system.TextRows;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ReplicaCatchUp;
-import io.millrace.formats.debezium.SourceHistory;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.execution.SelectExecutor;
@@ -17,9 +16,12 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
+import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.TypeTraits;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -35,10 +37,23 @@ import java.util.stream.Collectors;
  *
  * @param queue the mirror's Kafka table
  * @param key the columns of the mirror's key, by which the previous versions are found
+ * @param hasSeveralTables whether several source tables may have the same keys
+ * @param formats those with which the Kafka table decodes
  */
-public record LastVersions(TableEntry queue, List<String> key, Supplier<Catalog> catalog, TableResolver tables,
+public record LastVersions(TableEntry queue, List<String> key, boolean hasSeveralTables, FormatSettings formats,
+        Supplier<Catalog> catalog, TableResolver tables,
         TableServices services) {
     private static final String KEYS = "_cdc_keys";
+    /** Debezium adds this column to the key when it routes several tables to one topic. */
+    private static final String TABLE_IN_KEY = "__dbz__physicalTableIdentifier";
+
+    /**
+    * A block as the views must get it.
+    *
+    * @param waiting see {@link OmittedValues.Completed}
+    * @param overwriting the changes that would replace a row of another source table
+    */
+    record Checked(Block rows, long addedBytes, BitSet waiting, BitSet overwriting) {}
 
     /**
      * Returns the object that fills in the values which Debezium left out of a Kafka table's messages. The result is empty unless the Kafka
@@ -49,9 +64,10 @@ public record LastVersions(TableEntry queue, List<String> key, Supplier<Catalog>
         return settings.reading()
                 .debezium()
                 .history()
-                .map(SourceHistory::key)
-                .filter(key -> !key.isEmpty())
-                .map(key -> new LastVersions(queue, key, catalog, tables, services));
+                .filter(history -> !history.key().isEmpty())
+                .map(history -> new LastVersions(queue, history.key(),
+                        history.noted().hasSeveralTables() && !history.key().contains(TABLE_IN_KEY),
+                        services.server().formats().with(settings.formatSettings()), catalog, tables, services));
     }
 
     /**
@@ -60,7 +76,11 @@ public record LastVersions(TableEntry queue, List<String> key, Supplier<Catalog>
      * delete, so such a row is returned incomplete if the delete has not arrived.
      */
     public Block complete(Block rows, Allowance allowance) {
-        return complete(rows, allowance::hold, allowance).rows();
+        Checked checked = complete(rows, allowance::hold, allowance);
+        if (!checked.overwriting().isEmpty()) {
+            throw LookupSink.overwritingError();
+        }
+        return checked.rows();
     }
 
     /**
@@ -69,13 +89,35 @@ public record LastVersions(TableEntry queue, List<String> key, Supplier<Catalog>
      *
      * @param checkBytes is called with the number of bytes that the look-up has read or built so far, and throws if that is too much memory
      */
-    OmittedValues.Completed complete(Block rows, LongConsumer checkBytes) {
+    Checked complete(Block rows, LongConsumer checkBytes) {
         try (Allowance allowance = Allowance.unlimited()) {
             return complete(rows, checkBytes, allowance);
         }
     }
 
-    private OmittedValues.Completed complete(Block rows, LongConsumer checkBytes, Allowance allowance) {
+    private Checked complete(Block rows, LongConsumer checkBytes, Allowance allowance) {
+        OmittedValues.Completed completed = withOmitted(rows, checkBytes, allowance);
+        KeyConflicts conflicts = new KeyConflicts(rows, key, hasSeveralTables, this::isStoredAsSent, formats);
+        if (!conflicts.isEmpty()) {
+            // Step 4: compare the changes with the versions that they replace.
+            conflicts.judge(
+                    read(conflicts.keys(), conflicts.wanted(),
+                            bytes -> checkBytes.accept(2 * bytes + completed.addedBytes()), allowance),
+                    completed.rows());
+        }
+        return new Checked(conflicts.applied(completed.rows()), completed.addedBytes(), completed.waiting(),
+                conflicts.overwriting());
+    }
+
+    private boolean isStoredAsSent(Field column) {
+        return MirrorTables.require(queue, catalog.get())
+                .target()
+                .column(column.name())
+                .filter(stored -> TypeTraits.plain(stored.type()).equals(TypeTraits.plain(column.type())))
+                .isPresent();
+    }
+
+    private OmittedValues.Completed withOmitted(Block rows, LongConsumer checkBytes, Allowance allowance) {
         OmittedValues omitted = new OmittedValues(rows, key);
         if (omitted.isEmpty()) {
             return new OmittedValues.Completed(rows, 0, new BitSet());

@@ -12,7 +12,6 @@ import io.millrace.ingest.settings.DebeziumSettings;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
-import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,24 +23,35 @@ import java.util.Map;
  */
 public record LookupSink(BlockSink views, LastVersions versions) implements ForwardingSink {
 
+    /** The error of a topic partition that waits for this reason has these words. */
+    public static final String OVERWRITES = "A change would overwrite a row of another source table";
+
     @Override
     public PreparedInsert prepare(SourceBlock source) {
-        OmittedValues.Completed completed = versions.complete(source.block(), source.made());
+        LastVersions.Checked checked = versions.complete(source.block(), source.made());
         // Step 3: a row with a new key lacks values that only the delete of its old key can give, so stop until that delete has arrived.
-        if (!completed.waiting().isEmpty()) {
-            throw source.trace().isOn() ? stopAtWaitingRows(completed.waiting(), source.trace().messages())
-                    : new PoisonException(waitingError());
+        if (mustStop(checked)) {
+            throw source.trace().isOn() ? stopAtWaitingRows(checked, source.trace().messages())
+                    : new PoisonException(checked.waiting().isEmpty() ? overwritingError() : waitingError());
         }
-        return views.prepare(source.with(completed.rows(), completed.addedBytes()));
+        return views.prepare(source.with(checked.rows(), checked.addedBytes()));
     }
 
     @Override
     public void check(KeptMessage message, Block rows) {
-        OmittedValues.Completed completed = versions.complete(rows, _ -> {});
-        if (!completed.waiting().isEmpty()) {
-            throw stopAtWaitingRows(completed.waiting(), List.of(message));
+        LastVersions.Checked checked = versions.complete(rows, _ -> {});
+        if (mustStop(checked)) {
+            throw stopAtWaitingRows(checked, List.of(message));
         }
-        views.check(message, completed.rows());
+        views.check(message, checked.rows());
+    }
+
+    private static boolean mustStop(LastVersions.Checked checked) {
+        return !checked.waiting().isEmpty() || !checked.overwriting().isEmpty();
+    }
+
+    static UserException overwritingError() {
+        return new UserException(ErrorCode.INCORRECT_DATA, OVERWRITES + ". See system.mirrors");
     }
 
     private static UserException waitingError() {
@@ -49,13 +59,15 @@ public record LookupSink(BlockSink views, LastVersions versions) implements Forw
                 "A row has got another key, and waits for the delete of its old one, which is in another topic partition");
     }
 
-    private static PoisonException stopAtWaitingRows(BitSet waiting, List<KeptMessage> messages) {
+    private static PoisonException stopAtWaitingRows(LastVersions.Checked checked, List<KeptMessage> messages) {
         Map<List<Object>, Rejection> firsts = new LinkedHashMap<>();
         int row = 0;
         for (KeptMessage message : messages) {
-            if (message.rowCount() > 0 && waiting.get(row)) {
+            if (message.rowCount() > 0 && (checked.waiting().get(row)
+                    || checked.overwriting().get(row, row + message.rowCount()).cardinality() > 0)) {
                 firsts.putIfAbsent(List.of(message.topic(), message.partition()),
-                        Rejection.of(message, List.of(DebeziumSettings.VIEW), waitingError(), ErrorPolicy.STOP));
+                        Rejection.of(message, List.of(DebeziumSettings.VIEW),
+                                checked.waiting().get(row) ? waitingError() : overwritingError(), ErrorPolicy.STOP));
             }
             row += message.rowCount();
         }

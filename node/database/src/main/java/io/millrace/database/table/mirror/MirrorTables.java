@@ -138,6 +138,10 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
     }
 
     public SourceHistory history() {
+        return historyOf(queue);
+    }
+
+    public static SourceHistory historyOf(TableEntry queue) {
         return SettingJson.parse(DebeziumSettings.HISTORY, setting(queue, DebeziumSettings.HISTORY).orElse(""),
                 SourceHistory.class);
     }

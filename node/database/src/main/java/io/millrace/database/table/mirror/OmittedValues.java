@@ -47,8 +47,11 @@ final class OmittedValues {
         StringColumn names = (StringColumn) Columns.full(lists.elements());
         for (int row = 0; row < block.rowCount(); row++) {
             for (int i = lists.startAt(row); i < lists.endAt(row); i++) {
-                omitting.set(row);
-                rowsByColumn.computeIfAbsent(names.stringAt(i), _ -> new BitSet()).set(row);
+                String name = names.stringAt(i);
+                if (!name.startsWith(ChangeColumns.HAD)) {
+                    omitting.set(row);
+                    rowsByColumn.computeIfAbsent(name, _ -> new BitSet()).set(row);
+                }
             }
         }
         moving = Objects.requireNonNullElseGet(rowsByColumn.remove(ChangeColumns.MOVES_TO_NEXT), BitSet::new);
@@ -79,7 +82,7 @@ final class OmittedValues {
         return Stream.concat(key.stream(), Stream.of(ChangeColumns.VERSION, ChangeColumns.DELETED)).toList();
     }
 
-    private static Block selectColumns(Block rows, List<String> names) {
+    static Block selectColumns(Block rows, List<String> names) {
         return new Block(new Schema(names.stream().map(rows.schema()::field).toList()),
                 names.stream().map(name -> Columns.full(rows.column(name))).toList(), rows.rowCount());
     }

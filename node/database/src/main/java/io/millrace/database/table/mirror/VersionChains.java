@@ -98,7 +98,7 @@ final class VersionChains {
     private int[] sorted(List<SortColumn> keys, int[] rows) {
         Stream<SortColumn> words = IntStream
                 .of(ChangePosition.TIME_WORD, ChangePosition.PLACE_WORD, ChangePosition.OFFSET_WORD)
-                .mapToObj(word -> new SortColumn(NumberType.INT64, wordsOf(rows, word), false));
+                .mapToObj(word -> new SortColumn(NumberType.UINT64, wordsOf(rows, word), false));
         return Objects.requireNonNullElseGet(WordSort.sort(Stream.concat(keys.stream(), words).toList(), rows.length),
                 () -> ColumnShapes.sequence(rows.length));
     }
@@ -111,8 +111,9 @@ final class VersionChains {
     private LongColumn wordsOf(int[] rows, int word) {
         long[] words = new long[rows.length];
         for (int i = 0; i < rows.length; i++) {
-            words[i] = word == ChangePosition.OFFSET_WORD && moving.get(rows[i]) ? Long.MAX_VALUE
-                    : versions.wordAt(rows[i], word);
+            int ofOffset = ChangePosition.isByOffset(versions, rows[i]) ? ChangePosition.PLACE_WORD
+                    : ChangePosition.OFFSET_WORD;
+            words[i] = word == ofOffset && moving.get(rows[i]) ? -1 : versions.wordAt(rows[i], word);
         }
         return new LongColumn(words, 0, rows.length);
     }
@@ -189,7 +190,12 @@ final class VersionChains {
         boolean hasPassed = superseded.get(oldKey) && at.place() == 0;
         int source = NONE;
         int previous = previous(oldKey);
-        for (int each = previous != NONE ? previous : after[oldKey]; each != NONE
+        int first = previous;
+        // Among versions that are ordered by offset, the helper row follows all of its millisecond.
+        while (first != NONE && before[first] != NONE && positionOf(before[first]).timeMs() == at.timeMs()) {
+            first = before[first];
+        }
+        for (int each = first != NONE ? first : after[oldKey]; each != NONE
                 && source == NONE; each = after[each]) {
             boolean isDecided = !moving.get(each) && outcomes[each] != Outcome.NO_CHANGE
                     && (outcomes[each] != Outcome.WHOLE || !omitting.get(each));

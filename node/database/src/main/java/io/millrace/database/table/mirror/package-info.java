@@ -10,6 +10,9 @@
  * <li>Give each omitted column the value that the previous version of its row has. That version may be stored, or earlier in the block.
  * <li>A row without such a version keeps its list of omitted columns, and the view turns the row into a dead letter. A row that has got a
  * new key takes its values from the delete marker of its old key. Until that delete has arrived, the row's topic partition waits.
+ * <li>A delete that tells what its row had is compared with the version that it replaces. If another row of the same transaction has taken the
+ * key, the delete is left out. If its key may be no real value, it becomes a dead letter. In a topic with several source tables, a change that
+ * would replace another table's row makes its topic partition wait.
  * </ol>
  *
  * <h2>Guarantees</h2> All changes of one key are in one topic partition, and a topic partition has only one uncommitted block at a time. So
