@@ -135,6 +135,7 @@ ALTER TABLE addc ADD COLUMN email text, ADD COLUMN fee numeric(6,2), ADD COLUMN 
 INSERT INTO addc VALUES (6, 'v6', 'a@example.org', 19.99, '2026-01-01');
 ALTER TABLE addm ADD COLUMN later text; INSERT INTO addm VALUES (2, 2.5, 'x');
 ALTER TABLE dropc DROP COLUMN gone; INSERT INTO dropc VALUES (6, 'v6'); DELETE FROM dropc WHERE id = 1;
+-- answer dropc drop gone
 ALTER TABLE renc RENAME amount TO cents; UPDATE renc SET v = 'new' WHERE id = 1; INSERT INTO renc VALUES (6, 'v6', 600);
 ALTER TABLE renkey RENAME id TO item_id; INSERT INTO renkey VALUES (6, 'v6'), (7, 'v7'); DELETE FROM renkey WHERE item_id = 1;
 ALTER TABLE widen ALTER id TYPE bigint, ALTER n TYPE bigint; INSERT INTO widen VALUES (6, 6), (3000000000, 1); UPDATE widen SET n = 5000000000 WHERE id = 1;

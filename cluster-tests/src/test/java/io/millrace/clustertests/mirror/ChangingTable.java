@@ -85,6 +85,7 @@ final class ChangingTable {
             }
             case 2 -> {
                 action = "DROP " + column;
+                answer = "drop " + column; // It is asked for only if no change has followed the snapshot.
                 numbers.remove(column);
             }
             case 3 -> {

@@ -55,7 +55,7 @@ record Mirror(MirrorComparison comparison, Predicate<String> isCompared) {
     void answer(Map<String, String> answers) throws IOException, InterruptedException {
         for (List<String> offer : comparison.sql()
                 .rows("SELECT table, hex(arrayJoin(answers)) FROM " + comparison.database()
-                        + "._status WHERE question != ''")) {
+                        + "._status")) {
             String statement = new String(HexFormat.of().parseHex(offer.getLast()), StandardCharsets.UTF_8);
             if (statement.startsWith("SYSTEM PRUNE")
                     || statement.endsWith(" '" + answers.get(offer.getFirst()) + "'")) {

@@ -127,7 +127,7 @@ final class Follower {
                                 "One of the source tables was truncated, and of some rows it is not known which table has sent them.")));
     }
 
-    /** Returns the columns that the message lacks, if it is the first with these columns that is not of a snapshot. */
+    /** Returns the columns that the message lacks, if it is the first with these columns that is not of a snapshot. MySQL, which has log files, sends all. */
     private Set<String> snapshotOnly(SourceLayout sent, ChangePosition at, SourceHistory history) {
         Set<String> gone = history.layout()
                 .names()
@@ -135,7 +135,8 @@ final class Follower {
                 .filter(name -> sent.column(name).isEmpty() && !history.key().contains(name))
                 .collect(Collectors.toSet());
         ChangePosition since = history.changes().isEmpty() ? ChangePosition.START : history.changes().getLast().at();
-        if (gone.isEmpty() || history.notes() == null || at.sourceTimeMs() == 0 || since.sourceTimeMs() > 0) {
+        if (gone.isEmpty() || history.notes() == null || at.sourceTimeMs() == 0 || at.file() > 0
+                || since.sourceTimeMs() > 0) {
             return Set.of();
         }
         // A delete without a schema shows no columns.

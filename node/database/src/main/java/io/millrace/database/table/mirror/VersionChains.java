@@ -87,35 +87,34 @@ final class VersionChains {
         List<SortColumn> keys = IntStream.range(0, keyCount)
                 .mapToObj(i -> new SortColumn(rows.schema().field(i).type(), rows.column(i), false))
                 .toList();
-        link(keys, sorted(keys, ColumnShapes.sequence(rows.rowCount())));
+        link(keys, sorted(keys, ColumnShapes.sequence(rows.rowCount()), true));
         int[] open = omitting.stream().filter(row -> row == 0 || !moving.get(row - 1)).toArray();
-        for (int i : sorted(List.of(), open)) {
+        for (int i : sorted(List.of(), open, false)) {
             decide(open[i]);
         }
     }
 
-    /** Sorts rows by the key columns, and then by version. Returns the sorted order as indexes into {@code rows}. */
-    private int[] sorted(List<SortColumn> keys, int[] rows) {
-        Stream<SortColumn> words = IntStream
-                .of(ChangePosition.TIME_WORD, ChangePosition.PLACE_WORD, ChangePosition.OFFSET_WORD)
-                .mapToObj(word -> new SortColumn(NumberType.UINT64, wordsOf(rows, word), false));
-        return Objects.requireNonNullElseGet(WordSort.sort(Stream.concat(keys.stream(), words).toList(), rows.length),
-                () -> ColumnShapes.sequence(rows.length));
-    }
-
     /**
-     * Returns one 64-bit word of the version of each row, as a column to sort by. When a row gets a new key, a helper row names its old
-     * key. The helper row has a Kafka offset of the new key's topic partition, which cannot be compared with the offset of the old key's
-     * delete. So the helper row gets the largest offset, and sorts after that delete.
+     * Sorts rows by the key columns, and then by their positions. Returns the sorted order as indexes into {@code rows}.
+     *
+     * @param isAsStored whether to order them as their versions are. Otherwise the place always counts before the offset, as it must for the
+     *     changes of several topic partitions
      */
-    private LongColumn wordsOf(int[] rows, int word) {
-        long[] words = new long[rows.length];
+    private int[] sorted(List<SortColumn> keys, int[] rows, boolean isAsStored) {
+        long[][] words = new long[3][rows.length];
         for (int i = 0; i < rows.length; i++) {
-            int ofOffset = ChangePosition.isByOffset(versions, rows[i]) ? ChangePosition.PLACE_WORD
-                    : ChangePosition.OFFSET_WORD;
-            words[i] = word == ofOffset && moving.get(rows[i]) ? -1 : versions.wordAt(rows[i], word);
+            ChangePosition at = positionOf(rows[i]);
+            // The helper row for an old key has an offset of the new key's topic partition. So it gets the largest, and sorts after the old key's delete.
+            long offset = moving.get(rows[i]) ? Long.MAX_VALUE : at.offset();
+            boolean isByOffset = isAsStored && ChangePosition.isByOffset(versions, rows[i]);
+            words[0][i] = versions.wordAt(rows[i], ChangePosition.TIME_WORD);
+            words[1][i] = isByOffset ? Long.MIN_VALUE | offset : at.place();
+            words[2][i] = isByOffset ? at.place() : offset;
         }
-        return new LongColumn(words, 0, rows.length);
+        Stream<SortColumn> columns = Stream.of(words)
+                .map(each -> new SortColumn(NumberType.UINT64, new LongColumn(each, 0, rows.length), false));
+        return Objects.requireNonNullElseGet(WordSort.sort(Stream.concat(keys.stream(), columns).toList(), rows.length),
+                () -> ColumnShapes.sequence(rows.length));
     }
 
     private void link(List<SortColumn> keys, int[] sorted) {

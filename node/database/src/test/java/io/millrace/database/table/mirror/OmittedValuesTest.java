@@ -27,7 +27,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Random changes with placeholders and new keys, through topic partitions that lag, a connector that sends again, and merges. */
 final class OmittedValuesTest {
@@ -42,7 +43,7 @@ final class OmittedValuesTest {
     /** A row as the format gives it. */
     private record Change(long id, long value, long place, boolean isDelete, List<String> omitted) {}
 
-    private record Sent(List<Change> rows, long timeMs) {}
+    private record Sent(List<Change> rows, long timeMs, long offset) {}
 
     private static final class World {
         private final SplittableRandom random;
@@ -53,17 +54,24 @@ final class OmittedValuesTest {
                 .toList();
         private final Map<Long, List<Block>> table = new TreeMap<>();
         private final Set<Long> keysWithLetters = new HashSet<>();
-        private long timeMs;
+        private final boolean isByOffset;
+        private long timeMs = 1;
 
-        World(long seed, boolean usesKeysAgain) {
+        /** @param isByOffset whether the versions are those of a mirror with notes. Many changes then share a millisecond */
+        World(long seed, boolean usesKeysAgain, boolean isByOffset) {
+            this.isByOffset = isByOffset;
             random = new SplittableRandom(seed);
             Set<Long> left = new HashSet<>();
             for (long place = 1; place < 80; place++) {
                 int first = log.size();
                 change(place, usesKeysAgain ? new HashSet<>() : left);
-                log.subList(random.nextInt(25) == 0 ? random.nextInt(first + 1) : first, log.size())
-                        .forEach(rows -> topic.get((int) (rows.getLast().id() % PARTITIONS))
-                                .add(new Sent(rows, ++timeMs)));
+                int from = random.nextInt(25) == 0 ? random.nextInt(first + 1) : first;
+                timeMs += from < first ? 1 : 0;
+                for (List<Change> rows : log.subList(from, log.size())) {
+                    timeMs += !isByOffset || random.nextInt(10) == 0 ? 1 : 0;
+                    Deque<Sent> partition = topic.get((int) (rows.getLast().id() % PARTITIONS));
+                    partition.add(new Sent(rows, timeMs, partition.size()));
+                }
             }
         }
 
@@ -117,7 +125,7 @@ final class OmittedValuesTest {
             Block block = blockOf(IntStream.range(0, PARTITIONS)
                     .boxed()
                     .flatMap(i -> topic.get(i).stream().limit(counts[i]))
-                    .toList());
+                    .toList(), isByOffset);
             OmittedValues omitted = new OmittedValues(block, List.of("id"));
             if (!omitted.isEmpty()) {
                 Schema wanted = omitted.wanted();
@@ -153,7 +161,7 @@ final class OmittedValuesTest {
         return Cells.integer(row.column(column), 0, true);
     }
 
-    private static Block blockOf(List<Sent> messages) {
+    private static Block blockOf(List<Sent> messages, boolean isByOffset) {
         BlockBuilder block = new BlockBuilder(SCHEMA, 8);
         for (Sent message : messages) {
             for (Change change : message.rows()) {
@@ -162,8 +170,8 @@ final class OmittedValuesTest {
                 Append.bytes(block.column(2), ByteBuffer.allocate(32)
                         .order(ByteOrder.LITTLE_ENDIAN)
                         .putLong(change.place() << 1)
-                        .putLong(0)
-                        .putLong(change.place())
+                        .putLong(isByOffset ? change.place() : 0)
+                        .putLong(isByOffset ? Long.MIN_VALUE | message.offset() : change.place())
                         .putLong(message.timeMs() << 20)
                         .array(), 0, 32);
                 Append.bits(block.column(3), change.isDelete() ? 1 : 0);
@@ -175,18 +183,20 @@ final class OmittedValuesTest {
         return block.build();
     }
 
-    @Test
-    void theMirrorEqualsItsSourceIfNoKeyIsUsedAgainAfterAMove() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theMirrorEqualsItsSourceIfNoKeyIsUsedAgainAfterAMove(boolean isByOffset) {
         for (long seed = 0; seed < 500; seed++) {
-            World world = new World(seed, false);
+            World world = new World(seed, false, isByOffset);
             assertThat(world.read()).as("seed %d", seed).isEqualTo(world.source);
         }
     }
 
-    @Test
-    void otherwiseARowIsRightOrItsKeyHasADeadLetter() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void otherwiseARowIsRightOrItsKeyHasADeadLetter(boolean isByOffset) {
         for (long seed = 0; seed < 500; seed++) {
-            World world = new World(seed, true);
+            World world = new World(seed, true, isByOffset);
             Map<Long, Long> rows = world.read();
             rows.keySet().removeAll(world.keysWithLetters);
             world.source.keySet().removeAll(world.keysWithLetters);
