@@ -71,11 +71,12 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
      * repeat whenever the other one does.
      *
      * @param logs      those of the first table in which its record may be
-     * @param otherLogs the same for the other table
+     * @param otherLogs the same for the other table. If none exists, that table was dropped, and says nothing about the block
+     * @param conditions further operations that must succeed
      * @throws RetriableException it is not known whether the record was deleted
      */
     public static void forgetUnless(Znodes znodes, List<TablePath> logs, BlockHash hash, List<TablePath> otherLogs,
-            BlockHash otherHash) {
+            BlockHash otherHash, List<ZnodeOp> conditions) {
         List<ZnodeOp> ops = new ArrayList<>();
         logs.stream()
                 .map(log -> path(log, hash))
@@ -84,13 +85,16 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
         if (ops.isEmpty()) {
             return;
         }
-        otherLogs.stream()
-                .filter(log -> znodes.exists(log.blocks()))
-                .forEach(log -> ops.addAll(ZnodeOp.requireAbsent(path(log, otherHash))));
+        List<TablePath> present = otherLogs.stream().filter(log -> znodes.exists(log.blocks())).toList();
+        if (present.isEmpty()) {
+            return;
+        }
+        present.forEach(log -> ops.addAll(ZnodeOp.requireAbsent(path(log, otherHash))));
+        ops.addAll(conditions);
         try {
             znodes.multi(ops);
         } catch (ZnodeConflictException _) {
-            // The other table has the block, or somebody else has deleted the record.
+            // The other table has the block, a condition has failed, or somebody else has deleted the record.
         } catch (UnknownOutcomeException e) {
             throw new RetriableException("the record of block " + hash + " may not be deleted", e);
         }

@@ -14,6 +14,7 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.memory.MultiFault;
+import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.TableSchema;
 import io.millrace.coordination.znode.ZnodeOp;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -141,5 +143,23 @@ final class RepeatedCommitTest extends MemoryCommitFixture {
         // Under another partition key nobody knows which rows were dropped, so a repeat stores none of them.
         assertThat(BlockRecord.witness(other, T2, partlyDropped).orElseThrow().isWholeRepeat())
                 .isEqualTo(!hasSamePartitions);
+    }
+
+    @Test
+    void aBlockIsForgottenOnlyForATableThatExistsAndWhileTheConditionsHold() {
+        BlockHash hash = new BlockHash(0, 2);
+        String record = BlockRecord.path(T1, hash);
+        other.multi(List.of(new ZnodeOp.Create(record, new BlockRecord("old", List.of("a"), List.of(), 1, "").encode(),
+                ZnodeOp.CreateMode.PERSISTENT)));
+
+        BlockRecord.forgetUnless(other, List.of(T1), hash, List.of(TablePath.of(new UUID(9, 9), "01")), hash,
+                List.of());
+        assertThat(other.exists(record)).as("after asking a dropped table").isTrue();
+        BlockRecord.forgetUnless(other, List.of(T1), hash, List.of(T2), hash,
+                List.of(new ZnodeOp.Check(T2.log(), 999)));
+        assertThat(other.exists(record)).as("with an outdated plan").isTrue();
+
+        BlockRecord.forgetUnless(other, List.of(T1), hash, List.of(T2), hash, List.of());
+        assertThat(other.exists(record)).isFalse();
     }
 }

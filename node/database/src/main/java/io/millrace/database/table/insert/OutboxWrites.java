@@ -4,7 +4,10 @@ import io.millrace.coordination.commit.BlockRecord;
 import io.millrace.coordination.commit.CommitGuard;
 import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.log.BlockHash;
+import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.znode.Versioned;
+import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.database.table.outbox.OutboxKind;
@@ -17,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 
 /**
@@ -67,24 +69,42 @@ final class OutboxWrites {
      * Returns a guard that makes an outbox forget a block which its source has forgotten, as after a TRUNCATE. The commit checks the hash
      * of each table that it leaves out, so it is then tried again with both. The guard asks ZooKeeper nothing for a block that is new.
      *
+     * @param others   the commit's other guards. Forgetting is a transaction of its own, which has their checks too. Otherwise an outdated plan
+     *     could ask a table that a REBUILD has replaced
      * @param logs     for each block hash, the logs in which a repeat is looked for
      * @param isSpread whether the commit looks for repeats before its first attempt, as it does for rows of several shards
      */
-    CommitGuard guard(Znodes znodes, Map<BlockHash, List<TablePath>> logs, boolean isSpread) {
-        AtomicBoolean isRetry = new AtomicBoolean();
-        return heads -> {
-            boolean hasFailed = isRetry.getAndSet(true);
-            for (Write write : writes) {
-                TablePath outbox = write.target().table().path();
-                boolean isShared = writes.stream().filter(each -> each.outbox() == write.outbox()).count() > 1;
-                boolean mayBeLeftOut = !heads.containsKey(outbox) || (isShared && (hasFailed || isSpread));
-                write.source().filter(_ -> mayBeLeftOut).ifPresent(source -> {
-                    BlockHash hash = write.target().hash().orElseThrow();
-                    BlockRecord.forgetUnless(znodes, logs.getOrDefault(hash, List.of()), hash,
-                            logs.getOrDefault(source.hash(), List.of()), source.hash());
-                });
+    CommitGuard guard(CommitGuard others, Znodes znodes, Map<BlockHash, List<TablePath>> logs, boolean isSpread) {
+        return new CommitGuard() {
+            private boolean hasFailed;
+
+            @Override
+            public List<ZnodeOp> ops(Map<TablePath, Versioned<LogHead>> heads) {
+                List<ZnodeOp> ops = others.ops(heads);
+                for (Write write : writes) {
+                    TablePath outbox = write.target().table().path();
+                    boolean isShared = writes.stream().filter(each -> each.outbox() == write.outbox()).count() > 1;
+                    boolean mayBeLeftOut = !heads.containsKey(outbox) || (isShared && (hasFailed || isSpread));
+                    write.source().filter(_ -> mayBeLeftOut).ifPresent(source -> {
+                        BlockHash hash = write.target().hash().orElseThrow();
+                        BlockRecord.forgetUnless(znodes, logs.getOrDefault(hash, List.of()), hash,
+                                logs.getOrDefault(source.hash(), List.of()), source.hash(),
+                                ops.stream().filter(ZnodeOp.Check.class::isInstance).toList());
+                    });
+                }
+                hasFailed = true;
+                return ops;
             }
-            return List.of();
+
+            @Override
+            public void failed(String path) {
+                others.failed(path);
+            }
+
+            @Override
+            public void skips(int target, TargetResult.AlreadyThere earlier) {
+                others.skips(target, earlier);
+            }
         };
     }
 

@@ -46,6 +46,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -92,6 +93,8 @@ final class PreparedWrites implements PreparedInsert {
     private final PreparedParts parts;
     private final QuorumInsert quorum;
     private CommitGuard guard;
+    /** Adds the guard of the outboxes, which must come after all others. */
+    private final UnaryOperator<CommitGuard> withOutboxes;
     /**
      * For each table that gets parts, the block hash by which it recognises a repeat, if it has one. The key is the chain of views that
      * leads to the table.
@@ -138,9 +141,9 @@ final class PreparedWrites implements PreparedInsert {
         } catch (ShardAwayException e) {
             throw block.explain(e);
         }
-        guard = guard
-                .and(outboxes.guard(storage.context().znodes(), block.isSpread() ? spread : ownLogs, block.isSpread()));
-        parts.guardBy(guard);
+        this.withOutboxes = others -> outboxes.guard(others, storage.context().znodes(),
+                block.isSpread() ? spread : ownLogs, block.isSpread());
+        parts.guardBy(withOutboxes.apply(guard));
         parts.spread(spread);
         this.quorum = quorumOf(parts, tables, rules);
     }
@@ -156,8 +159,9 @@ final class PreparedWrites implements PreparedInsert {
         this.rules = first.rules;
         this.holders = new Participants(storage.context(), storage.calls(), token);
         this.guard = first.guard;
+        this.withOutboxes = first.withOutboxes;
         this.parts = storage.inserter().prepare(token, targets);
-        parts.guardBy(guard);
+        parts.guardBy(withOutboxes.apply(guard));
         this.quorum = quorumOf(parts, first.tables, rules);
     }
 
@@ -384,7 +388,7 @@ final class PreparedWrites implements PreparedInsert {
         PlanGuard current = new PlanGuard(shards.logged(), plan.flow(),
                 () -> isQueued || (hasSentRows && outboxes.targets().isEmpty()));
         guard = guard.and(current).and(shards.storage().backlogGuards().get());
-        parts.guardBy(guard);
+        parts.guardBy(withOutboxes.apply(guard));
         confirmation = () -> {
             try {
                 current.confirm();
@@ -439,7 +443,7 @@ final class PreparedWrites implements PreparedInsert {
      * parts, since there is no transaction otherwise.
      */
     void alsoGuardBy(CommitGuard further) {
-        parts.guardBy(guard.and(further));
+        parts.guardBy(withOutboxes.apply(guard.and(further)));
     }
 
     KeeperWrites keeper() {
