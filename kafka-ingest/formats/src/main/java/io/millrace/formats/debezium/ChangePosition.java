@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 /**
  * The position of one change among all changes of its source table. Positions are ordered by {@code timeMs}, {@code file}, {@code place}
  * and {@code offset}, in that order, and are stored as the version of a row. Versions of one row may be ordered
- * {@linkplain #writeVersionByOffset by offset} before the place.
+ * {@linkplain #writeVersion by offset} before the place.
  *
  * <p>The Kafka offset alone would order changes only while a key stays in its topic partition. The position in the source's log
  * ({@code place}) alone would not do either: it starts anew on another server, an incremental snapshot has none, and a transaction that was
@@ -138,22 +138,15 @@ public record ChangePosition(long timeMs, long file, long place, long offset,
     /**
      * Writes this position, as the number that orders the versions of a row, into the first 32 bytes of {@code out}. The bytes are
      * little-endian, as a UInt256 column stores them.
+     *
+     * @param table the number of the source table, or 0
+     * @param isByOffset whether the offset counts before the place. In one topic partition that is the order of the commits, which the places
+     *     of PostgreSQL are not: it writes an INSERT to its log before it waits for a DELETE of the same key
      */
-    void writeVersion(byte[] out) {
-        JsonScan.LONGS.set(out, SOURCE_TIME_WORD * Long.BYTES, sourceTimeMs << 1);
-        JsonScan.LONGS.set(out, OFFSET_WORD * Long.BYTES, offset);
-        JsonScan.LONGS.set(out, PLACE_WORD * Long.BYTES, place);
-        JsonScan.LONGS.set(out, TIME_WORD * Long.BYTES, timeWord());
-    }
-
-    /**
-     * As {@link #writeVersion}, for a mirror with {@link SourceNotes}. Within a millisecond, such versions are ordered by their offsets, which
-     * is the order of the commits. PostgreSQL writes an INSERT to its log before it waits for a DELETE of the same key, so places would not do.
-     */
-    void writeVersionByOffset(byte[] out, int table) {
+    void writeVersion(byte[] out, int table, boolean isByOffset) {
         JsonScan.LONGS.set(out, SOURCE_TIME_WORD * Long.BYTES, (long) table << TABLE_SHIFT | sourceTimeMs << 1);
-        JsonScan.LONGS.set(out, OFFSET_WORD * Long.BYTES, place);
-        JsonScan.LONGS.set(out, PLACE_WORD * Long.BYTES, BY_OFFSET | offset);
+        JsonScan.LONGS.set(out, OFFSET_WORD * Long.BYTES, isByOffset ? place : offset);
+        JsonScan.LONGS.set(out, PLACE_WORD * Long.BYTES, isByOffset ? BY_OFFSET | offset : place);
         JsonScan.LONGS.set(out, TIME_WORD * Long.BYTES, timeWord());
     }
 

@@ -66,6 +66,7 @@ final class ChangeReader {
     private static final int SCHEMA = 7;
     private static final int DATABASE = 8;
     private static final int COLLECTION = 9;
+    private static final int SEQUENCE = 10;
 
     static final String DOCUMENT_KEY = "_key";
     private static final String KEY_SCHEMA_HEADER = "__key_schema_id";
@@ -78,7 +79,8 @@ final class ChangeReader {
     private final JsonMembers before = new JsonMembers();
     private final JsonMembers after = new JsonMembers();
     private final JsonMembers source = new JsonMembers(
-            List.of("connector", "ts_ms", "snapshot", "lsn", "file", "pos", "table", "schema", "db", "collection"),
+            List.of("connector", "ts_ms", "snapshot", "lsn", "file", "pos", "table", "schema", "db", "collection",
+                    "sequence"),
             Map.of());
     private final JsonMembers top = new JsonMembers(
             List.of("op", "before", "after", "source", "ts_ms", "__deleted", "__op"),
@@ -257,6 +259,11 @@ final class ChangeReader {
     /** Whether the current message is an update of MongoDB without the document. */
     boolean lacksDocument() {
         return lacksDocument;
+    }
+
+    /** Whether the source has PostgreSQL's field {@code sequence}, which shows that its place is where a change was written, not committed. */
+    boolean hasSequence() {
+        return isNamed(SEQUENCE);
     }
 
     boolean isOfPostgreSql() {

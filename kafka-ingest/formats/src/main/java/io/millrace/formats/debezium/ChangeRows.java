@@ -52,6 +52,8 @@ final class ChangeRows {
      * version. If not, a delete keeps the values that its message has, and a placeholder in an insert or update is an error.
      */
     private final boolean hasLookup;
+    /** Whether offsets order all changes. Otherwise a key may move to another topic partition, so they count first only where places can mislead. */
+    private final boolean hasOnePartition;
     private final int versionAt;
     private final int deletedAt;
     private final int operationAt;
@@ -59,7 +61,8 @@ final class ChangeRows {
     private final byte[] scratch = new byte[ChangePosition.VERSION_BYTES];
     private final List<String> omitted = new ArrayList<>();
 
-    ChangeRows(ChangeReader change, Schema columns, boolean isKeyedMirror, Placeholders placeholders,
+    ChangeRows(ChangeReader change, Schema columns, boolean isKeyedMirror, boolean hasOnePartition,
+            Placeholders placeholders,
             FormatSettings settings) {
         this.change = change;
         this.placeholders = placeholders;
@@ -70,6 +73,7 @@ final class ChangeRows {
         this.operationAt = columns.indexOf(ChangeColumns.OPERATION);
         this.omittedAt = columns.indexOf(ChangeColumns.OMITTED);
         this.hasLookup = isKeyedMirror;
+        this.hasOnePartition = hasOnePartition;
         if (isKeyedMirror && (versionAt < 0 || deletedAt < 0 || omittedAt < 0)) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "The Kafka table of a mirror needs the columns "
                     + List.of(ChangeColumns.VERSION, ChangeColumns.DELETED, ChangeColumns.OMITTED));
@@ -219,11 +223,9 @@ final class ChangeRows {
 
     private void endRow(Operation operation, BlockBuilder target) {
         if (versionAt >= 0) {
-            if (table.isPresent()) {
-                change.position().writeVersionByOffset(scratch, table.getAsInt());
-            } else {
-                change.position().writeVersion(scratch);
-            }
+            change.position()
+                    .writeVersion(scratch, table.orElse(0),
+                            table.isPresent() && (hasOnePartition || change.hasSequence()));
             Append.bytes(target.column(versionAt), scratch, 0, scratch.length);
         }
         if (deletedAt >= 0) {

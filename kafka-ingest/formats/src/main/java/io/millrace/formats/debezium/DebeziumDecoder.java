@@ -78,6 +78,7 @@ public final class DebeziumDecoder implements RowDecoder {
         this.change = new ChangeReader(settings, history.map(known -> known.layout().isFlat()).orElse(readsTombstones));
         this.rows = new ChangeRows(change, columns,
                 history.filter(known -> !known.key().isEmpty() && !known.isHeld()).isPresent(),
+                history.filter(known -> known.noted().has(SourceNotes.Flag.ONE_PARTITION)).isPresent(),
                 new Placeholders(placeholder), settings);
     }
 

@@ -35,6 +35,8 @@ public record SourceNotes(List<String> tables, List<String> unsent, Set<Flag> fl
 
     /** Something that the messages have shown, or that the user has decided. */
     public enum Flag {
+        /** The topic had one partition when the mirror was made. */
+        ONE_PARTITION,
         /** The user has said that the tables of the topic are one. */
         ONE_TABLE,
         /** The user has said that a change with NULL in its key becomes a dead letter. */

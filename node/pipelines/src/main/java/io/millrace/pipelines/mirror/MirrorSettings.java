@@ -35,7 +35,9 @@ record MirrorSettings(SourceHistory history, MirrorState state) {
     */
     static MirrorSettings first(ChangeSample sample, TopicSummary topic, boolean takesNotes) {
         SourceHistory history = SourceHistory.of(MirrorDesign.layoutOf(sample));
-        MirrorSettings plain = new MirrorSettings(takesNotes ? history.with(sample.notes()) : history, MirrorState.NEW);
+        MirrorSettings plain = new MirrorSettings(takesNotes
+                ? history.with(sample.notes().with(SourceNotes.Flag.ONE_PARTITION, topic.partitionCount() == 1))
+                : history, MirrorState.NEW);
         if (MirrorDesign.missesRows(sample, topic) || sample.beginsWithLaterChange()) {
             return plain.withSnapshotAt(sample.start(), MirrorState.Snapshot.MISSED);
         }

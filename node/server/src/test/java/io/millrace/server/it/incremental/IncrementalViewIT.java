@@ -329,7 +329,7 @@ final class IncrementalViewIT extends ShopWithView {
             SELECT id, rand() AS r FROM orders                                                   | rand()
             SELECT id, _part FROM orders                                                         | does not store
             SELECT count() FROM numbers(3)                                                       | no mirror
-            SELECT count() FROM cluster(default, default.orders)                                 | no mirror
+            SELECT count() FROM cluster(default, default.orders)                                 | reads cluster()
             SELECT id FROM orders SETTINGS final = 0                                             | final = 0
             SELECT n FROM log                                                                    | several rows with one key
             SELECT total FROM orders                                                             | does not select id

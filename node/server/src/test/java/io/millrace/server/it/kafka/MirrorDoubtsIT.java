@@ -288,6 +288,18 @@ final class MirrorDoubtsIT {
     }
 
     @Test
+    void changesOfPostgreSqlAreInTheOrderOfTheirCommitsInAnyTopicPartition() throws Exception {
+        topic = "spread";
+        broker.createTopic(topic, 3);
+        send("v string", 'c', 1, "'v':'old'", "'lsn':100,'sequence':'[]',");
+        send("v string", 'd', 1, "'v':''", "'lsn':200,'sequence':'[]',");
+        send("v string", 'c', 1, "'v':'new'", "'lsn':150,'sequence':'[]','same_ms':1,");
+        pipe();
+
+        awaitRows("id, v", "1 new");
+    }
+
+    @Test
     void anInsertThatHasWaitedForADeleteComesAfterIt() throws Exception {
         begin("raced");
         send("v string", 'c', 1, "'v':'old'", "'lsn':100,");
