@@ -45,7 +45,8 @@ const COLUMNS = [
   },
   {
     title: 'Snapshot',
-    cell: (row) => (['missed', 'owed'].includes(row.snapshot) ? h(Badge, { tone: 'warn' }, row.snapshot) : row.snapshot),
+    cell: (row) =>
+      ['missed', 'owed'].includes(row.snapshot) ? h(Badge, { tone: 'warn' }, row.snapshot) : row.snapshot,
     sortBy: (row) => row.snapshot,
   },
   {
