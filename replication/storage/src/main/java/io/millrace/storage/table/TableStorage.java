@@ -334,25 +334,6 @@ public final class TableStorage implements AutoCloseable {
                         () -> new RetriableException("table " + tableId + " is being dropped or the node is stopping"));
     }
 
-    /** The visible parts that come before the first one that is still on its way here; close it when done. */
-    public PartSnapshot snapshotOfPrefix() {
-        while (true) {
-            long changeCount = index.changeCount();
-            List<PartFact> missing = index.uncovered();
-            try (PartSnapshot all = snapshot()) {
-                if (index.changeCount() == changeCount) {
-                    // A query that needs an absent part fails, or is told to skip it.
-                    long end = missing.stream()
-                            .filter(part -> !all.absent().contains(part))
-                            .mapToLong(PartFact::minBlock)
-                            .min()
-                            .orElse(Long.MAX_VALUE);
-                    return end == Long.MAX_VALUE ? all.share() : all.only(part -> part.fact().minBlock() < end);
-                }
-            }
-        }
-    }
-
     /** What was here and is to be fetched again. */
     public DamagedParts damaged() {
         return damaged;

@@ -1,5 +1,6 @@
 package io.millrace.database.table.mergetree;
 
+import io.millrace.storage.quorum.PrefixRead;
 import io.millrace.database.table.index.IndexPruner;
 import io.millrace.database.table.index.SkipIndex;
 import io.millrace.database.table.mask.MaskCache;
@@ -291,7 +292,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         }
         context.usage().requireCurrent(definition, context);
         PartSnapshot snapshot = context.settings().get(QuerySettings.SELECT_SEQUENTIAL_CONSISTENCY) == 0
-                ? (isViewResult ? replica.storage().snapshotOfPrefix() : replica.storage().snapshot())
+                ? (isViewResult ? PrefixRead.snapshot(definition.fullName(), replica) : replica.storage().snapshot())
                 : SequentialRead.snapshot(definition.fullName(), replica);
         try {
             context.usage().snapshotTaken(replica.tableId());
