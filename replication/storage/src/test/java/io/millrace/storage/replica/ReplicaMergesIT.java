@@ -20,6 +20,7 @@ import io.millrace.storage.mergescheduler.Merges;
 import io.millrace.storage.mergescheduler.OptimizeRequest;
 import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.quorum.PrefixRead;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
 import io.millrace.storage.store.StoreFailpoints;
@@ -71,9 +72,13 @@ final class ReplicaMergesIT {
         volatile MergeSettings settings = OFF;
 
         Node(String name) throws IOException {
+            this(name, LIMITS);
+        }
+
+        Node(String name, MergeLimits limits) throws IOException {
             node = new TestNode(zooKeeper, name, dir.resolve(name), point -> hooks.getOrDefault(point, () -> {}).run());
             replica = node.open();
-            merges = new Merges(node.context, LIMITS, new MemoryBudget(1 << 30));
+            merges = new Merges(node.context, limits, new MemoryBudget(1 << 30));
             table = merges.register(replica, () -> new LayoutRecipe(TestNode.LAYOUT, settings));
         }
 
@@ -305,6 +310,34 @@ final class ReplicaMergesIT {
             a.settings = EAGER;
             a.table.reconsider();
             await(() -> a.shown().equals(List.of("all_0_1_1", "all_2_2_0")));
+        }
+    }
+
+    @Test
+    void aReadOfAPrefixNeverGoesBackWhileAMergedPartIsMissing() throws IOException {
+        try (Node a = new Node("a");
+                Node b = new Node("b", new MergeLimits(2, 1 << 20, Duration.ZERO, Duration.ZERO, Duration.ZERO))) {
+            b.insert(2);
+            await(() -> a.shown().size() == 2);
+            a.refuseFetches();
+            b.insert(1);
+            await(() -> a.replica.storage().knownPartCount() == 1);
+            a.insert(1);
+            try (PartSnapshot prefix = PrefixRead.snapshot("t", a.replica)) {
+                assertThat(prefix.rowCount()).isEqualTo(2);
+            }
+            await(() -> b.shown().size() == 4);
+            b.settings = EAGER;
+            b.table.reconsider();
+            await(() -> a.replica.storage().partSet().size() == 1);
+
+            assertThatThrownBy(() -> PrefixRead.snapshot("t", a.replica).close())
+                    .hasMessageContaining("is still fetching");
+            a.hooks.clear();
+            await(() -> a.shown().size() == 1);
+            try (PartSnapshot prefix = PrefixRead.snapshot("t", a.replica)) {
+                assertThat(prefix.rowCount()).isEqualTo(4);
+            }
         }
     }
 
