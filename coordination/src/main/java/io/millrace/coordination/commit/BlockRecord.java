@@ -15,6 +15,7 @@ import io.millrace.coordination.znode.Znodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The value of the znode {@code <table>/blocks/<hash>}, which records that a table has had a block, so that a repeated insert is
@@ -123,6 +124,14 @@ public record BlockRecord(String token, List<String> partitions, List<String> dr
                 .map(mark -> mark.substring(LOST.length()))
                 .filter(partition -> !dropped.contains(partition))
                 .toList();
+    }
+
+    /** Returns the record of a block of which any row may be lost. */
+    BlockRecord afterLoss() {
+        Stream<String> marks = (partitions.isEmpty() ? Stream.of(OF_FORMER_KEY) : partitions.stream())
+                .map(BlockRecord::lossMark);
+        return new BlockRecord(token, partitions, Stream.concat(dropped.stream(), marks).distinct().toList(), firstTxn,
+                viewPath);
     }
 
     BlockRecord underAnotherKey() {

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Gatherers;
 
 /**
@@ -158,8 +159,17 @@ public final class BlockWindow {
      * @throws RetriableException if some or all hashes were not copied
      */
     public void inheritFrom(TablePath other) {
+        inherit(other, UnaryOperator.identity());
+    }
+
+    /** As {@link #inheritFrom}, for a shard whose rows are lost. A repeat of one of its blocks is then refused, as after the loss of a part. */
+    public void inheritFromLost(TablePath other) {
+        inherit(other, BlockRecord::afterLoss);
+    }
+
+    private void inherit(TablePath other, UnaryOperator<BlockRecord> change) {
         copyFrom(other, (path, znode) -> {
-            BlockRecord block = BlockRecord.decode(znode.text(), path);
+            BlockRecord block = change.apply(BlockRecord.decode(znode.text(), path));
             String text = new BlockRecord(block.token(), block.partitions(), block.dropped(),
                     BlockRecord.insertedTxn(znode, path), block.viewPath()).encode();
             // The stored age counts only in a znode that was rewritten.

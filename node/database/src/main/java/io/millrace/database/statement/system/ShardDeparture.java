@@ -55,6 +55,7 @@ record ShardDeparture(StorageServices storage, Catalog catalog, boolean isForced
                         + " are lost. See system.jobs, and send it again");
             }
             remains.loss().ifPresent(loss -> tell("Shard " + shard.name() + " is given up, although it " + loss));
+            remains.giveDoubtfulHashesTo(heirs.getFirst());
             storage.topologies().remove(shard.name()); // first, so that no new placement names it
         }
         remains.giveSlotsTo(heirs);
@@ -76,7 +77,9 @@ record ShardDeparture(StorageServices storage, Catalog catalog, boolean isForced
                 throw new ConflictException("a node of its shard " + remains.shard() + " is starting");
             }
             remains.loss().ifPresent(loss -> tell("Shard " + remains.shard() + " is given up, although it " + loss));
-            remains.giveSlotsTo(heirsOf(remains.shard(), storage.topologies().fresh()));
+            List<Shard> heirs = heirsOf(remains.shard(), storage.topologies().fresh());
+            heirs.stream().findFirst().ifPresent(remains::giveDoubtfulHashesTo);
+            remains.giveSlotsTo(heirs);
             remains.deleteLogs();
         }
         return !away.isEmpty();

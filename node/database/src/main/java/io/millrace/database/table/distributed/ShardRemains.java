@@ -129,6 +129,20 @@ public final class ShardRemains {
     }
 
     /**
+    * For a shard that is given up. Its hashes go with it, so that a repeated INSERT brings the lost rows back. But if a rebalance has moved rows of a table, some
+    * rows of a block may live on in another shard, which has no hash for them. So the heir gets those hashes, and refuses a repeat.
+    */
+    public void giveDoubtfulHashesTo(Shard heir) {
+        for (Log log : logs) {
+            if (log.table().kind() == TableKind.MERGE_TREE
+                    && placements.read(log.table().uuid()).filter(found -> found.value().moves() > 0).isPresent()) {
+                new BlockWindow(znodes, paths.pathIn(log.table(), heir), log.id().toString(),
+                        BlockWindow.DEFAULT_MAX_HASHES).inheritFromLost(log.path());
+            }
+        }
+    }
+
+    /**
      * An INSERT puts its messages into the outbox of the node that runs it, whichever shards get its rows. Only that outbox's hash keeps a
      * repeat from sending them again. A shard has no outbox until it writes a message, so the heir may get its own here.
      */
