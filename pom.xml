@@ -59,6 +59,7 @@
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-io.version>2.22.0</commons-io.version>
     <commons-lang3.version>3.21.0</commons-lang3.version>
+    <checker-qual.version>3.55.1</checker-qual.version>
     <curator.version>5.9.0</curator.version>
     <aws-msk.version>2.4.0</aws-msk.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
@@ -81,11 +82,13 @@
     <logback.version>1.5.38</logback.version>
     <lz4.version>1.16.0</lz4.version>
     <metrics.version>4.1.12.1</metrics.version>
+    <mongodb.version>5.15.0</mongodb.version>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <orc-format.version>1.1.1</orc-format.version>
     <parquet.version>1.16.0</parquet.version>
     <picocli.version>4.7.7</picocli.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <protobuf.version>4.36.2</protobuf.version>
     <re2j.version>1.8</re2j.version>
     <roaringbitmap.version>1.6.30</roaringbitmap.version>
@@ -96,6 +99,7 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <snappy.version>1.1.10.12</snappy.version>
     <xz.version>1.12</xz.version>
+    <vertx.version>5.2.3</vertx.version>
     <zookeeper.version>3.9.7</zookeeper.version>
     <!-- The last of the servers without persistent watches; for tests. -->
     <zookeeper.older.version>3.5.10</zookeeper.older.version>
@@ -526,6 +530,33 @@
         <groupId>org.antlr</groupId>
         <artifactId>antlr4-runtime</artifactId>
         <version>${antlr.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mongodb</groupId>
+        <artifactId>mongodb-driver-sync</artifactId>
+        <version>${mongodb.version}</version>
+      </dependency>
+      <!-- With these two, a mirror reads its source. MySQL's JDBC drivers are under the GPL or the LGPL. -->
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.checkerframework</groupId>
+        <artifactId>checker-qual</artifactId>
+        <version>${checker-qual.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-mysql-client</artifactId>
+        <version>${vertx.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-codec-http3</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>redis.clients</groupId>

@@ -96,6 +96,11 @@ final class ConnectWorker {
                     "transforms.unwrap.replace.null.with.default", "false"));
         }
         settings.putAll(more);
+        start(name, settings);
+    }
+
+    /** Starts a connector with exactly these settings. */
+    void start(String name, Map<String, String> settings) throws InterruptedException {
         connectors.put(name, settings);
         put(name);
     }
@@ -145,6 +150,15 @@ final class ConnectWorker {
         for (String name : connectors.keySet()) {
             request("PUT", name + "/stop", "");
             request("DELETE", name + "/offsets", "");
+        }
+    }
+
+    /** The connectors stay connected to their sources, and send nothing until {@link #resume}. */
+    void pause() throws InterruptedException {
+        for (String name : connectors.keySet()) {
+            request("PUT", name + "/pause", "");
+            Await.until(name + " is paused", Programs.TIMEOUT,
+                    () -> !send("GET", url + "/connectors/" + name + "/status", "").body().contains("RUNNING"));
         }
     }
 

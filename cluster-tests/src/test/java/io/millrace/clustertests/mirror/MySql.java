@@ -17,7 +17,7 @@ final class MySql implements SourceDatabase {
     private final int port;
     private final String bootstrap;
 
-    MySql(Cluster cluster) throws IOException, InterruptedException {
+    MySql(Cluster cluster, String... options) throws IOException, InterruptedException {
         port = cluster.freePorts().http();
         bootstrap = cluster.bootstrap();
         List<String> server = List.of(bin.resolve("mysqld").toString(), "--no-defaults",
@@ -25,8 +25,10 @@ final class MySql implements SourceDatabase {
                 "--datadir=" + cluster.directory().resolve("mysql"));
         var _ = Programs.run(Stream.concat(server.stream(), Stream.of("--initialize-insecure")).toList(), "");
         cluster.program("mysql",
-                Stream.concat(server.stream(), Stream.of("--port=" + port, "--bind-address=" + Programs.HOST,
-                        "--socket=mysql.sock", "--mysqlx=OFF", "--default-time-zone=+00:00")).toList())
+                Stream.of(server, List.of("--port=" + port, "--bind-address=" + Programs.HOST,
+                        "--socket=mysql.sock", "--mysqlx=OFF", "--default-time-zone=+00:00"), List.of(options))
+                        .flatMap(List::stream)
+                        .toList())
                 .start();
         Await.until("MySQL answers", Programs.TIMEOUT,
                 () -> send("CREATE DATABASE shop; SELECT 1").strip().equals("1"));
@@ -87,6 +89,14 @@ final class MySql implements SourceDatabase {
                 "schema.history.internal.kafka.bootstrap.servers", bootstrap, "schema.history.internal.kafka.topic",
                 "history-" + name,
                 "include.schema.changes", "false");
+    }
+
+    @Override
+    public String readOnlyLogin() throws IOException, InterruptedException {
+        run("CREATE USER reader IDENTIFIED BY '" + PASSWORD
+                + "'; GRANT SELECT ON shop.* TO reader; GRANT REPLICATION CLIENT, REPLICATION SLAVE ON *.* TO reader");
+        return "engine = 'mysql', host = '" + Programs.HOST + "', port = " + port + ", user = 'reader', password = '"
+                + PASSWORD + "'";
     }
 
     @Override

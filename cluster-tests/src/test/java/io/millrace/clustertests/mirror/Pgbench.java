@@ -54,7 +54,7 @@ final class Pgbench {
         var _ = Programs.run(database.pgbench("--no-vacuum", "--file=" + payment, "--transactions=200",
                 "--random-seed=" + seed), "");
         process = cluster.program("pgbench", database.pgbench("--no-vacuum", "--file=" + payment + "@9",
-                "--file=" + turnover + "@1", "--client=2", "--rate=50", "--time=3600", "--random-seed=" + (seed + 1)));
+                "--file=" + turnover + "@1", "--client=2", "--rate=50", "--time=86400", "--random-seed=" + (seed + 1)));
     }
 
     /** It runs until {@link #stop}. */

@@ -3,6 +3,7 @@ package io.millrace.clustertests.mirror;
 import io.millrace.clustertests.process.Await;
 import io.millrace.clustertests.process.Cluster;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,14 +15,16 @@ import java.util.stream.Collectors;
 final class PostgreSql implements SourceDatabase {
     private final Path bin = Programs.require("postgresql/bin");
     private final int port;
+    private final Path data;
 
     PostgreSql(Cluster cluster) throws IOException, InterruptedException {
         port = cluster.freePorts().http();
-        String data = cluster.directory().resolve("postgresql").toString();
+        data = cluster.directory().resolve("postgresql");
         var _ = Programs.run(unprivileged("initdb", "--auth=trust", "--username=postgres", "--encoding=UTF8",
-                "--locale=C", "--no-sync", data), "");
+                "--locale=C", "--no-sync", data.toString()), "");
         cluster.program("postgresql",
-                unprivileged("postgres", "-D", data, "-p", Integer.toString(port), "-h", Programs.HOST, "-k", "",
+                unprivileged("postgres", "-D", data.toString(), "-p", Integer.toString(port), "-h", Programs.HOST, "-k",
+                        "",
                         "-c", "wal_level=logical", "-c", "fsync=off", "-c", "timezone=UTC", "-c", "lc_monetary=C"))
                 .start();
         Await.until("PostgreSQL answers", Programs.TIMEOUT, () -> ask("SELECT 1").strip().equals("1"));
@@ -113,6 +116,16 @@ final class PostgreSql implements SourceDatabase {
                 "postgres",
                 "database.password", "none", "database.dbname", "postgres", "slot.name", name, "publication.name",
                 "everything");
+    }
+
+    @Override
+    public String readOnlyLogin() throws IOException, InterruptedException {
+        run("CREATE USER reader PASSWORD '" + PASSWORD + "'; GRANT pg_read_all_data TO reader");
+        Path rules = data.resolve("pg_hba.conf");
+        Files.writeString(rules, "host all reader all scram-sha-256\n" + Files.readString(rules));
+        run("SELECT pg_reload_conf()");
+        return "host = '" + Programs.HOST + "', port = " + port
+                + ", database = 'postgres', user = 'reader', password = '" + PASSWORD + "'";
     }
 
     @Override

@@ -7,6 +7,8 @@ import java.util.stream.Collectors;
 
 /** A database that is mirrored. */
 interface SourceDatabase {
+    String PASSWORD = "sesame-4711";
+
     /** How the values of a column are compared. */
     enum Kind {
         /** The same in JSON without a schema. */
@@ -27,6 +29,9 @@ interface SourceDatabase {
 
     /** The settings of a connector with this name and prefix. */
     Map<String, String> connector(String name);
+
+    /** Creates the user that the manual asks for, and returns the keys of its named collection. */
+    String readOnlyLogin() throws IOException, InterruptedException;
 
     /** The word between the prefix and the table in a topic. */
     String schema();

@@ -5,17 +5,19 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
 /** A file of statements in phases, and the answers to the questions that they raise. */
-record Workload(Map<String, String> phases, Map<String, String> answers) {
+record Workload(Map<String, String> phases, Map<String, String> answers, List<String> lines) {
     static Workload read(String name) throws IOException {
         try (InputStream file = Objects.requireNonNull(Workload.class.getResourceAsStream("/mirror/" + name))) {
             Map<String, String> phases = new LinkedHashMap<>();
             Map<String, String> answers = new HashMap<>();
             String phase = "";
-            for (String line : new String(file.readAllBytes(), StandardCharsets.UTF_8).lines().toList()) {
+            List<String> lines = new String(file.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+            for (String line : lines) {
                 String[] words = line.split(" ", 4);
                 if (line.startsWith("-- phase ")) {
                     phase = words[2];
@@ -25,8 +27,16 @@ record Workload(Map<String, String> phases, Map<String, String> answers) {
                     phases.merge(phase, line + "\n", String::concat);
                 }
             }
-            return new Workload(phases, answers);
+            return new Workload(phases, answers, lines);
         }
+    }
+
+    /** Returns the rest of each line that begins with this mark. */
+    List<String> marked(String mark) {
+        return lines.stream()
+                .filter(line -> line.startsWith("-- " + mark + " "))
+                .map(line -> line.split(" ", 3)[2])
+                .toList();
     }
 
     String phase(String name) {

@@ -214,4 +214,16 @@ public record ChangePosition(long timeMs, long file, long place, long offset,
         bytes.asLongBuffer().put(words);
         return "toUInt256('" + new BigInteger(1, bytes.array()) + "')";
     }
+
+    /**
+     * Returns the version for rows that were read from the source itself. It is above all changes that the connector has stamped by {@code timeMs},
+     * and below all later ones. It has no time of the source, so such rows do not count as streamed.
+     *
+     * @param table the number of the source table, or 0
+     */
+    public static byte[] versionAfter(long timeMs, int table) {
+        byte[] version = new byte[VERSION_BYTES];
+        new ChangePosition(timeMs + 1, 0, 0, 0, 0).writeVersion(version, table, false);
+        return version;
+    }
 }

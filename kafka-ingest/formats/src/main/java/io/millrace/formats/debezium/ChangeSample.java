@@ -7,6 +7,7 @@ import io.millrace.values.type.string.StringType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ public final class ChangeSample {
     private int sureCount;
     private int valueCount;
     private boolean hasNullText;
+    private List<ConnectSchema.Member> declared = List.of();
 
     public ChangeSample(FormatSettings formats) {
         this.settings = DebeziumDecoder.strict(formats);
@@ -51,6 +53,7 @@ public final class ChangeSample {
         }
         SourceLayout layout = new LayoutReader(change, fields, settings).layout();
         layouts.add(layout);
+        declared = Optional.ofNullable(change.rowSchema()).map(ConnectSchema::members).orElse(declared);
         snapshotRowCount += change.isOfFullSnapshot() ? 1 : 0;
         if (first == null || change.position().isBefore(firstPosition)) {
             first = layout;
@@ -134,6 +137,20 @@ public final class ChangeSample {
     public SourceNotes notes() {
         return SourceNotes.NONE.withTable(sourceTable)
                 .with(SourceNotes.Flag.IN_SNAPSHOT, beginsWithSnapshot && first != null && first.hasDocuments());
+    }
+
+    /**
+    * Returns the columns that the connector does not send as the source has them, as far as the schema of the last sampled change tells. It masks or cuts
+    * them, or sends their bytes as a text.
+    *
+    * @param hasBytes whether the source has bytes in a column
+    */
+    public List<String> alteredColumns(Predicate<String> hasBytes) {
+        return declared.stream()
+                .filter(member -> member.isMasked()
+                        || (member.type().kind() == ConnectType.Kind.TEXT && hasBytes.test(member.name())))
+                .map(ConnectSchema.Member::name)
+                .toList();
     }
 
     public Optional<String> tableName() {

@@ -21,8 +21,9 @@ final class ConnectSchema {
      *
      * @param defaultJson the field's default, as JSON in the form in which a message would have the value; empty if the field has no
      *     default
+     * @param isMasked whether the connector masks, hashes or cuts the values
      */
-    record Member(String name, ConnectType type, boolean isOptional, String defaultJson) {}
+    record Member(String name, ConnectType type, boolean isOptional, String defaultJson, boolean isMasked) {}
 
     private final String name;
     private final List<Member> members = new ArrayList<>();
@@ -34,7 +35,8 @@ final class ConnectSchema {
         for (JsonNode field : struct.path("fields")) {
             String fieldName = field.path("field").asText();
             members.add(new Member(fieldName, ConnectType.declaredBy(field), field.path("optional").asBoolean(),
-                    field.hasNonNull("default") ? field.get("default").toString() : ""));
+                    field.hasNonNull("default") ? field.get("default").toString() : "",
+                    field.path("parameters").has("masked") || field.path("parameters").has("truncateLength")));
             if (fieldName.matches("before|after") && field.has("fields")) {
                 image = field;
             }

@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
  * @param element the type of an array's elements; otherwise null
  * @param mayBeDigits true if no schema tells whether a decimal's text without a point is Base64, or the digits of a whole number
  */
-record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType element, boolean mayBeDigits) {
+public record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType element, boolean mayBeDigits) {
     static final int MAX_DIGITS = 76;
     static final DataType WITHOUT_SCALE = new DecimalType(MAX_DIGITS, 30);
     private static final ZoneId UTC = ZoneId.of("UTC");
     private static final int LONG_DIGITS = 19;
 
-    enum Kind {
+    public enum Kind {
         BOOLEAN, INT8, INT16, INT32, INT64, FLOAT32, FLOAT64, UUID, BYTES, ARRAY,
         /** A string. Structs and maps also have this kind, and are stored as their JSON text. */
         TEXT,
@@ -53,12 +53,20 @@ record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType el
         this(kind, precision, scale, element, false);
     }
 
-    static ConnectType of(Kind kind) {
+    public static ConnectType of(Kind kind) {
         return ticks(kind, 0);
     }
 
-    private static ConnectType ticks(Kind kind, int scale) {
+    public static ConnectType ticks(Kind kind, int scale) {
         return new ConnectType(kind, 0, scale, null);
+    }
+
+    public static ConnectType decimal(int precision, int scale) {
+        return new ConnectType(Kind.DECIMAL, precision, scale, null);
+    }
+
+    public static ConnectType arrayOf(ConnectType element) {
+        return new ConnectType(Kind.ARRAY, 0, 0, element);
     }
 
     /**
@@ -71,8 +79,8 @@ record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType el
         return switch (schema.path("name")
                 .asText()
                 .replaceFirst("^(io\\.debezium\\.(time|data)|org\\.apache\\.kafka\\.connect\\.data)\\.", "+")) {
-            case "+Decimal" -> new ConnectType(Kind.DECIMAL, parameters.path("connect.decimal.precision").asInt(),
-                    parameters.path("scale").asInt(), null);
+            case "+Decimal" ->
+                decimal(parameters.path("connect.decimal.precision").asInt(), parameters.path("scale").asInt());
             case "+VariableScaleDecimal" -> of(Kind.VARIABLE_DECIMAL);
             case "+Uuid" -> of(Kind.UUID);
             case "+Date", "+IsoDate" -> of(Kind.DATE);
@@ -98,7 +106,7 @@ record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType el
             case "float", "float32" -> of(Kind.FLOAT32);
             case "double", "float64" -> of(Kind.FLOAT64);
             case "bytes" -> of(Kind.BYTES);
-            case "array" -> new ConnectType(Kind.ARRAY, 0, 0, declaredBy(schema.path("items")));
+            case "array" -> arrayOf(declaredBy(schema.path("items")));
             default -> of(Kind.TEXT);
         };
     }
@@ -115,7 +123,7 @@ record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType el
             case DateTime64Type time -> ticks(Kind.TIMESTAMP, unitOf(time.precision()));
             case DateTimeType _ -> ticks(Kind.TIMESTAMP, 3);
             case TimeOfDayType time -> ticks(Kind.TIME, unitOf(time.scale()));
-            case ArrayType array -> new ConnectType(Kind.ARRAY, 0, 0, impliedBy(array.element()));
+            case ArrayType array -> arrayOf(impliedBy(array.element()));
             case DataType other -> of(other.isWholeNumber() ? Kind.INT64 : Kind.TEXT);
         };
     }
@@ -125,7 +133,7 @@ record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType el
     }
 
     /** Returns the column type that stores values of this encoding in a copy of the source table. */
-    DataType columnType() {
+    public DataType columnType() {
         return switch (kind) {
             case BOOLEAN -> BoolType.BOOL;
             case INT8 -> NumberType.INT8;
@@ -137,7 +145,7 @@ record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType el
             case UUID -> DataTypes.parse("UUID");
             case BYTES, TEXT -> StringType.STRING;
             case ARRAY -> new ArrayType(TypeTraits.asNullable(Objects.requireNonNull(element).columnType()));
-            case DECIMAL -> decimal();
+            case DECIMAL -> decimalType();
             case VARIABLE_DECIMAL -> WITHOUT_SCALE;
             case DATE -> DateType.DATE32;
             case TIMESTAMP -> new DateTime64Type(scale, UTC);
@@ -150,7 +158,7 @@ record ConnectType(Kind kind, int precision, int scale, @Nullable ConnectType el
      * Returns the column type for a decimal, or String if it has more digits than any Decimal. PostgreSQL allows a scale that is negative
      * or larger than the precision, so the digits are widened to cover both cases.
      */
-    private DataType decimal() {
+    private DataType decimalType() {
         long digits = precision <= 0 ? Math.max(MAX_DIGITS, scale)
                 : Math.max((long) precision - Math.min(scale, 0), scale);
         return digits > MAX_DIGITS ? StringType.STRING : new DecimalType((int) digits, Math.max(scale, 0));

@@ -120,12 +120,32 @@ final class ValueInput {
         };
     }
 
-    private boolean tryPutStored(long number) {
+    boolean tryPutStored(long number) {
         boolean fits = number >= 0 && number < storedBelow;
         if (fits) {
             to.putStored(number);
         }
         return fits;
+    }
+
+    /** The fast path for the text of a decimal that is not negative, and has the column's number of digits after its point. */
+    boolean tryPutDigits(byte[] b, int p, int end) {
+        int point = from.scale() == 0 ? end : end - from.scale() - 1;
+        if (digitsBelow == 0 || point <= p || end - p > DecimalDigits.MOST || (point < end && b[point] != '.')) {
+            return false;
+        }
+        long digits = 0;
+        for (int q = p; q < end; q++) {
+            if (JsonScan.isDigit(b[q])) {
+                digits = 10 * digits + b[q] - '0';
+            } else if (q != point) {
+                return false;
+            }
+        }
+        if (digits < digitsBelow) {
+            to.putStored(digits);
+        }
+        return digits < digitsBelow;
     }
 
     /**
@@ -165,7 +185,7 @@ final class ValueInput {
         }
     }
 
-    private void putBoolean(boolean value) {
+    void putBoolean(boolean value) {
         if (type == BoolType.BOOL) {
             to.putStored(value ? 1 : 0);
         } else {
@@ -173,7 +193,7 @@ final class ValueInput {
         }
     }
 
-    private void putText(byte[] b, int p, int length) {
+    void putText(byte[] b, int p, int length) {
         if (isString) {
             to.putStored(b, p, length);
         } else {
@@ -312,7 +332,7 @@ final class ValueInput {
         return Base64.getDecoder().decode(Arrays.copyOfRange(text.source, text.from, text.from + text.length));
     }
 
-    private void putBytes(byte[] bytes) {
+    void putBytes(byte[] bytes) {
         if (bytes.length == TypeTraits.widthBytes(type) && type.shape() instanceof Shape.OfLongPair) {
             to.putFixedBytes(bytes, 0, bytes.length);
         } else {

@@ -7,9 +7,9 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Schema;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The settings of the format Debezium.
@@ -28,7 +28,11 @@ public record DebeziumSettings(String placeholder, Optional<SourceHistory> histo
 
     /** @param text of a setting by its name; empty if it is not given */
     static DebeziumSettings parse(UnaryOperator<String> text) {
-        for (String name : List.of(PLACEHOLDER, HISTORY, VIEW, STATE)) {
+        var _ = VerificationSettings.parse(text);
+        // A look into a topic has no format yet.
+        Stream<String> ofVerification = VerificationSettings.NAMES.stream()
+                .filter(_ -> !text.apply("kafka_format").isEmpty());
+        for (String name : Stream.concat(Stream.of(PLACEHOLDER, HISTORY, VIEW, STATE), ofVerification).toList()) {
             if (!text.apply(name).isEmpty() && !DebeziumDecoder.isFormat(text.apply("kafka_format"))) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS, name + " needs the format " + DebeziumDecoder.FORMAT);
             }

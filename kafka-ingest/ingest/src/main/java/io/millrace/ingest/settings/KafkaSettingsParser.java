@@ -11,6 +11,7 @@ import io.millrace.ingest.settings.SettingValue.Kind;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -55,7 +56,8 @@ final class KafkaSettingsParser {
             "AWS_ZONE_NAME_THEN_GCP_ZONE");
     private static final long MAX_POOL_TTL_MS = 600_000;
 
-    static final Set<String> NAMES = Stream.concat(POSITIONAL.stream(), OTHERS.stream())
+    static final Set<String> NAMES = Stream.of(POSITIONAL, OTHERS, VerificationSettings.NAMES)
+            .flatMap(Collection::stream)
             .collect(Collectors.toUnmodifiableSet());
 
     private final List<SettingValue> positional;

@@ -58,6 +58,7 @@ final class Examination {
             check("ZooKeeper", () -> NodeChecks.zooKeeper(ofNodes("host, port", "zookeeper_connection", "")));
         }
         pipelines();
+        mirrors();
         check("Replicas",
                 () -> ofAllTables(StorageChecks.replicas(ofNodes(StorageChecks.REPLICA_COLUMNS, "replicas", ""))));
         check("Disk", () -> StorageChecks.disks(ofNodes(StorageChecks.DISK_COLUMNS, "disks", "")));
@@ -182,6 +183,21 @@ final class Examination {
             report.accept("Pipelines",
                     List.of(skipped("Brokers, their credentials and lag are not checked",
                             String.valueOf(e.getMessage()), user)));
+        }
+    }
+
+    /** A cluster without mirrors gets no such section. */
+    private void mirrors() throws InterruptedException {
+        try {
+            boolean hasVerdicts = !ask(
+                    "SELECT name FROM system.columns WHERE database = 'system' AND table = 'mirrors' AND name = 'verdict'")
+                    .isEmpty();
+            List<Finding> found = hasVerdicts ? MirrorChecks.of(ask(MirrorChecks.QUERY)) : List.of();
+            if (!found.isEmpty()) {
+                report.accept("Mirrors", found);
+            }
+        } catch (ClientFailure e) {
+            report.accept("Mirrors", List.of(skipped("Not checked", String.valueOf(e.getMessage()), user)));
         }
     }
 

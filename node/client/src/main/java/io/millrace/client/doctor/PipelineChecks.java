@@ -82,7 +82,7 @@ final class PipelineChecks {
                 .toList();
     }
 
-    private static String labelled(String label, String text) {
+    static String labelled(String label, String text) {
         return text.isEmpty() ? "" : label + ": " + text;
     }
 

@@ -31,6 +31,8 @@ import picocli.CommandLine.Option;
                 A topic of Debezium's becomes a mirror of its source table. With * in TOPIC, all such topics become a database:
 
                   ./millrace pipe kafka:9092 'shop.public.*' --create
+                With --source, it names what will not arrive and the connector's settings, and the mirror verifies itself:
+                  ./millrace pipe kafka:9092 'shop.public.*' --source shop_db --create
 
                 BROKERS is host:port[,host:port] as the node reaches them. A word without a port is a named collection.
 
@@ -74,6 +76,9 @@ final class PipeOptions {
 
     @Option(names = "--registry", paramLabel = "URL", description = "the schema registry, for Avro and Protobuf")
     String registry = "";
+
+    @Option(names = "--source", paramLabel = "COLLECTION", description = "a named collection with a read-only login for a mirror's PostgreSQL or MySQL")
+    String source = "";
 
     @Option(names = "--set", paramLabel = "NAME=VALUE", description = "a setting of the Kafka table or the Iceberg table; may be repeated")
     List<String> settings = new ArrayList<>();
@@ -148,6 +153,9 @@ final class PipeOptions {
         if (!registry.isEmpty()) {
             given.put("format_avro_schema_registry_url", registry);
         }
+        if (!source.isEmpty()) {
+            given.put("kafka_mirror_source", source);
+        }
         if (passwordFile != null) {
             given.put("kafka_sasl_password", secretIn(passwordFile, "--kafka-password-file"));
         }
@@ -188,7 +196,8 @@ final class PipeOptions {
     /** Names, passwords and delimiters stay texts, whatever they look like. */
     private static String literal(String name, String value) {
         boolean isNumber = value.matches("0|[1-9]\\d{0,17}")
-                && !name.matches("table|database|group|lake|storage_.*|.*(sasl|client_id|delimiter).*");
+                && !name.matches(
+                        "table|database|group|lake|kafka_mirror_source|storage_.*|.*(sasl|client_id|delimiter).*");
         return isNumber ? value : SqlText.string(value);
     }
 }

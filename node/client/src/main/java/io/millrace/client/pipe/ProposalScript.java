@@ -51,7 +51,12 @@ record ProposalScript(String topic, List<Row> rows) {
                 "Topic " + topic + ", in the format " + format.value() + ". " + format.reason()));
         of("note").stream()
                 .filter(note -> !UNSHOWN_NOTES.contains(note.name()))
-                .forEach(note -> comment(out, note.reason()));
+                .forEach(note -> {
+                    comment(out, note.reason());
+                    if (note.name().equals("connector")) {
+                        note.value().lines().forEach(line -> out.append("--   ").append(oneLine(line)).append('\n'));
+                    }
+                });
         List<Row> rejected = of("rejected");
         for (Row message : rejected.subList(0, Math.min(rejected.size(), SHOWN_REJECTIONS))) {
             out.append("--\n");

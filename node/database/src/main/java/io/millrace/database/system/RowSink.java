@@ -16,8 +16,11 @@ import io.millrace.values.column.ShortColumnBuilder;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.TupleColumnBuilder;
 import io.millrace.values.text.Integers;
+import io.millrace.values.type.Block;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
 import io.millrace.values.type.NullableType;
+import io.millrace.values.type.Schema;
 import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.time.DateTime64Type;
 import java.net.InetAddress;
@@ -31,6 +34,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +63,14 @@ public final class RowSink {
         for (int position : wanted) {
             builders.add(types.get(position).newBuilder(16));
         }
+    }
+
+    /** Returns rows of such values as a block, for the result of a statement. */
+    public static Block blockOf(Schema columns, List<List<Object>> rows) {
+        RowSink sink = new RowSink(columns.fields().stream().map(Field::type).toList(),
+                IntStream.range(0, columns.size()).toArray(), _ -> true);
+        rows.forEach(row -> sink.row(row.toArray()));
+        return new Block(columns, sink.build(), rows.size());
     }
 
     /** One value for each column of the table. */

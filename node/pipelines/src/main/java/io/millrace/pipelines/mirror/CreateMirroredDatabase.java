@@ -79,7 +79,8 @@ public record CreateMirroredDatabase(Mirrors mirrors) implements StatementTask<D
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put(TopicDiscovery.GROUP, SqlText.string("millrace-" + create.name().replaceAll("\\W", "_")));
         for (Setting setting : create.settings()) {
-            if (setting.name().matches("kafka_(topic_list|format|mirror_.*)") || setting.value() == null) {
+            if (setting.name().matches("kafka_(topic_list|format|mirror_(view|history|state))")
+                    || setting.value() == null) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS,
                         "A mirrored database does not take the setting " + setting.name());
             }

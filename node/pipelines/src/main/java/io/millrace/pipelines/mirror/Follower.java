@@ -50,7 +50,7 @@ final class Follower {
             MirrorSettings now = MirrorSettings.of(mirror);
             TablePlan plan = now.state().plan();
             MirrorSettings next = plan == null ? decideAndStore(now) : finish(plan, now);
-            hasMore = !next.equals(now) && next.state().isUnfinished();
+            hasMore = !next.equals(now) && next.state().hasWork();
         }
     }
 

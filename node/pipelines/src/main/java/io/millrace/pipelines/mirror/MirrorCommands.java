@@ -1,7 +1,6 @@
 package io.millrace.pipelines.mirror;
 
 import io.millrace.catalog.definition.Catalog;
-import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
@@ -58,7 +57,8 @@ public record MirrorCommands(Mirrors mirrors) implements StatementTask<Statement
         }
         MirrorNode node = mirrors.node();
         for (int tries = 1;; tries++) {
-            MirrorTables mirror = mirrorOf(call.fullName(written), node.catalog().get());
+            Catalog catalog = node.catalog().get();
+            MirrorTables mirror = MirrorTables.ofTarget(catalog.require(call.fullName(written)), catalog);
             MirrorSettings now = MirrorSettings.of(mirror);
             MirrorSettings next = given != null ? answered(now, given, mirror, call.context().principal())
                     : pruned(now.with(now.state().afterGaps(node.gapsOf(mirror.queue()).offsetCount())), mirror,
@@ -79,15 +79,6 @@ public record MirrorCommands(Mirrors mirrors) implements StatementTask<Statement
             await(mirror, node, call.context());
             return call.done();
         }
-    }
-
-    private static MirrorTables mirrorOf(QualifiedName name, Catalog catalog) {
-        TableEntry table = catalog.require(name);
-        return MirrorTables.all(catalog)
-                .filter(mirror -> mirror.target().uuid().equals(table.uuid()))
-                .findFirst()
-                .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS,
-                        "Table " + name + " is no mirror. See system.mirrors"));
     }
 
     private static MirrorSettings answered(MirrorSettings now, String given, MirrorTables mirror, Principal author) {
@@ -139,7 +130,7 @@ public record MirrorCommands(Mirrors mirrors) implements StatementTask<Statement
     }
 
     /** Applies an answer of {@link Doubts#possible}, for which no message waits. */
-    private static MirrorSettings unasked(MirrorSettings now, Answer answer, MirrorTables mirror) {
+    static MirrorSettings unasked(MirrorSettings now, Answer answer, MirrorTables mirror) {
         if (answer.kind() != Answer.Kind.DROP) {
             return now.noting(notes -> answer.kind() == Answer.Kind.ONE_TABLE ? notes.asOneTable()
                     : notes.withoutDoubts(_ -> true));

@@ -22,5 +22,10 @@ public final class MirrorFailpoints {
      */
     public static final String BEFORE_CREATING = "discover.1.before";
 
+    /** The rows of a repair are written, and the ledgers and the stored versions are not read yet. The numbers are the steps of the package {@code verify}. */
+    public static final String BEFORE_REPAIR = "verify.6.written";
+    public static final String BEFORE_REPAIR_COMMIT = "verify.6.checked";
+    public static final String AFTER_RANGES = "verify.7.after";
+
     private MirrorFailpoints() {}
 }

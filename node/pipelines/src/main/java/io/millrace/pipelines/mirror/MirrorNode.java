@@ -1,5 +1,6 @@
 package io.millrace.pipelines.mirror;
 
+import io.millrace.catalog.ddl.CurrentCatalog;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.ephemeral.Hold;
@@ -18,6 +19,7 @@ import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.storage.replica.ReplicaContext;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
 
@@ -25,11 +27,24 @@ import java.util.function.Supplier;
  * The services of this node that are needed to maintain mirrors, which are copies of source tables: the catalog, the open tables, locks in
  * ZooKeeper, and the running of statements. Thread-safe.
  */
-record MirrorNode(Supplier<Catalog> catalog, LiveTables tables, TableServices services, QueryService statements) {
+public record MirrorNode(Supplier<Catalog> catalog, LiveTables tables, TableServices services,
+        QueryService statements) {
     private static final Duration LEASE_WAIT = Duration.ofSeconds(2);
+    private static final Duration CATALOG_WAIT = Duration.ofSeconds(30);
 
-    ReplicaContext context() {
+    public ReplicaContext context() {
         return services.storage().context();
+    }
+
+    /** Returns a catalog with all statements that were logged before. It waits a while for this node to apply them. */
+    public Catalog awaitCatalog() {
+        return Retry.doubling(Duration.ofMillis(5), Duration.ofMillis(200))
+                .call(Deadline.after(context().ticker(), CATALOG_WAIT), List.of(RetriableException.class),
+                        currentCatalog()::require, (last, _) -> last);
+    }
+
+    public CurrentCatalog currentCatalog() {
+        return services.storage().currentOf(catalog);
     }
 
     /** Whether all nodes can read {@link io.millrace.formats.debezium.SourceNotes}. */
@@ -46,7 +61,7 @@ record MirrorNode(Supplier<Catalog> catalog, LiveTables tables, TableServices se
      *
      * @throws RetriableException if this node has not opened the table with exactly this definition yet
      */
-    KafkaEngine engineOf(TableEntry table) {
+    public KafkaEngine engineOf(TableEntry table) {
         if (tables.engine(table.uuid()).orElse(null) instanceof KafkaEngine kafka && kafka.entry().equals(table)) {
             return kafka;
         }
@@ -59,9 +74,9 @@ record MirrorNode(Supplier<Catalog> catalog, LiveTables tables, TableServices se
      * @param offsetCount how many offsets were skipped, in all topic partitions
      * @param lastMs the Unix time at which the latest gap was recorded; 0 if there is none
      */
-    record Gaps(long offsetCount, long lastMs) {}
+    public record Gaps(long offsetCount, long lastMs) {}
 
-    Gaps gapsOf(TableEntry queue) {
+    public Gaps gapsOf(TableEntry queue) {
         Collection<LedgerState> ledgers = engineOf(queue).access().ledgers().values();
         return new Gaps(ledgers.stream().mapToLong(ledger -> ledger.counters().gap()).sum(),
                 ledgers.stream()

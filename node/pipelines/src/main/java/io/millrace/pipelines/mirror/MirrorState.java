@@ -63,7 +63,7 @@ public record MirrorState(Snapshot snapshot, long missingRows, @Nullable Questio
      * Whether the mirror (a copy of a source table) has work to do even if no message waits: planned changes of its tables to finish, the
      * user's answers about a schema change to apply, or the stored rows to count that a snapshot of the source did not contain.
      */
-    boolean isUnfinished() {
+    public boolean hasWork() {
         return plan != null || (question == null && !answers.isEmpty()) || snapshot == Snapshot.ENDING;
     }
 

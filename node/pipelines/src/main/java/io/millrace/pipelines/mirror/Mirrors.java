@@ -109,7 +109,7 @@ public final class Mirrors {
      *
      * @throws UserException UNFINISHED (341) if the node is still starting, and {@link #start} has not been called
      */
-    MirrorNode node() {
+    public MirrorNode node() {
         MirrorNode started = node;
         if (started == null) {
             throw new UserException(ErrorCode.UNFINISHED,
@@ -192,7 +192,7 @@ public final class Mirrors {
             MirrorState state = MirrorState.of(table);
             return state.question() != null ? Optional.of(WITH_QUESTION)
                     : Optional.of(INTERVAL)
-                            .filter(_ -> state.isUnfinished() || hasSnapshotEnded(table, state, catalog));
+                            .filter(_ -> state.hasWork() || hasSnapshotEnded(table, state, catalog));
         } catch (UserException _) {
             return Optional.of(AFTER_FAILURE); // the state cannot be parsed, which the table's task will report
         }

@@ -68,16 +68,11 @@ record Snapshots(MirrorNode node, MirrorTables mirror, MirrorSettings now) {
         }
         return MirrorTables.all(catalog)
                 .filter(other -> other.queue().database().equals(mirror.queue().database())
-                        && connectorOf(other).equals(connectorOf(mirror)))
+                        && other.topicPrefix().equals(mirror.topicPrefix()))
                 .map(other -> other.history().noted().times().lastMarkMs())
                 .filter(timeMs -> timeMs >= history.snapshotAt().timeMs())
                 .max(Long::compare)
                 .map(timeMs -> new ChangePosition(timeMs, 0, 0, 0, 0).asBound(true));
-    }
-
-    /** A topic's name has the connector's prefix, the database and the collection. */
-    private static String connectorOf(MirrorTables mirror) {
-        return MirrorTables.setting(mirror.queue(), TopicDiscovery.TOPIC).orElse("").replaceFirst("(\\.[^.]*){2}$", "");
     }
 
     /**

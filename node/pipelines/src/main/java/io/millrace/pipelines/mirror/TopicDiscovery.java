@@ -10,6 +10,7 @@ import io.millrace.formats.debezium.ChangeSample;
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.ingest.peek.TopicPeek;
 import io.millrace.ingest.peek.TopicSample;
+import io.millrace.ingest.settings.VerificationSettings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
@@ -115,8 +116,11 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
                 namesOf(freeName(name.substring(0, Math.min(name.length(), MAX_NAME_CHARS)))),
                 sample, Optional.empty());
         Map<String, String> settings = new LinkedHashMap<>(design.settings(sample, oldest.topic(), node.takesNotes()));
+        // The settings of the verification are looked up in the listing, so that changing them there holds for all tables.
         topics.storage()
                 .settings()
+                .stream()
+                .filter(setting -> !VerificationSettings.NAMES.contains(setting.name()))
                 .forEach(setting -> settings.put(setting.name(),
                         SqlText.literal(Objects.requireNonNull(setting.value()))));
         settings.put(TOPIC, SqlText.string(topic));

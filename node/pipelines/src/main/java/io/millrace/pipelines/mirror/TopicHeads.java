@@ -1,9 +1,7 @@
 package io.millrace.pipelines.mirror;
 
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.log.SourceRange;
-import io.millrace.coordination.znode.Versioned;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.formats.debezium.ChangePosition;
@@ -15,7 +13,6 @@ import io.millrace.ingest.block.RecordDecoder;
 import io.millrace.ingest.consume.HistoryReader;
 import io.millrace.ingest.consume.KafkaTableReader;
 import io.millrace.ingest.fetch.Message;
-import io.millrace.ingest.source.TopicIds;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -63,28 +60,12 @@ final class TopicHeads {
      */
     Optional<Head> oldest() {
         try (HistoryReader topics = queue.access().newHistoryReader()) {
-            String cluster = topics.cluster();
-            List<SourceRange> unread = topics.holdings()
-                    .stream()
-                    .flatMap(held -> unread(held, cluster).stream())
-                    .toList();
+            TopicLedgers ledgers = new TopicLedgers(queue, services);
+            List<SourceRange> unread = ledgers.unread(ledgers.holdings(topics));
             skippedCount = -MAX_SKIPPED_MESSAGES * (unread.size() - 1);
             topics.peek(unread, this::examine);
         }
         return heads.stream().min(Comparator.comparing(Head::position));
-    }
-
-    private Optional<SourceRange> unread(SourceRange held, String cluster) {
-        Ledgers ledgers = services.kafka().ledgers();
-        long next = ledgers
-                .read(ledgers.names().find(cluster, queue.settings().group(), held.topic(), held.topicPartition()))
-                .map(Versioned::value)
-                .filter(ledger -> !TopicIds.areOfTwo(ledger.topicId(), held.topicId()))
-                .map(ledger -> Math.max(ledger.nextOffset(), held.firstOffset()))
-                .orElse(held.firstOffset());
-        return next >= held.endOffsetExclusive() ? Optional.empty()
-                : Optional.of(new SourceRange(held.topicId(), held.topic(), held.topicPartition(), next,
-                        held.endOffsetExclusive()));
     }
 
     /**

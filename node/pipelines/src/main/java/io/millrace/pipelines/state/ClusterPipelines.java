@@ -9,9 +9,13 @@ import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.database.table.mirror.MirrorTables;
 import io.millrace.ingest.consume.ConsumerState;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.pipelines.mirror.Mirrors;
+import io.millrace.pipelines.verify.SourcedMirror;
+import io.millrace.pipelines.verify.Verification;
+import io.millrace.pipelines.verify.Verifications;
 import io.millrace.sql.access.Principal;
 import io.millrace.storage.call.Service;
 import io.millrace.storage.part.BinaryCodec;
@@ -42,6 +46,7 @@ public final class ClusterPipelines {
 
     private final NodeFacts node;
     private final Mirrors mirrors;
+    private final Verifications verifications;
     private final LiveTables tables;
     private final StorageServices storage;
     private final OwnShares own;
@@ -56,7 +61,9 @@ public final class ClusterPipelines {
     record Pipeline(Flow flow, Optional<KafkaTableSettings> settings, PipelineFacts facts,
             List<PipelineShare> shares) {}
 
-    public ClusterPipelines(NodeFacts node, LiveTables tables, TableServices services, Mirrors mirrors) {
+    public ClusterPipelines(NodeFacts node, LiveTables tables, TableServices services, Mirrors mirrors,
+            Verifications verifications) {
+        this.verifications = verifications;
         this.mirrors = mirrors;
         this.node = node;
         this.tables = tables;
@@ -82,6 +89,11 @@ public final class ClusterPipelines {
 
     Topology topology() {
         return storage.topologies().current();
+    }
+
+    /** Returns empty if the mirror has no connection to its source. */
+    Optional<Verification> verificationOf(MirrorTables mirror) {
+        return SourcedMirror.of(mirror, catalog()).map(_ -> verifications.recent(mirror.queue().uuid()));
     }
 
     /** Of all nodes that answer. */

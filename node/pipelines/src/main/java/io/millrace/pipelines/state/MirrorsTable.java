@@ -11,7 +11,10 @@ import io.millrace.pipelines.mirror.Doubts;
 import io.millrace.pipelines.mirror.MirrorState;
 import io.millrace.pipelines.mirror.Mirrors;
 import io.millrace.pipelines.mirror.Question;
+import io.millrace.pipelines.verify.Verification;
+import io.millrace.pipelines.verify.VerifyReport;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.SqlText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -25,11 +28,11 @@ import java.util.stream.Collectors;
 record MirrorsTable(ClusterPipelines pipelines) {
     /** An error may quote a message. A table without rows shows a topic, to those who may read the Kafka table that lists it. */
     private static final Disclosure SHOWN = Disclosure.OPEN.rowsOfTables()
-            .quoting("error")
+            .quoting("error findings example_keys notes")
             .withholding("error", (viewer, row) -> viewer.seesAllOf(viewer.rights()
                     .ownership()
                     .quotedBy(QualifiedName.of(row.text("database"), row.text("kafka_table")))))
-            .withholding("lag_messages missing_rows", Disclosure::isUnfiltered);
+            .withholding("lag_messages missing_rows verifying_rows", Disclosure::isUnfiltered);
 
     RowTable table() {
         return new RowTable("mirrors", SHOWN, """
@@ -50,6 +53,13 @@ record MirrorsTable(ClusterPipelines pipelines) {
                 error String
                 changes.time Array(DateTime)
                 changes.text Array(String)
+                verdict String
+                verified_at Nullable(DateTime)
+                last_equal_at Nullable(DateTime)
+                verifying_rows Nullable(UInt64)
+                findings String
+                example_keys Array(String)
+                notes Array(String)
                 """, this::rows);
     }
 
@@ -79,7 +89,7 @@ record MirrorsTable(ClusterPipelines pipelines) {
                                 table.name().name(),
                                 List.of(), "failing", "none", null, null, null, 0, "", List.of(),
                                 summaryOf(problem, table),
-                                problem.text(), List.of(), List.of())));
+                                problem.text(), List.of(), List.of(), "", null, null, null, "", List.of(), List.of())));
     }
 
     /** For a Kafka table that is no whole mirror. */
@@ -101,20 +111,25 @@ record MirrorsTable(ClusterPipelines pipelines) {
     }
 
     private void row(RowSink sink, MirrorTables mirror, PipelineFacts facts, Optional<Mirrors.Problem> problem) {
-        MirrorState state = MirrorVerdicts.stateOf(mirror, facts);
-        PipelineVerdict verdict = MirrorVerdicts.of(mirror, facts, pipelines.topology());
+        MirrorState state = MirrorDiagnosis.stateOf(mirror, facts);
+        Optional<Verification> verification = pipelines.verificationOf(mirror);
+        Optional<VerifyReport> report = verification.flatMap(Verification::shown);
+        PipelineVerdict verdict = MirrorDiagnosis.of(mirror, facts, pipelines.topology(), verification);
         QualifiedName table = mirror.target().name();
         Optional<Question> question = Optional.ofNullable(state.question())
-                .or(() -> MirrorVerdicts.overwriting(mirror, verdict));
+                .or(() -> MirrorDiagnosis.overwriting(mirror, verdict));
         SourceNotes notes = mirror.history().noted();
         boolean offersPrune = question.isEmpty() && state.missingRows() > 0;
-        List<String> answers = offersPrune ? List.of(MirrorVerdicts.prune(table))
-                : question.or(
-                        () -> problem.flatMap(_ -> Optional.ofNullable(state.plan()))
-                                .flatMap(plan -> plan.otherTypes(mirror)))
-                        .or(() -> Doubts.of(notes).filter(_ -> state.plan() == null))
-                        .map(each -> each.statements(table))
-                        .orElse(List.of());
+        boolean offersRepair = question.isEmpty() && state.plan() == null
+                && verification.flatMap(Verification::differing).isPresent();
+        List<String> answers = offersPrune ? List.of(MirrorDiagnosis.prune(table))
+                : offersRepair ? List.of("SYSTEM VERIFY MIRROR " + SqlText.name(table) + " REPAIR")
+                        : question.or(
+                                () -> problem.flatMap(_ -> Optional.ofNullable(state.plan()))
+                                        .flatMap(plan -> plan.otherTypes(mirror)))
+                                .or(() -> Doubts.of(notes).filter(_ -> state.plan() == null))
+                                .map(each -> each.statements(table))
+                                .orElse(List.of());
         Lag lag = facts.lag();
         sink.row(mirror.target().database(), table.name(), String.join(",", facts.topics()),
                 mirror.queue().name().name(),
@@ -133,6 +148,18 @@ record MirrorsTable(ClusterPipelines pipelines) {
                 problem.map(_ -> "The table cannot follow its source, and tries again.").orElse(verdict.problem()),
                 problem.map(Mirrors.Problem::text).orElse(verdict.error()),
                 state.log().stream().map(each -> Instant.ofEpochMilli(each.timeMs())).toList(),
-                state.log().stream().map(MirrorState.LogLine::text).toList());
+                state.log().stream().map(MirrorState.LogLine::text).toList(),
+                report.map(each -> each.verdict().word()).orElse(verification.isPresent() ? "pending" : ""),
+                report.map(each -> Instant.ofEpochMilli(each.endMs())).orElse(null),
+                verification.map(Verification::lastEqualMs)
+                        .filter(timeMs -> timeMs > 0)
+                        .map(Instant::ofEpochMilli)
+                        .orElse(null),
+                verification.flatMap(Verification::running)
+                        .map(running -> running.cursor().comparedRows())
+                        .orElse(null),
+                report.map(VerifyReport::text).orElse(""),
+                report.map(each -> each.findings().examples()).orElse(List.of()),
+                verification.flatMap(Verification::last).map(VerifyReport::notes).orElse(List.of()));
     }
 }

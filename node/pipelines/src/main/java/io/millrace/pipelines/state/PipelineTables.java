@@ -3,7 +3,6 @@ package io.millrace.pipelines.state;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.ledger.Counters;
-import io.millrace.coordination.shard.Topology;
 import io.millrace.database.system.Disclosure;
 import io.millrace.database.system.RowSink;
 import io.millrace.database.system.RowTable;
@@ -84,16 +83,18 @@ final class PipelineTables {
             pipelines
                     .present(wanted(scan).and(table -> MirrorTables.statusViewOf(table, catalog).isEmpty()),
                             scan.viewer())
-                    .forEach(each -> row(each, catalog, pipelines.topology(), scan.viewer(), endStep, sink));
+                    .forEach(each -> row(each, catalog, pipelines, scan.viewer(), endStep, sink));
         });
     }
 
-    private static void row(ClusterPipelines.Pipeline pipeline, Catalog catalog, Topology cluster, Principal viewer,
+    private static void row(ClusterPipelines.Pipeline pipeline, Catalog catalog, ClusterPipelines pipelines,
+            Principal viewer,
             long endStep,
             RowSink sink) {
         PipelineFacts facts = pipeline.facts();
         PipelineVerdict verdict = MirrorTables.of(pipeline.flow().table(), catalog)
-                .map(mirror -> MirrorVerdicts.of(mirror, facts, cluster))
+                .map(mirror -> MirrorDiagnosis.of(mirror, facts, pipelines.topology(),
+                        pipelines.verificationOf(mirror)))
                 .orElseGet(() -> Diagnosis.of(facts));
         List<Flow.Edge> edges = pipeline.flow().edges().stream().filter(edge -> maySee(viewer, edge)).toList();
         List<PartitionShare> partitions = facts.partitions();

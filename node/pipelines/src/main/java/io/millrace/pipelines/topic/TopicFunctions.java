@@ -16,6 +16,7 @@ import io.millrace.ingest.peek.TopicPeek;
 import io.millrace.ingest.peek.TopicSample;
 import io.millrace.ingest.peek.TopicSummary;
 import io.millrace.ingest.settings.TopicPattern;
+import io.millrace.ingest.settings.VerificationSettings;
 import io.millrace.pipelines.mirror.TopicGlob;
 import io.millrace.pipelines.proposal.DryRun;
 import io.millrace.pipelines.proposal.MirrorProposer;
@@ -24,6 +25,8 @@ import io.millrace.pipelines.proposal.PipelineProposer;
 import io.millrace.pipelines.proposal.PipelineRequest;
 import io.millrace.pipelines.proposal.Proposal;
 import io.millrace.pipelines.proposal.SampleParser;
+import io.millrace.pipelines.proposal.SourceNotices;
+import io.millrace.pipelines.source.SourceAddress;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.DdlStatement;
@@ -67,10 +70,11 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables,
             case SAMPLE -> discreetly(table, context, () -> rows(options, sample.get(), context));
             case PROPOSAL -> proposal(() -> discreetly(table, context, () -> {
                 if (TopicGlob.isGlob(call.topic())) {
-                    return proposeDatabase(options, peek, context);
+                    return withSource(proposeDatabase(options, peek, context), options, context);
                 }
                 TopicSample taken = sample.get();
-                return proposeMirror(options, taken, peek, context).orElseGet(() -> propose(options, taken, context));
+                return proposeMirror(options, taken, peek, context).map(mirror -> withSource(mirror, options, context))
+                        .orElseGet(() -> propose(options, taken, context));
             }));
         };
     }
@@ -166,6 +170,14 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables,
         return Optional.ofNullable(tables.collections().get(name))
                 .orElseThrow(() -> new UserException(ErrorCode.NAMED_COLLECTION_DOESNT_EXIST, "The lake " + name
                         + " is no named collection. For a directory of that name, write " + name + "/"));
+    }
+
+    private Proposal withSource(Proposal mirror, TopicOptions options, QueryContext context) {
+        return options.text(VerificationSettings.SOURCE)
+                .map(name -> SourceAddress.of(name, tables.collections(), context.principal(),
+                        services.server().allowedHosts().get()))
+                .map(address -> new SourceNotices(address).addedTo(mirror, options.call().topic()))
+                .orElse(mirror);
     }
 
     private Proposal proposeDatabase(TopicOptions options, TopicPeek peek, QueryContext context) {

@@ -76,7 +76,12 @@ final class StatementReader {
             // It is ALTER TABLE … UPDATE, but the next query on any live node must see the new values.
             settings.addFirst(new Setting("mutations_sync", Literal.IntegerLiteral.of(3)));
         }
-        return SystemReader.withOwnSettings(withOutput(statement, context.outputClause(), settings, dataOffset));
+        ParsedStatement parsed = SystemReader
+                .withOwnSettings(withOutput(statement, context.outputClause(), settings, dataOffset));
+        return context.statement() instanceof SystemContext system && parsed.format() == null
+                ? new ParsedStatement(parsed.statement(), SystemReader.formatOf(system).orElse(null), parsed.settings(),
+                        parsed.dataOffset())
+                : parsed;
     }
 
     /** @param earlier settings that those of the clauses override */

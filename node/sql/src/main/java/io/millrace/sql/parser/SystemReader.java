@@ -40,7 +40,22 @@ final class SystemReader {
     }
 
     static SystemCommand read(SystemContext context) {
-        return new SystemReader(context.systemWord().stream().map(SystemWordContext::getText).toList()).read();
+        List<String> words = wordsOf(context);
+        return new SystemReader(formatOf(context).isEmpty() ? words : words.subList(0, words.size() - 2)).read();
+    }
+
+    private static List<String> wordsOf(SystemContext context) {
+        return context.systemWord().stream().map(SystemWordContext::getText).toList();
+    }
+
+    /** Returns the FORMAT at the end of SYSTEM VERIFY MIRROR, the one such command with a result. The grammar takes it for two more words of the command. */
+    static Optional<String> formatOf(SystemContext context) {
+        List<String> words = wordsOf(context);
+        int at = words.size() - 2;
+        return at > 2 && words.getFirst().equalsIgnoreCase("VERIFY") && words.get(at).equalsIgnoreCase("FORMAT")
+                && !words.get(at - 1).equals(".")
+                        ? Optional.of(word(words.getLast()))
+                        : Optional.empty();
     }
 
     /** Moves the settings of SYSTEM START SHARD REBALANCE from the query to the command. The grammar cannot tell them apart. */
@@ -94,6 +109,7 @@ final class SystemReader {
             } else if (isModifier(upper, action, target)
                     || upper.equals("PERMANENTLY") && action == SystemAction.PAUSE && target != null
                             && modifiers.isEmpty()
+                    || upper.equals("REPAIR") && action == SystemAction.VERIFY_MIRROR && target != null
                     || upper.equals("FORCE") && modifiers.isEmpty()
                             && (action == SystemAction.DROP_REPLICA
                                     || (action == SystemAction.REPLAY_DEAD_LETTERS && target != null))) {

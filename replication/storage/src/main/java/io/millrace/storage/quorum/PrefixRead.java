@@ -1,19 +1,19 @@
 package io.millrace.storage.quorum;
 
-import java.time.Duration;
-import java.util.Optional;
-import java.util.List;
-import java.util.Comparator;
+import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
-import io.millrace.values.allowance.Allowance;
-import io.millrace.values.error.UserException;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.storage.table.PartSnapshot;
-import io.millrace.coordination.log.PartFact;
-import io.millrace.storage.table.PartIndex;
-import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.table.PartIndex;
+import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.table.TableStorage;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 
 /** A read that sees a table as it was after some entry of its log, and never an earlier state than the last such read. For any thread. */
 public final class PrefixRead {

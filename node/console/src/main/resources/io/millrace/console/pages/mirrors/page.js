@@ -3,6 +3,7 @@ import { Fragment, h } from 'preact';
 import { useState } from 'preact/hooks';
 import { link } from '../../app/address.js';
 import { query } from '../../node/query.js';
+import { quoteTable } from '../../node/quote.js';
 import { useQuery } from '../../node/use-query.js';
 import { Confirm, Dialog } from '../../parts/dialog.js';
 import { Badge, Button, Card, Code, PageHead } from '../../parts/layout.js';
@@ -12,7 +13,8 @@ import { ago, count, counted } from '../../text/format.js';
 
 const MIRRORS = `SELECT database, table, database || '.' || table AS name, topic, kafka_table, key, state, snapshot, lag_messages,
     dead_letters_waiting, missing_rows, question, answers, problem, error,
-    arrayMap(time -> toUnixTimestamp(time), changes.time) AS times, changes.text AS texts
+    arrayMap(time -> toUnixTimestamp(time), changes.time) AS times, changes.text AS texts,
+    verdict, toUnixTimestamp(last_equal_at) AS equal_at, verifying_rows, findings, example_keys, notes
   FROM system.mirrors ORDER BY question = '' AND state != 'failing', database, table, topic`;
 
 /**
@@ -30,10 +32,35 @@ const MIRRORS = `SELECT database, table, database || '.' || table AS name, topic
  * @property {string} error
  * @property {number[]} times
  * @property {string[]} texts
+ * @property {string} verdict empty without a connection to the source
+ * @property {number | null} equal_at
+ * @property {number | null} verifying_rows
+ * @property {string} findings
+ * @property {string[]} example_keys
+ * @property {string[]} notes
+ * @property {string} table
  */
 
 /** @type {Record<string, import('../../parts/layout.js').Tone>} */
 const TONES = { running: 'good', starting: 'info', changing: 'info', behind: 'warn', paused: 'warn', question: 'warn' };
+
+/** @type {Record<string, import('../../parts/layout.js').Tone>} */
+const VERDICT_TONES = { equal: 'good', repaired: 'good', differs: 'bad' };
+
+/** @param {Mirror} mirror */
+function verdictOf({ verdict, equal_at, verifying_rows }) {
+  const lastEqual = equal_at ? `equal ${ago(equal_at)}` : '';
+  const detail = verifying_rows === null ? lastEqual : `verifying, ${counted(verifying_rows, 'row')} so far`;
+  return verdict === ''
+    ? '–'
+    : h(
+        Fragment,
+        null,
+        h(Badge, { tone: VERDICT_TONES[verdict] ?? 'info' }, verdict),
+        ' ',
+        h('small', { class: 'muted' }, detail),
+      );
+}
 
 /** @type {import('../../parts/table.js').Column[]} */
 const COLUMNS = [
@@ -49,6 +76,7 @@ const COLUMNS = [
       ['missed', 'owed'].includes(row.snapshot) ? h(Badge, { tone: 'warn' }, row.snapshot) : row.snapshot,
     sortBy: (row) => row.snapshot,
   },
+  { title: 'Against its source', cell: (row) => verdictOf(/** @type {Mirror} */ (row)), sortBy: (row) => row.verdict },
   {
     title: 'Lag',
     isNumber: true,
@@ -97,7 +125,15 @@ export function Page() {
         ),
       ),
     }),
-    opened && h(History, { mirror: opened, onClose: () => open(null) }),
+    opened &&
+      h(History, {
+        mirror: opened,
+        onClose: () => open(null),
+        onRun: (/** @type {string} */ sql) => {
+          open(null);
+          choose(sql);
+        },
+      }),
     statement &&
       h(
         Confirm,
@@ -115,9 +151,11 @@ export function Page() {
 /** @param {{mirror: Mirror, onAnswer: (statement: string) => void}} props */
 function Waiting({ mirror: { name, topic, question, problem, error, answers, missing_rows }, onAnswer }) {
   const labelOf = (/** @type {string} */ statement) =>
-    statement.startsWith('SYSTEM PRUNE')
-      ? `Remove ${counted(missing_rows, 'row')}`
-      : (/ '((?:[^'\\]|\\.)*)'$/.exec(statement)?.[1]?.replace(/\\(.)/g, '$1') ?? statement);
+    statement.startsWith('SYSTEM VERIFY')
+      ? 'Repair'
+      : statement.startsWith('SYSTEM PRUNE')
+        ? `Remove ${counted(missing_rows, 'row')}`
+        : (/ '((?:[^'\\]|\\.)*)'$/.exec(statement)?.[1]?.replace(/\\(.)/g, '$1') ?? statement);
   return h(
     'section',
     { class: 'card stack' },
@@ -132,8 +170,23 @@ function Waiting({ mirror: { name, topic, question, problem, error, answers, mis
   );
 }
 
-/** @param {{mirror: Mirror, onClose: () => void}} props */
-function History({ mirror: { name, database, topic, kafka_table, key, problem, times, texts }, onClose }) {
+/** @param {{mirror: Mirror, onClose: () => void, onRun: (statement: string) => void}} props */
+function History({ mirror, onClose, onRun }) {
+  const {
+    name,
+    database,
+    table,
+    topic,
+    kafka_table,
+    key,
+    problem,
+    times,
+    texts,
+    verdict,
+    findings,
+    example_keys,
+    notes,
+  } = mirror;
   return h(
     Dialog,
     { title: name, onClose },
@@ -145,6 +198,20 @@ function History({ mirror: { name, database, topic, kafka_table, key, problem, t
       '.',
     ),
     problem && h('p', null, problem),
+    verdict && h('p', null, verdictOf(mirror), ' ', findings),
+    example_keys.length > 0 && h(Code, { text: example_keys.join('\n') }),
+    notes.length > 0 &&
+      h(
+        'ul',
+        null,
+        notes.map((note) => h('li', null, note)),
+      ),
+    verdict &&
+      h(
+        'p',
+        null,
+        h(Button, { onClick: () => onRun(`SYSTEM VERIFY MIRROR ${quoteTable(database, table)}`) }, 'Verify now'),
+      ),
     texts.length === 0
       ? h('p', { class: 'muted' }, 'Its source has not changed its columns.')
       : h(

@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { go } from '../../app/address.js';
 import { query } from '../../node/query.js';
 import { useLoad } from '../../node/use-query.js';
-import { Button, Card, Field } from '../../parts/layout.js';
+import { Button, Card, Code, Field } from '../../parts/layout.js';
 import { Script } from '../../parts/script.js';
 import { Failure } from '../../parts/states.js';
 import { proposalOf } from './proposal.js';
@@ -25,7 +25,7 @@ function likelyPattern(topics) {
 
 /** @param {{source: import('./topic-queries.js').Source, topics: import('./topics.js').Topic[]}} props */
 export function MirrorStep({ source, topics }) {
-  const [typed, setTyped] = useState({ pattern: likelyPattern(topics), database: '', registry: '' });
+  const [typed, setTyped] = useState({ pattern: likelyPattern(topics), database: '', registry: '', connection: '' });
   const [tried, setTried] = useState(typed);
   const { data: proposal, error } = useLoad(
     async (signal) => {
@@ -58,6 +58,12 @@ export function MirrorStep({ source, topics }) {
       }),
       h(Field, { label: 'Database', placeholder: 'The first word of the topics', ...bound('database') }),
       h(Field, { label: 'Schema registry', placeholder: 'Only for Avro', ...bound('registry') }),
+      h(Field, {
+        label: 'Source connection',
+        hint: 'A named collection with a read-only login for PostgreSQL or MySQL. With it, the mirror verifies itself.',
+        placeholder: 'None',
+        ...bound('connection'),
+      }),
       !isTried && h('div', { class: 'row' }, h(Button, { kind: 'primary', type: 'submit' }, 'Show the statement')),
     ),
     error && h(Failure, { error }),
@@ -79,6 +85,13 @@ export function MirrorStep({ source, topics }) {
             { class: 'muted' },
             `Such topics with messages now: ${proposal.facts.accepted}. ${proposal.remarks.join(' ')}`,
           ),
+          proposal.facts.connector &&
+            h(
+              'small',
+              { class: 'muted' },
+              'Besides its connection and topic.prefix, the connector needs these settings:',
+            ),
+          proposal.facts.connector && h(Code, { text: proposal.facts.connector }),
         ),
       ),
   );

@@ -13,7 +13,7 @@ import { quoteName } from '../../node/quote.js';
  * @property {string[]} remarks the sentences of the other notes
  */
 
-const FACTS = ['sample', 'accepted', 'target', 'queue', 'lake', 'time', 'query'];
+const FACTS = ['sample', 'accepted', 'target', 'queue', 'lake', 'time', 'query', 'connector'];
 
 /**
  * @param {Finding[]} rows

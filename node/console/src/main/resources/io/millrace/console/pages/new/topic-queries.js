@@ -6,7 +6,7 @@ import { messageColumns } from '../../parts/message.js';
 
 /**
  * What the user has changed in a proposal. '' leaves the choice to the node.
- * @typedef {Record<'database' | 'table' | 'format' | 'registry' | 'structure' | 'target' | LakeChoice, string>} Choices
+ * @typedef {Record<'database' | 'table' | 'format' | 'registry' | 'connection' | 'structure' | 'target' | LakeChoice, string>} Choices
  */
 
 /** @typedef {'lake' | 'lakeKey' | 'lakeSecret' | 'catalog' | 'warehouse' | 'credential'} LakeChoice */
@@ -29,6 +29,7 @@ export const NO_CHOICES = {
   table: '',
   format: '',
   registry: '',
+  connection: '',
   structure: '',
   target: TARGETS.table,
   lake: '',
@@ -116,8 +117,15 @@ export const messagesQuery = (source, topic) => `SELECT partition, offset, ${mes
  * @param {Choices} choices
  */
 export function proposalQuery(source, topic, choices) {
-  const { database, table, format, structure, registry } = choices;
-  const options = { database, table, format, structure, format_avro_schema_registry_url: registry };
+  const { database, table, format, structure, registry, connection } = choices;
+  const options = {
+    database,
+    table,
+    format,
+    structure,
+    format_avro_schema_registry_url: registry,
+    kafka_mirror_source: connection,
+  };
   return `SELECT * FROM ${call('proposePipeline', source, [topic], { ...options, ...lakeOptions(choices) })}`;
 }
 

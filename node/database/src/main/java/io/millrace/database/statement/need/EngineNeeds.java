@@ -9,8 +9,10 @@ import io.millrace.database.table.file.FileTable;
 import io.millrace.database.table.iceberg.IcebergArguments;
 import io.millrace.database.table.iceberg.IcebergSetting;
 import io.millrace.database.table.kafka.GroupSetting;
+import io.millrace.ingest.settings.VerificationSettings;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.access.Principal;
+import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Literal;
@@ -74,6 +76,7 @@ public final class EngineNeeds {
 
     /** @param changed without a value if it is reset */
     static void alter(TableEntry table, List<Setting> changed, RequestScope scope) {
+        mirrorSource(changed, scope);
         if (table.kind() != TableKind.KAFKA
                 || changed.stream().map(Setting::name).noneMatch(EngineNeeds::decidesWhatIsRead)) {
             return;
@@ -108,6 +111,16 @@ public final class EngineNeeds {
                     written.stream().map(Setting::name).filter(key -> !key.equalsIgnoreCase(REGISTRY)), scope);
         });
         nameUrls(written.stream().filter(setting -> setting.value() != null).map(Setting::name), scope);
+        mirrorSource(written, scope);
+    }
+
+    /** The definer of the mirror's view needs this too, and the grant of the source's kind. Each verification checks those. */
+    private static void mirrorSource(List<Setting> written, RequestScope scope) {
+        written.stream()
+                .filter(setting -> setting.name().equals(VerificationSettings.SOURCE) && setting.value() != null)
+                .map(Settings::text)
+                .filter(collection -> !collection.isEmpty())
+                .forEach(collection -> scope.require(GrantTarget.named(collection), Privilege.NAMED_COLLECTION));
     }
 
     /** @param keys those that a table or a named collection gets a value for */

@@ -1,13 +1,17 @@
 package io.millrace.database.statement.need;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.SystemAction;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /** SYSTEM commands. One that names no table acts on all, and needs its privilege on all. */
-final class SystemNeeds {
+public final class SystemNeeds {
     private SystemNeeds() {}
 
     static void check(Statement.SystemCommand command, RequestScope scope) {
@@ -16,6 +20,15 @@ final class SystemNeeds {
         if (name == null || privilege.level() == Privilege.Level.GLOBAL
                 || command.action().words().matches(".* (VIEWS|REPLICAS|BACKGROUND)")) {
             scope.require(GrantTarget.ALL, privilege);
+        } else if (command.action() == SystemAction.VERIFY_MIRROR) {
+            GrantTarget target = namesDatabase(name, scope.full(name), scope.catalog(), scope.principal())
+                    ? GrantTarget.database(name.name())
+                    : scope.target(name);
+            scope.require(target, privilege);
+            if (!command.modifiers().isEmpty()) {
+                Stream.of(Privilege.INSERT, Privilege.ALTER_DELETE, Privilege.ALTER_DROP_COLUMN)
+                        .forEach(each -> scope.require(target, each));
+            }
         } else if (command.action() == SystemAction.DROP_REPLICA) {
             scope.require(switch (String.join(" ", command.modifiers())) {
                 case "FROM TABLE" -> scope.target(name);
@@ -40,6 +53,13 @@ final class SystemNeeds {
         }
     }
 
+    /** Whether the name after SYSTEM VERIFY MIRROR means a database. A table of the current database comes first. */
+    public static boolean namesDatabase(QualifiedName written, QualifiedName asTable, Catalog catalog, Principal user) {
+        return written.database() == null && user.maySee(written.name()) && catalog.database(written.name()).isPresent()
+                && !(catalog.entry(asTable).isPresent()
+                        && user.maySee(Objects.requireNonNull(asTable.database()), asTable.name()));
+    }
+
     private static Privilege privilegeOf(SystemAction action) {
         return switch (action) {
             case STOP, START, PAUSE, CANCEL, REFRESH, STOP_ALL_BACKGROUND, START_ALL_BACKGROUND, PAUSE_ALL_BACKGROUND,
@@ -51,6 +71,7 @@ final class SystemNeeds {
                 Privilege.SYSTEM_VIEWS;
             case ANSWER_MIRROR -> Privilege.ALTER_DROP_COLUMN;
             case PRUNE_MIRROR -> Privilege.ALTER_DELETE;
+            case VERIFY_MIRROR -> Privilege.SELECT;
             case SEEK -> Privilege.SYSTEM_SEEK_CONSUMERS;
             case REPLAY_DEAD_LETTERS -> Privilege.SYSTEM_REPLAY_DEAD_LETTERS;
             case START_SHARD_REBALANCE, STOP_SHARD_REBALANCE -> Privilege.SYSTEM_REBALANCE;

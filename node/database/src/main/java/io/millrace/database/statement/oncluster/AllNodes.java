@@ -52,7 +52,7 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
     private static final Set<SystemAction> OF_CLUSTER = Set.of(SystemAction.SEEK, SystemAction.DROP_REPLICA,
             SystemAction.FLUSH_DISTRIBUTED, SystemAction.RESTORE_REPLICA, SystemAction.RESTORE_DATABASE_REPLICA,
             SystemAction.START_SHARD_REBALANCE, SystemAction.STOP_SHARD_REBALANCE, SystemAction.ANSWER_MIRROR,
-            SystemAction.PRUNE_MIRROR);
+            SystemAction.PRUNE_MIRROR, SystemAction.VERIFY_MIRROR);
     /** Commands that one node runs for its whole shard. */
     private static final Set<SystemAction> OF_SHARD = Set.of(SystemAction.REPLAY_DEAD_LETTERS,
             SystemAction.FLUSH_OUTBOX,

@@ -1,6 +1,5 @@
 package io.millrace.database.table.mergetree;
 
-import io.millrace.storage.quorum.PrefixRead;
 import io.millrace.database.table.index.IndexPruner;
 import io.millrace.database.table.index.SkipIndex;
 import io.millrace.database.table.mask.MaskCache;
@@ -26,6 +25,7 @@ import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.ProjectionRecipe;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.quorum.PrefixRead;
 import io.millrace.storage.quorum.SequentialRead;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.table.GranuleList;

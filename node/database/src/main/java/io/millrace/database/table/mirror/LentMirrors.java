@@ -5,6 +5,7 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.ingest.settings.DebeziumSettings;
+import io.millrace.ingest.settings.VerificationSettings;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.values.error.UserException;
@@ -51,7 +52,10 @@ public final class LentMirrors {
                     .flatMap(name -> catalog.entry(QualifiedName.of(table.database(), name)))
                     .ifPresent(view -> views.put(new DefinerLink(table.uuid(),
                             List.of(MirrorTables.setting(table, DebeziumSettings.HISTORY),
-                                    MirrorTables.setting(table, DebeziumSettings.STATE)),
+                                    MirrorTables.setting(table, DebeziumSettings.STATE),
+                                    VerificationSettings.NAMES.stream()
+                                            .map(each -> MirrorTables.setting(table, each))
+                                            .toList()),
                             view.uuid()), view));
             MirrorTables.statusViewOf(table, catalog)
                     .ifPresent(view -> views.put(new DefinerLink(table.uuid(), List.of(table.storage()), view.uuid()),

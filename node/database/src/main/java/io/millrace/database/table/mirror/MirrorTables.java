@@ -78,6 +78,14 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
                 + DebeziumSettings.VIEW + " of " + queue.name() + " names is missing, or so is its target"));
     }
 
+    /** @throws UserException BAD_ARGUMENTS (36) if the table is not the one that users query of a mirror */
+    public static MirrorTables ofTarget(TableEntry table, Catalog catalog) {
+        return all(catalog).filter(mirror -> mirror.target().uuid().equals(table.uuid()))
+                .findFirst()
+                .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS,
+                        "Table " + table.name() + " is no mirror. See system.mirrors"));
+    }
+
     public static Stream<MirrorTables> all(Catalog catalog) {
         return catalog.tables().flatMap(table -> of(table, catalog).stream());
     }
@@ -135,6 +143,21 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
                 .reduce((_, last) -> last)
                 .map(setting -> Settings.text(Objects.requireNonNull(setting.value())))
                 .filter(text -> !text.isEmpty());
+    }
+
+    /** Returns the Kafka table that lists the topics of the mirror's database, if that is a mirrored one. */
+    public Optional<TableEntry> listingIn(Catalog catalog) {
+        return catalog.entry(QualifiedName.of(queue.database(), TOPICS))
+                .filter(topics -> statusViewOf(topics, catalog).isPresent());
+    }
+
+    public String topic() {
+        return setting(queue, "kafka_topic_list").orElse("");
+    }
+
+    /** Returns the connector's prefix. A topic's name has that, then the schema or database, and then the table. */
+    public String topicPrefix() {
+        return topic().replaceFirst("(\\.[^.]*){2}$", "");
     }
 
     public SourceHistory history() {

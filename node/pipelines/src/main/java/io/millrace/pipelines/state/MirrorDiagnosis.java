@@ -11,13 +11,16 @@ import io.millrace.pipelines.mirror.MirrorState;
 import io.millrace.pipelines.mirror.Question;
 import io.millrace.pipelines.state.PipelineVerdict.Severity;
 import io.millrace.pipelines.state.PipelineVerdict.State;
+import io.millrace.pipelines.verify.Verification;
+import io.millrace.pipelines.verify.VerifyReport;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
+import java.util.List;
 import java.util.Optional;
 
 /** The findings about a mirror, which waits at messages and detaches its view as a part of its work. Pure. */
-final class MirrorVerdicts {
-    private MirrorVerdicts() {}
+final class MirrorDiagnosis {
+    private MirrorDiagnosis() {}
 
     static MirrorState stateOf(MirrorTables mirror, PipelineFacts facts) {
         return MirrorState.of(mirror.queue())
@@ -28,7 +31,8 @@ final class MirrorVerdicts {
                         .sum());
     }
 
-    static PipelineVerdict of(MirrorTables mirror, PipelineFacts facts, Topology cluster) {
+    static PipelineVerdict of(MirrorTables mirror, PipelineFacts facts, Topology cluster,
+            Optional<Verification> verification) {
         MirrorState state = stateOf(mirror, facts);
         PipelineVerdict usual = Diagnosis.of(facts);
         boolean waits = facts.firstIn(PartitionPhase.DECODER_UNAVAILABLE).isPresent() && usual.state() == State.BLOCKED;
@@ -45,9 +49,24 @@ final class MirrorVerdicts {
             return waitingForAnswer(usual.error());
         }
         return usual.severity().compareTo(Severity.WARNING) >= 0 ? usual
-                : warning(mirror, state, facts, cluster).map(
-                        found -> PipelineVerdict.of(usual.state(), Severity.WARNING, found.problem(), found.remedy()))
+                : verification.flatMap(Verification::differing)
+                        .map(report -> differing(usual, report))
+                        .or(() -> warning(mirror, state, facts, cluster).map(found -> PipelineVerdict.of(usual.state(),
+                                Severity.WARNING, found.problem(), found.remedy())))
+                        .or(() -> verification.flatMap(Verification::last)
+                                .filter(VerifyReport::isWarning)
+                                .map(report -> PipelineVerdict.of(usual.state(), Severity.WARNING,
+                                        "The mirror goes on, but cannot be compared with its source.",
+                                        "Mend the cause, and run SYSTEM VERIFY MIRROR.").because(report.reason())))
                         .orElse(usual);
+    }
+
+    private static PipelineVerdict differing(PipelineVerdict usual, VerifyReport report) {
+        List<String> examples = report.findings().examples();
+        return PipelineVerdict
+                .of(usual.state(), Severity.WARNING, "The mirror differs from its source.",
+                        "See findings and notes in system.mirrors. SYSTEM VERIFY MIRROR table REPAIR mends the rows.")
+                .because(report.text() + (examples.isEmpty() ? "" : " For example: " + String.join("; ", examples)));
     }
 
     private static PipelineVerdict waitingForAnswer(String error) {
