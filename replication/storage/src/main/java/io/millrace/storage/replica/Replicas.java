@@ -188,9 +188,15 @@ public final class Replicas implements AutoCloseable {
         return windows.getOrDefault(tableId, WindowLimits.DEFAULT);
     }
 
+    /** The replica is marked first, so a query that does not find it here also sees that it must not read it. */
+    private @Nullable Running unregister(UUID tableId) {
+        find(tableId).ifPresent(TableReplica::beginLeaving);
+        return tables.remove(tableId);
+    }
+
     /** Stops following; parts and progress stay on disk. */
     public void close(UUID tableId) {
-        Running running = tables.remove(tableId);
+        Running running = unregister(tableId);
         if (running != null) {
             running.stop(false);
         }
@@ -202,7 +208,7 @@ public final class Replicas implements AutoCloseable {
      */
     public void drop(UUID tableId, TablePath path) {
         drops.put(tableId.toString(), path.path().getBytes(StandardCharsets.UTF_8));
-        Running running = tables.remove(tableId);
+        Running running = unregister(tableId);
         if (running != null) {
             running.stop(true);
         } else {

@@ -74,6 +74,7 @@ public final class TableReplica {
     // Written by the owner thread alone.
     private volatile ReplicaPhase phase = ReplicaPhase.REGISTERING;
     private volatile String lastError = "";
+    private volatile boolean isLeaving;
     private volatile long logReadAtMs;
 
     TableReplica(ReplicaSpec spec, ReplicaContext context, FetchQueue fetches, PollInterval pace) {
@@ -223,6 +224,15 @@ public final class TableReplica {
                 return false;
             }
         }
+    }
+
+    /** Whether the replica is being closed or dropped. Its parts may still be here, but nobody checks any more that they are current. */
+    public boolean isLeaving() {
+        return isLeaving;
+    }
+
+    void beginLeaving() {
+        isLeaving = true;
     }
 
     /** Makes the owner thread run a round at once. */

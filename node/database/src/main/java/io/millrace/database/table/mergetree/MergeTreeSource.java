@@ -1,5 +1,6 @@
 package io.millrace.database.table.mergetree;
 
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.database.table.index.IndexPruner;
 import io.millrace.database.table.index.SkipIndex;
 import io.millrace.database.table.mask.MaskCache;
@@ -85,7 +86,8 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
 
     @Override
     public Optional<Long> exactRowCount() {
-        if (isViewResult || !replica.firstFill().isReadable() || !replica.changes().lostParts().isEmpty()
+        if (isViewResult || replica.isLeaving() || !replica.firstFill().isReadable()
+                || !replica.changes().lostParts().isEmpty()
                 || PendingDeletes.mayExist(replica)) {
             return Optional.empty();
         }
@@ -291,6 +293,10 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
             return only.get().share();
         }
         context.usage().requireCurrent(definition, context);
+        if (replica.isLeaving()) {
+            throw new RetriableException(
+                    "table " + definition.fullName() + " has just been dropped, detached or replaced");
+        }
         PartSnapshot snapshot = context.settings().get(QuerySettings.SELECT_SEQUENTIAL_CONSISTENCY) == 0
                 ? (isViewResult ? PrefixRead.snapshot(definition.fullName(), replica) : replica.storage().snapshot())
                 : SequentialRead.snapshot(definition.fullName(), replica);

@@ -5,6 +5,7 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.TableDefinition;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,12 +15,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CurrentNames {
     private final LoggedCatalog logged;
+    private final Supplier<Catalog> catalog;
+    /** As the node had applied it when the query began. */
     private final Catalog applied;
     private volatile @Nullable Catalog confirmed;
 
-    CurrentNames(LoggedCatalog logged, Catalog applied) {
+    CurrentNames(LoggedCatalog logged, Supplier<Catalog> catalog) {
         this.logged = logged;
-        this.applied = applied;
+        this.catalog = catalog;
+        this.applied = catalog.get();
     }
 
     /**
@@ -35,7 +39,18 @@ public final class CurrentNames {
             confirmed = latest;
         }
         QualifiedName name = new QualifiedName(table.database(), table.name());
-        return applied.attached(name).filter(known -> known.uuid().equals(table.uuid())).isPresent()
-                && latest.attached(name).filter(successor -> !successor.uuid().equals(table.uuid())).isPresent();
+        if (latest.attached(name).isEmpty() || namesIt(latest, name, table)) {
+            return false;
+        }
+        if (applied.byUuid(table.uuid()).isPresent()) {
+            return namesIt(applied, name, table);
+        }
+        // The node has learnt of the table since the query began. It is replaced, unless it is even newer than the confirmed catalog.
+        Catalog now = catalog.get();
+        return now.ddlIndex() <= latest.ddlIndex() || !namesIt(now, name, table);
+    }
+
+    private static boolean namesIt(Catalog catalog, QualifiedName name, TableDefinition table) {
+        return catalog.attached(name).filter(known -> known.uuid().equals(table.uuid())).isPresent();
     }
 }

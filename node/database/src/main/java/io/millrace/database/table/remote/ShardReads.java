@@ -73,7 +73,7 @@ public final class ShardReads implements ClusterTables {
 
     /** Call it before the query looks its tables up. */
     public CurrentNames currentNames() {
-        return new CurrentNames(logged, catalog.get());
+        return new CurrentNames(logged, catalog);
     }
 
     public ReplicaHealth health() {
