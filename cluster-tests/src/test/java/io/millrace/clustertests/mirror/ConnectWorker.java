@@ -35,6 +35,11 @@ final class ConnectWorker {
 
     /** It is started, and may not answer yet. */
     ConnectWorker(Cluster cluster) throws IOException {
+        this(cluster, Programs.require("connect"));
+    }
+
+    /** @param libraries the directory of a release of Kafka Connect */
+    ConnectWorker(Cluster cluster, Path libraries) throws IOException {
         this.cluster = cluster;
         url = "http://" + Programs.HOST + ":" + cluster.freePorts().http();
         registryPort = cluster.freePorts().http();
@@ -49,7 +54,7 @@ final class ConnectWorker {
                 """.formatted(cluster.bootstrap(), url, Programs.require("plugins"),
                 cluster.directory().resolve("connect.offsets")));
         process = cluster.program("connect", Programs.java(768, "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp",
-                Programs.require("connect") + "/*", "org.apache.kafka.connect.cli.ConnectStandalone",
+                libraries + "/*", "org.apache.kafka.connect.cli.ConnectStandalone",
                 properties.toString()));
         process.start();
     }

@@ -44,7 +44,7 @@ final class MongoMirrorIT {
                             "--nounixsocket",
                             "--dbpath=" + Files.createDirectory(cluster.directory().resolve("mongodb"))))
                     .start();
-            ConnectWorker connect = new ConnectWorker(cluster);
+            ConnectWorker connect = new ConnectWorker(cluster, Programs.require("connect-4.3"));
             cluster.startAll();
             try (MongoClient client = MongoClients.create(address + "?directConnection=true")) {
                 MongoDatabase admin = client.getDatabase("admin");
