@@ -54,11 +54,12 @@ final class VerificationIT {
                 CREATE TABLE lagging (id int PRIMARY KEY, v int); INSERT INTO lagging SELECT i, 0 FROM generate_series(1, 10) i;
                 CREATE TYPE mood AS ENUM ('a'); CREATE TABLE raced (id int PRIMARY KEY, m mood, v int); INSERT INTO raced SELECT i, 'a', 0 FROM generate_series(1, 10) i;
                 CREATE UNLOGGED TABLE long (id int PRIMARY KEY, v int); INSERT INTO long SELECT i, 0 FROM generate_series(1, 2000) i;
+                CREATE UNLOGGED TABLE grown (id int PRIMARY KEY, v text, secret text); INSERT INTO grown SELECT i, '', 'secret' FROM generate_series(1, 1000) i;
                 CREATE UNLOGGED TABLE stale (id int PRIMARY KEY, v int, card text); INSERT INTO stale SELECT i, 0, 'card' FROM generate_series(1, 10) i;""");
         mirror = VerifiedMirror.create("shop", source, cluster, connect,
-                Map.of("column.mask.with.4.chars", "public.stale.card"));
+                Map.of("column.mask.with.4.chars", "public.stale.card", "column.exclude.list", "public.grown.secret"));
         sql = mirror.sql();
-        mirror.awaitEqual(List.of("lagging", "raced", "long", "stale"));
+        mirror.awaitEqual(List.of("lagging", "raced", "long", "grown", "stale"));
     }
 
     private static String counts(JsonNode row) {
@@ -102,15 +103,15 @@ final class VerificationIT {
         var _ = sql.run(
                 "CREATE MATERIALIZED VIEW moods REFRESH EVERY 1 SECOND INCREMENTAL AS SELECT m, sum(v) AS v, count() AS n FROM shop.raced GROUP BY m");
         source.run("ALTER TYPE mood RENAME VALUE 'a' TO 'b'");
-        var _ = failpoint("arm", "verify.6.checked=pause:600000");
+        var _ = failpoint("arm", "repair.3.before=pause:600000");
         try (ExecutorService threads = Executors.newSingleThreadExecutor()) {
             Future<JsonNode> repair = threads.submit(() -> mirror.verify("raced", " REPAIR"));
             Await.until("the repair is about to commit", Programs.TIMEOUT,
-                    () -> Pattern.compile("verify.6.checked +\\d+ +\\d+ +1 ").matcher(failpoint("list")).find());
+                    () -> Pattern.compile("repair.3.before +\\d+ +\\d+ +1 ").matcher(failpoint("list")).find());
             source.run("UPDATE raced SET v = 7 WHERE id = 1; DELETE FROM raced WHERE id = 2");
             Await.until("the changes are committed", Programs.TIMEOUT,
                     () -> sql.value("SELECT sum(v) * count() FROM shop.raced").equals("63"));
-            var _ = failpoint("disarm", "verify.6.checked");
+            var _ = failpoint("disarm", "repair.3.before");
 
             assertThat(counts(repair.get())).isEqualTo("repaired 0 0 8 8");
         }
@@ -169,6 +170,20 @@ final class VerificationIT {
         var _ = sql.run("ALTER TABLE shop._stale_queue MODIFY SETTING kafka_mirror_verify_interval_seconds = 0");
         assertThat(sql.rows("SELECT sum(v), max(card) FROM shop.stale")).as("a masked column stays masked")
                 .containsExactly(List.of("1", "****"));
+    }
+
+    @Test
+    void rowsFarLargerThanThoseBeforeThemAreRepairedWithoutTheExcludedColumn() throws Exception {
+        source.run("UPDATE grown SET v = repeat(md5(id::text), 32768) WHERE id BETWEEN 801 AND 860");
+
+        assertThat(counts(mirror.verify("grown", " REPAIR"))).isEqualTo("repaired 0 0 60 60");
+
+        assertThat(counts(mirror.verify("grown", ""))).isEqualTo("equal 0 0 0 0");
+        assertThat(sql.value(
+                "SELECT countIf(length(v) = 1048576 AND endsWith(v, lower(hex(MD5(toString(id)))))) FROM shop.grown"))
+                .isEqualTo("60");
+        assertThat(sql.value("SELECT count() FROM system.columns WHERE database = 'shop' AND name = 'secret'"))
+                .isEqualTo("0");
     }
 
     @Test

@@ -22,9 +22,11 @@ public final class MirrorFailpoints {
      */
     public static final String BEFORE_CREATING = "discover.1.before";
 
-    /** The rows of a repair are written, and the ledgers and the stored versions are not read yet. The numbers are the steps of the package {@code verify}. */
-    public static final String BEFORE_REPAIR = "verify.6.written";
-    public static final String BEFORE_REPAIR_COMMIT = "verify.6.checked";
+    /** The numbers of this and the following names are steps of the package {@code verify}. */
+    public static final String BEFORE_REPAIR = "repair.1.before";
+    public static final String AFTER_REPAIR_PARTS = "repair.1.after";
+    public static final String BEFORE_REPAIR_COMMIT = "repair.3.before";
+    public static final String AFTER_REPAIR_COMMIT = "repair.3.after";
     public static final String AFTER_RANGES = "verify.7.after";
 
     private MirrorFailpoints() {}

@@ -75,8 +75,9 @@ record RowRepair(TablePair pair, ComparedColumns columns, RowPairs rows, Version
                                 node.services().contexts().get()),
                         node.tables().inserts().shards(), memory)) {
             WeakOutputs.requireNone(plan, node.services().contexts().get().settings());
-            insert.write(rows.repairOf(keys, version));
             node.context().failpoints().reach(MirrorFailpoints.BEFORE_REPAIR);
+            insert.write(rows.repairOf(keys, version));
+            node.context().failpoints().reach(MirrorFailpoints.AFTER_REPAIR_PARTS);
             List<ZnodeOp> checks = checks();
             if (unchanged(keys).length < keys.length) {
                 return false;
@@ -86,6 +87,7 @@ record RowRepair(TablePair pair, ComparedColumns columns, RowPairs rows, Version
                     () -> Stream.concat(checks.stream(), insert.ops().stream()).toList())) {
                 return false;
             }
+            node.context().failpoints().reach(MirrorFailpoints.AFTER_REPAIR_COMMIT);
             insert.committed(Deadline.after(node.context().ticker(), TIMEOUT));
             return true;
         }

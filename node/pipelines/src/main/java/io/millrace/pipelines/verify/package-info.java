@@ -20,8 +20,15 @@
  * <li>Wait for the proof of that place. A key that gets another version meanwhile is no difference: if the change is later than the place it has
  * brought a whole row. Otherwise, or if it may have left out the large value that differs, the key goes back to step 3.
  * <li>Read the remaining keys on both sides once more. Those that still have their version, and still differ, are differences.
- * <li>To repair them, insert the source's rows, or delete markers, in a transaction that checks the ledgers and the DDL log.
+ * <li>Repair them, if that was asked for.
  * <li>Store how far the ranges have come, and in the end the verdict.
+ * </ol>
+ *
+ * <h2>Steps of a repair</h2>
+ * <ol>
+ * <li>Write the source's rows, or delete markers, into parts.
+ * <li>Read the ledgers, the end of the DDL log, and then the stored versions. If a version has changed, begin again without its key.
+ * <li>Commit the parts, in a transaction that fails if the ledgers or the DDL log have changed.
  * </ol>
  *
  * <h2>Guarantees</h2> A key that keeps its version from step 3 to step 5 had no change on its way when the source was read, so lag is never reported as a

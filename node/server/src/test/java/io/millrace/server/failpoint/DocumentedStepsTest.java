@@ -80,6 +80,7 @@ final class DocumentedStepsTest {
             new Protocol("refresh", "node/database/src/main/java/io/millrace/database/refresh", "Steps of a refresh"),
             new Protocol("job", "node/jobs/src/main/java/io/millrace/jobs", "Steps"),
             new Protocol("mirror", "node/pipelines/src/main/java/io/millrace/pipelines/mirror", "Steps"),
+            new Protocol("repair", "node/pipelines/src/main/java/io/millrace/pipelines/verify", "Steps of a repair"),
             new Protocol("order", "coordination/src/main/java/io/millrace/coordination/oncluster", "Steps"),
             new Protocol("fence", "coordination/src/main/java/io/millrace/coordination/fence", "Steps"),
             new Protocol("commit", "coordination/src/main/java/io/millrace/coordination/commit", "Steps"),
