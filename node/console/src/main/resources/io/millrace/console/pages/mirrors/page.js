@@ -49,7 +49,7 @@ const VERDICT_TONES = { equal: 'good', repaired: 'good', differs: 'bad' };
 
 /** @param {Mirror} mirror */
 function verdictOf({ verdict, equal_at, verifying_rows }) {
-  const lastEqual = equal_at ? `equal ${ago(equal_at)}` : '';
+  const lastEqual = equal_at ? `${verdict === 'equal' ? '' : 'last equal '}${ago(equal_at)}` : '';
   const detail = verifying_rows === null ? lastEqual : `verifying, ${counted(verifying_rows, 'row')} so far`;
   return verdict === ''
     ? '–'
