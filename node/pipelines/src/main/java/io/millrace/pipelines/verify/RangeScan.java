@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 final class RangeScan {
 
     private static final int FIRST_ROWS = 64;
-    private static final int MOST_ROWS = 100_000;
+    private static final int MOST_ROWS = 50_000;
     private static final int RANGES_PER_TURN = 12;
     private static final long RANGE_BYTES = 16 << 20;
 
