@@ -318,12 +318,22 @@ public final class Outbox {
     /**
      * Waits until the part of a committed INSERT has arrived.
      *
-     * @throws UserException UNKNOWN_STATUS_OF_INSERT (319) if it has not yet
+     * @throws UserException UNKNOWN_STATUS_OF_INSERT (319) if it has not yet, or if that cannot be told
      */
     public void awaitSent(TargetResult result) {
-        OutboxTable open = table().orElseThrow();
-        long index = result instanceof TargetResult.Logged logged ? logged.logIndex() : open.sync();
-        if (!awaitPassed(open, index, INSERT_TIMEOUT)) {
+        boolean hasArrived;
+        try {
+            OutboxTable open = table().orElseThrow(() -> new RetriableException("the table was detached or dropped"));
+            hasArrived = awaitPassed(open,
+                    result instanceof TargetResult.Logged logged ? logged.logIndex() : open.sync(), INSERT_TIMEOUT);
+        } catch (UserException | RetriableException e) {
+            // Any other code would tell the client that nothing was inserted.
+            throw new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
+                    "The rows are inserted, but it is not known whether they have been sent. Do not insert them again. Cause: "
+                            + e.getMessage(),
+                    e);
+        }
+        if (!hasArrived) {
             throw new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
                     "The rows are inserted, but " + destination.kind().notArrivedYet() + ". Do not insert them again. "
                             + backlog());

@@ -70,4 +70,13 @@ final class HeldInsertsIT {
 
         assertThat(node.ask("SELECT count() FROM copies")).isEqualTo("4");
     }
+
+    @Test
+    void anInsertWhoseOutboxClosesAfterTheCommitDoesNotSayThatNothingWasInserted() throws Exception {
+
+        node.run("CREATE TABLE lake (id Int32) ENGINE = IcebergLocal('lake')", "INSERT INTO lake VALUES (1)");
+
+        assertThat(heldUp("INSERT INTO lake VALUES (2)", ReplicaFailpoints.AFTER_VISIBLE, 1, "DETACH TABLE lake"))
+                .contains("Code: 319", "Do not insert them again");
+    }
 }
