@@ -22,10 +22,10 @@ import io.millrace.storage.transfer.TransferSource;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -370,8 +370,11 @@ public final class Replicas implements AutoCloseable {
 
     @Override
     public void close() {
-        List<Running> running = new ArrayList<>(tables.values());
-        tables.clear();
+        List<Running> running = List.copyOf(tables.keySet())
+                .stream()
+                .map(this::unregister)
+                .filter(Objects::nonNull)
+                .toList();
         running.forEach(r -> {
             r.stopping = true;
             r.replica.wake();

@@ -11,6 +11,7 @@ import io.millrace.storage.medium.IncomingFile;
 import io.millrace.storage.memory.DiskStep;
 import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.store.PartRecord;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas step by step, with breaks of connection, network and disk at exact places. */
 final class TableReplicaTest {
@@ -28,6 +30,17 @@ final class TableReplicaTest {
         try (IncomingFile file = rig.store.receive(part)) {
             return file.sizeBytes();
         }
+    }
+
+    /** A query may have looked a replica up before, and nothing would check any more that it is current. */
+    @Test
+    void theReplicasOfAStoppingNodeSayThatTheyMustNotBeRead(@TempDir Path folder) {
+        DiskCluster.Node node = new DiskCluster(List.of("a1"), folder).live.get("a1");
+        assertThat(node.tables).isNotEmpty().noneMatch(TableReplica::isLeaving);
+
+        node.replicas.close();
+
+        assertThat(node.tables).allMatch(TableReplica::isLeaving);
     }
 
     @Test
