@@ -125,7 +125,7 @@ public record DropReplica(Supplier<Catalog> catalog,
         QualifiedName target = command.target();
         String form = String.join(" ", command.modifiers());
         if (target == null && (form.isEmpty() || form.equals(FORCE))) {
-            return pathsOf(catalog.get().tables());
+            return pathsOf(catalog.get().storedTables());
         }
         if (target == null || (target.database() != null && !form.equals("FROM TABLE"))) {
             throw syntaxError();
@@ -136,7 +136,7 @@ public record DropReplica(Supplier<Catalog> catalog,
                             "Table " + target + " is not replicated")));
             case "FROM DATABASE" -> {
                 catalog.get().requireDatabase(target.name());
-                yield pathsOf(catalog.get().tables().filter(table -> table.database().equals(target.name())));
+                yield pathsOf(catalog.get().storedTables().filter(table -> table.database().equals(target.name())));
             }
             case "FROM ZKPATH" -> List.of(tableAt(target.name()));
             default -> throw syntaxError();
