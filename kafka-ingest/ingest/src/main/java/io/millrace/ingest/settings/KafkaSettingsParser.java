@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** The checks of ClickHouse's registration of the Kafka engine, in its order and words. One use, one thread. */
 final class KafkaSettingsParser {
     /** Positional arguments, in order. The first four are required. */
-    private static final List<String> POSITIONAL = List.of("kafka_broker_list", "kafka_topic_list", "kafka_group_name",
+    static final List<String> POSITIONAL = List.of("kafka_broker_list", "kafka_topic_list", "kafka_group_name",
             "kafka_format", "kafka_row_delimiter", "kafka_schema", "kafka_num_consumers", "kafka_max_block_size",
             "kafka_skip_broken_messages", "kafka_commit_every_batch", "kafka_client_id", "kafka_poll_timeout_ms",
             "kafka_flush_interval_ms", "kafka_thread_per_consumer", "kafka_handle_error_mode", "kafka_commit_on_select",

@@ -121,6 +121,11 @@ public record KafkaTableSettings(String brokerList, List<String> topics, String 
         return KafkaSettingsParser.NAMES;
     }
 
+    /** Returns the names of the settings that the engine's arguments stand for, in their order. */
+    public static List<String> argumentNames() {
+        return KafkaSettingsParser.POSITIONAL;
+    }
+
     /** Whether it is one of {@link #names}. */
     public static boolean isKnown(String settingName) {
         return names().contains(settingName);

@@ -1,8 +1,10 @@
 package io.millrace.api.terminal;
 
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -95,6 +97,21 @@ public final class TextTable {
     public static String oneLine(String text) {
         StringBuilder out = new StringBuilder(text.length());
         text.codePoints().forEach(c -> out.appendCodePoint(Character.isISOControl(c) ? ' ' : c));
+        return out.toString();
+    }
+
+    /** Returns the same SQL without terminal control characters. They occur only in quotes, where an escape means the same. */
+    public static String printableSql(String sql) {
+        StringBuilder out = new StringBuilder();
+        for (int i = 0; i < sql.length(); i++) {
+            char c = sql.charAt(i);
+            if (c == '\n' || !Character.isISOControl(c)) {
+                out.append(c);
+            } else {
+                out.append(
+                        HexFormat.of().withPrefix("\\x").formatHex(String.valueOf(c).getBytes(StandardCharsets.UTF_8)));
+            }
+        }
         return out.toString();
     }
 }

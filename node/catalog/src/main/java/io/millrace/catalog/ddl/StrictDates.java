@@ -23,9 +23,9 @@ import java.util.stream.Stream;
  * Writes {@code date_time_overflow_behavior = 'throw'} into a Kafka table that gets its first date or time column. A table without the
  * setting stores bad dates as earlier releases did, so that an upgrade stalls no topic. Pure.
  */
-final class StrictDates {
+public final class StrictDates {
     private static final FormatSetting BEHAVIOR = FormatSetting.DATE_TIME_OVERFLOW_BEHAVIOR;
-    private static final Setting MARK = new Setting(BEHAVIOR.settingName(), new Literal.StringLiteral("throw"));
+    public static final Setting MARK = new Setting(BEHAVIOR.settingName(), new Literal.StringLiteral("throw"));
 
     private StrictDates() {}
 
@@ -35,7 +35,7 @@ final class StrictDates {
      * @param after the catalog with the statement as it was written
      * @throws io.millrace.values.error.UserException BAD_ARGUMENTS (36) if the statement gives the setting an unknown value
      */
-    static Optional<DdlStatement> marked(DdlStatement statement, Catalog before, Catalog after,
+    public static Optional<DdlStatement> marked(DdlStatement statement, Catalog before, Catalog after,
             Map<String, NamedCollection> collections) {
         Optional<TableEntry> changed = switch (statement) {
             case DdlStatement.CreateTable create -> after.entry(create.name());

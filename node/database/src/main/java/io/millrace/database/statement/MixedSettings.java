@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Query settings among the SETTINGS of a new MergeTree table. They count for the statement, and are not stored. */
-final class MixedSettings {
+public final class MixedSettings {
     private MixedSettings() {}
 
-    static ParsedStatement separate(ParsedStatement parsed) {
+    public static ParsedStatement separate(ParsedStatement parsed) {
         if (!(parsed.statement() instanceof DdlStatement.CreateTable create)) {
             return parsed;
         }

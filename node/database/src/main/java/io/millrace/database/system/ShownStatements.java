@@ -101,7 +101,7 @@ public final class ShownStatements {
     }
 
     /** {@code count} for {@code COUNT}. An alias of a function stays. */
-    private static String spelling(String written) {
+    public static String spelling(String written) {
         FunctionDefinition scalar = BuiltInFunctions.registry().find(written);
         String own = scalar == null ? AggregateRegistry.builtIn().canonicalName(written) : scalar.name();
         return own != null && own.equalsIgnoreCase(written) ? own : written;

@@ -20,7 +20,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Refuses, before it is logged, an ALTER that would make rows unreadable or stop ingestion. Used by one thread, once. */
-record AlterCheck(TableEntry before, TableEntry after, TableServices services, LiveTables live) {
+record AlterCheck(TableEntry before, TableEntry after, TableServices services, CheckedTables live) {
     /** @param running the table as it is open here */
     void run(Catalog old, Catalog next, @Nullable TableEngine running) {
         boolean changesColumns = !after.keepsColumnsOf(before);

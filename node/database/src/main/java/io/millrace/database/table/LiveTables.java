@@ -39,7 +39,7 @@ import java.util.function.Supplier;
  * The tables that run on this node. {@link TableLifecycle} changes it; everybody reads. Nothing here is durable: it is made of the
  * catalog.
  */
-public final class LiveTables implements TableResolver {
+public final class LiveTables implements CheckedTables {
     private final TableServices services;
     private final Map<UUID, TableEngine> tables = new ConcurrentHashMap<>();
     /** Why attached tables do not run. */
@@ -93,11 +93,13 @@ public final class LiveTables implements TableResolver {
     }
 
     /** An engine that is not open; see {@link TableEngines#of}. */
+    @Override
     public TableEngine newEngine(TableEntry entry, TableServices under, TableResolver resolver) {
         return additions.engines().of(entry, under, resolver);
     }
 
     /** The given services, with the dictionaries and definers of these tables. Only for wiring; others get just what they use. */
+    @Override
     public TableServices services() {
         return services;
     }
@@ -171,6 +173,7 @@ public final class LiveTables implements TableResolver {
         ReplicaCatchUp.await(liveOf(table).rows(), services.storage());
     }
 
+    @Override
     public Optional<TableEngine> engine(UUID table) {
         return Optional.ofNullable(tables.get(table));
     }
@@ -181,7 +184,7 @@ public final class LiveTables implements TableResolver {
 
     @Override
     public TopicTables topics(String function) {
-        return additions.topics().get().orElseGet(() -> TableResolver.super.topics(function));
+        return additions.topics().get().orElseGet(() -> CheckedTables.super.topics(function));
     }
 
     @Override
@@ -194,6 +197,7 @@ public final class LiveTables implements TableResolver {
         return reads;
     }
 
+    @Override
     public Optional<TableSource> find(UUID table) {
         return Optional.ofNullable(tables.get(table)).map(TableEngine::rows);
     }
@@ -214,7 +218,11 @@ public final class LiveTables implements TableResolver {
     }
 
     public VisibleNames names() {
-        return new VisibleNames(catalog, additions.systemTables());
+        return namesIn(catalog);
+    }
+
+    VisibleNames namesIn(Catalog other) {
+        return new VisibleNames(other, additions.systemTables());
     }
 
     /** The columns that a view's query answers now, as they would be written; none when it cannot run. */
@@ -247,7 +255,7 @@ public final class LiveTables implements TableResolver {
         return names().databaseExists(database);
     }
 
-    /** From SQL and from the configuration, by name. */
+    @Override
     public Map<String, NamedCollection> collections() {
         return services.kafka().setup().collections();
     }

@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Checks, before a statement is logged, that the tables which it creates or changes could run. */
-record StepCheck(TableServices services, LiveTables tables) {
+record StepCheck(TableServices services, CheckedTables tables) {
     void run(Catalog before, CatalogStep step) {
         new DictionaryCheck(services, tables).run(before, step.next());
         for (Effect effect : step.effects()) {

@@ -151,6 +151,10 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
 
     @Override
     public TypeName typeOf(Expression expression, List<DdlStatement.ColumnDefinition> columns) {
+        return typeOf(expression, columns, services);
+    }
+
+    static TypeName typeOf(Expression expression, List<DdlStatement.ColumnDefinition> columns, TableServices services) {
         Schema schema = new Schema(columns.stream()
                 .map(c -> new Field(c.name(), DataTypes.parse(String.valueOf(c.type()))))
                 .toList());

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * Refuses, before it is logged, a statement after which a materialized view would fail on every row, and so stop ingestion. Used by one
  * thread, once.
  */
-record ViewCheck(Catalog old, Catalog next, TableServices services, LiveTables live) {
+record ViewCheck(Catalog old, Catalog next, TableServices services, CheckedTables live) {
     /** For a view that is created or attached, or gets another query. */
     void ofView(TableEntry view) {
         InsertPlanner planner = planner(next, live);

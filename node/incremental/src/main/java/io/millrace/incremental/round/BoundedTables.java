@@ -49,22 +49,22 @@ final class BoundedTables implements AutoCloseable {
 
     /** Whether a log of the source has an entry between the bounds. It may be that of a merge. */
     boolean hasGrown(Source source) {
-        return logs.of(source.table()).stream().anyMatch(log -> cursorIn(log).bounds().size() > 1);
+        return logs.of(source.stored()).stream().anyMatch(log -> cursorIn(log).bounds().size() > 1);
     }
 
     /** Returns the source as the view's query scans it, at this round's bounds. */
     PlanNode asInQuery(Source source) {
-        return new ScanNode(open(source.table(), Rows.AFTER), source.scan().request(), source.scan().layout());
+        return new ScanNode(open(source.stored(), Rows.AFTER), source.scan().request(), source.scan().layout());
     }
 
     /** Returns the source's rows with FINAL. */
     PlanNode current(Source source, Rows rows) {
-        return new ScanNode(open(source.table(), rows), source.read().request(), source.layout());
+        return new ScanNode(open(source.stored(), rows), source.read().request(), source.layout());
     }
 
     /** Returns every stored version of the source's rows, which is cheaper. */
     PlanNode versions(Source source, Rows rows) {
-        return new ScanNode(open(source.table(), rows), ScanRequest.of(source.read().request().columns()),
+        return new ScanNode(open(source.stored(), rows), ScanRequest.of(source.read().request().columns()),
                 source.layout());
     }
 

@@ -188,7 +188,7 @@ public final class ViewRound {
         /** @param isSwap whether to write all rows, because the difference is known to be large */
         private boolean full(BoundedTables tables, String reason, boolean isSwap) {
             // Each table is opened before the first is read, so that a change of rows during a long query does not end the round.
-            shape.sources().forEach(source -> tables.open(source.table(), BoundedTables.Rows.AFTER));
+            shape.sources().forEach(source -> tables.open(source.stored(), BoundedTables.Rows.AFTER));
             StoredRows stored = stored(tables);
             try (RowSets sets = new RowSets(planning)) {
                 Computation computation = new Computation(shape, tables, stored, sets);

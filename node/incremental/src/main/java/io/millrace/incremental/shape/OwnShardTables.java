@@ -2,7 +2,7 @@ package io.millrace.incremental.shape;
 
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableKind;
-import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.CheckedTables;
 import io.millrace.database.table.definition.ForwardingResolver;
 import io.millrace.database.table.distributed.ForwardedSource;
 import io.millrace.sql.syntax.QualifiedName;
@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Finds each table as this node's shard has it, also behind a Distributed table. A round reads all shards by itself. */
-record OwnShardTables(LiveTables tables, Catalog catalog) implements ForwardingResolver {
+record OwnShardTables(CheckedTables tables, Catalog catalog) implements ForwardingResolver {
 
     @Override
     public Optional<TableSource> table(String database, String name) {

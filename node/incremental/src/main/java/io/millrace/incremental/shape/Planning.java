@@ -1,7 +1,7 @@
 package io.millrace.incremental.shape;
 
 import io.millrace.catalog.definition.Catalog;
-import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.CheckedTables;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.aggregate.registry.AggregateRegistry;
@@ -48,7 +48,7 @@ public final class Planning {
     private final Analyzer analyzer;
     private final ExpressionFactory expressions;
 
-    public Planning(QueryContext context, LiveTables tables, Catalog catalog) {
+    public Planning(QueryContext context, CheckedTables tables, Catalog catalog) {
         this.context = context.withNodesSettings(SettingValues.DEFAULTS.withStored(SETTINGS));
         this.analyzer = QueryPlanner.analyzer(this.context, new OwnShardTables(tables, catalog));
         this.expressions = ExpressionBinder.apart(analyzer).calls();

@@ -1,6 +1,7 @@
 package io.millrace.incremental.shape;
 
 import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.database.table.mergetree.MergeTreeTable;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.plan.PlanNode;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param key the elements of its sorting key, over the slots of {@code read}
  * @param isKeyed whether a row replaces the earlier ones with its key
  */
-public record Source(int position, String name, MergeTreeSource table, ScanNode scan, ScanNode read, List<Bound> key,
+public record Source(int position, String name, MergeTreeTable table, ScanNode scan, ScanNode read, List<Bound> key,
         boolean isKeyed) {
 
     public Source {
@@ -27,7 +28,12 @@ public record Source(int position, String name, MergeTreeSource table, ScanNode 
     }
 
     public UUID uuid() {
-        return table.replica().tableId();
+        return table.definition().uuid();
+    }
+
+    /** Returns the table with its rows. Only the check of a view that is not created yet meets tables without any. */
+    public MergeTreeSource stored() {
+        return (MergeTreeSource) table;
     }
 
     /** The slots that rows of this source have in a round. */

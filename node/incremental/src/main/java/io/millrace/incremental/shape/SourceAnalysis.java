@@ -2,7 +2,7 @@ package io.millrace.incremental.shape;
 
 import io.millrace.catalog.definition.MergeVariant;
 import io.millrace.database.table.distributed.ForwardedSource;
-import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.database.table.mergetree.MergeTreeTable;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.plan.ScanNode;
@@ -20,7 +20,7 @@ record SourceAnalysis(Planning planning) {
     Source of(ScanNode scan, int position) {
         TableSource storing = scan.table() instanceof ForwardedSource forwarded ? forwarded.storing() : scan.table();
         String name = scan.table().definition().fullName();
-        if (!(storing instanceof MergeTreeSource table) || !isFollowed(table)) {
+        if (!(storing instanceof MergeTreeTable table) || !isFollowed(table)) {
             throw Refusal.of("it reads " + name
                     + ", which is no mirror, ReplacingMergeTree, plain MergeTree or incremental view");
         }
@@ -56,7 +56,7 @@ record SourceAnalysis(Planning planning) {
                 table.supportsFinal());
     }
 
-    private static boolean isFollowed(MergeTreeSource table) {
+    private static boolean isFollowed(MergeTreeTable table) {
         return table.meaning().variant().kind() == MergeVariant.PLAIN
                 || table.meaning().variant().kind() == MergeVariant.REPLACING;
     }

@@ -6,7 +6,7 @@ import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.statement.StatementTasks;
-import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.CheckedTables;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.incremental.shape.Planning;
 import io.millrace.incremental.shape.ResultTable;
@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Gives the CREATE of an incremental view the definition of its hidden table, and leaves it to the task that logs any view. Thread-safe. */
-public record CreateIncrementalView(LiveTables tables, Supplier<Catalog> catalog,
+public record CreateIncrementalView(CheckedTables tables, Supplier<Catalog> catalog,
         StatementTasks tasks) implements StatementTask<DdlStatement.CreateMaterializedView> {
 
     private static final Set<String> ENGINES = Set.of("MergeTree", "ReplacingMergeTree", "ReplicatedMergeTree",
@@ -43,22 +43,20 @@ public record CreateIncrementalView(LiveTables tables, Supplier<Catalog> catalog
 
     @Override
     public QueryResult run(DdlStatement.CreateMaterializedView view, StatementCall call) {
+        return tasks.runAfter(this, withTable(view, new Planning(call.context(), tables, catalog.get())), call);
+    }
+
+    static DdlStatement withTable(DdlStatement.CreateMaterializedView view, Planning planning) {
         if (view.target() != null) {
             throw new UserException(ErrorCode.INCORRECT_QUERY,
                     "An INCREMENTAL view keeps its result in a hidden table of its own, and takes one TO for another table");
         }
-        ViewShape shape = shapeOf(view, call.context());
-        return tasks.runAfter(this,
-                new DdlStatement.CreateMaterializedView(view.orReplace(), view.ifNotExists(), view.name(), view.uuid(),
-                        view.cluster(), null,
-                        view.definition().withColumns(columns(view.definition().columns(), shape)),
-                        storage(view.storage(), shape), false, view.refresh(), view.query(),
-                        view.comment(), view.security()),
-                call);
-    }
-
-    private ViewShape shapeOf(DdlStatement.CreateMaterializedView view, QueryContext context) {
-        return new Planning(context, tables, catalog.get()).shapeOf(view.query(), context.principal());
+        ViewShape shape = planning.shapeOf(view.query(), planning.context().principal());
+        return new DdlStatement.CreateMaterializedView(view.orReplace(), view.ifNotExists(), view.name(), view.uuid(),
+                view.cluster(), null,
+                view.definition().withColumns(columns(view.definition().columns(), shape)),
+                storage(view.storage(), shape), false, view.refresh(), view.query(),
+                view.comment(), view.security());
     }
 
     /** The statement may list columns, as SHOW CREATE does, to give them codecs and comments. */

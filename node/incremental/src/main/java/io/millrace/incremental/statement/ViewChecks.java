@@ -14,7 +14,7 @@ import io.millrace.database.resource.QueryResources;
 import io.millrace.database.statement.StatementSettings;
 import io.millrace.database.statement.define.DdlHook;
 import io.millrace.database.statement.insert.BackgroundInsert;
-import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.CheckedTables;
 import io.millrace.incremental.shape.Planning;
 import io.millrace.incremental.shape.Source;
 import io.millrace.incremental.shape.ViewDefinition;
@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * Checks an incremental view that a statement creates or changes, as its first round would. It also tells the author of an ordinary view on a
  * keyed table that such a view counts versions. Thread-safe.
  */
-public record ViewChecks(LiveTables tables, QueryResources resources) implements DdlHook {
+public record ViewChecks(CheckedTables tables, QueryResources resources) implements DdlHook {
 
     @Override
     public DdlStatement complete(DdlStatement statement, String database) {
@@ -49,7 +49,25 @@ public record ViewChecks(LiveTables tables, QueryResources resources) implements
     }
 
     @Override
+    public DdlStatement prepareDraft(DdlStatement statement, CheckedTables draft, Catalog catalog,
+            QueryContext context) {
+        return statement instanceof DdlStatement.CreateMaterializedView view && view.refresh() != null
+                && view.refresh().isIncremental()
+                        ? CreateIncrementalView.withTable(view, new Planning(context, draft, catalog))
+                        : statement;
+    }
+
+    @Override
+    public void checkDraft(Catalog before, CatalogStep step, CheckedTables draft, QueryContext context) {
+        new ViewChecks(draft, resources).guard(context).check(before, step);
+    }
+
+    @Override
     public Guard guard(DdlStatement statement, QueryContext context) {
+        return guard(context);
+    }
+
+    private Guard guard(QueryContext context) {
         return new Guard() {
             private final List<String> notices = new ArrayList<>();
 

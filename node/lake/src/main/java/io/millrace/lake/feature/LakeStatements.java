@@ -7,6 +7,7 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
 import io.millrace.database.statement.define.DdlHook;
+import io.millrace.database.table.CheckedTables;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.OutboxEngine;
@@ -35,6 +36,16 @@ record LakeStatements(LiveTables tables, TableServices services) implements DdlH
     /** Writes the name that the table has in a REST catalog into its definition, so that a RENAME or a copy keeps it. */
     @Override
     public DdlStatement complete(DdlStatement statement, String database) {
+        return withTableName(statement, database, tables);
+    }
+
+    @Override
+    public DdlStatement prepareDraft(DdlStatement statement, CheckedTables draft, Catalog catalog,
+            QueryContext context) {
+        return withTableName(statement, context.currentDatabase(), draft);
+    }
+
+    private static DdlStatement withTableName(DdlStatement statement, String database, CheckedTables tables) {
         if (!(statement instanceof DdlStatement.CreateTable create) || Stream.ofNullable(create.storage().engine())
                 .noneMatch(engine -> EngineName.find(engine.name())
                         .filter(it -> it.kind() == TableKind.ICEBERG)

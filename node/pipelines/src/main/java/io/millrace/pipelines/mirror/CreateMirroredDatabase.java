@@ -1,5 +1,6 @@
 package io.millrace.pipelines.mirror;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
@@ -21,6 +22,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Runs {@code CREATE DATABASE … ENGINE = Debezium(brokers, topics)}. It creates an ordinary database with a Kafka table that lists the
@@ -28,27 +31,63 @@ import java.util.Objects;
  * source table. Thread-safe.
  */
 public record CreateMirroredDatabase(Mirrors mirrors) implements StatementTask<DdlStatement.CreateDatabase> {
+    private static final String FORMAT = "kafka_format";
+
     @Override
     public boolean takes(DdlStatement.CreateDatabase create, QueryContext context) {
+        return isMirrored(create);
+    }
+
+    public static boolean isMirrored(DdlStatement.CreateDatabase create) {
         return create.engine() != null && DebeziumDecoder.isFormat(create.engine().name());
+    }
+
+    /** Returns the statements that create the database, the Kafka table that lists its topics, and its status view. */
+    public static List<String> statementsOf(DdlStatement.CreateDatabase create) {
+        String database = SqlText.identifier(create.name());
+        return List.of("CREATE DATABASE " + database, listing(create),
+                "CREATE VIEW " + database + "." + MirrorTables.STATUS
+                        + " DEFINER = CURRENT_USER SQL SECURITY DEFINER AS " + MirrorTables.statusQuery(create.name()));
+    }
+
+    /** Returns the statement that would create a mirrored database as it is now, given the Kafka table that lists its topics. */
+    public static DdlStatement.CreateDatabase definitionOf(TableEntry listing) {
+        Setting usualGroup = new Setting(TopicDiscovery.GROUP,
+                new Literal.StringLiteral(usualGroup(listing.database())));
+        Expression topics = new Literal.StringLiteral(
+                TopicGlob.textOf(MirrorTables.setting(listing, TopicDiscovery.TOPIC).orElse("")));
+        return new DdlStatement.CreateDatabase(false, listing.database(), null,
+                new DdlStatement.Engine(DebeziumDecoder.FORMAT,
+                        Stream.concat(listing.engine().orElseThrow().argumentList().stream().limit(1),
+                                Stream.of(topics)).toList()),
+                listing.storage()
+                        .settings()
+                        .stream()
+                        .filter(setting -> !setting.equals(usualGroup)
+                                && !Set.of(TopicDiscovery.TOPIC, FORMAT).contains(setting.name()))
+                        .toList(),
+                null);
+    }
+
+    private static String usualGroup(String database) {
+        return "millrace-" + database.replaceAll("\\W", "_");
     }
 
     @Override
     public QueryResult run(DdlStatement.CreateDatabase create, StatementCall call) {
         MirrorNode node = mirrors.node();
         String database = SqlText.identifier(create.name());
-        String listing = listing(create);
+        List<String> parts = statementsOf(create);
         if (create.ifNotExists() && node.catalog().get().database(create.name()).isPresent()) {
             return call.done();
         }
         DefinerStatements statements = new DefinerStatements(node.statements(), call.context().principal(),
                 call.context().currentDatabase());
-        statements.run("CREATE DATABASE " + database);
+        statements.run(parts.getFirst());
         try {
-            statements.run(listing);
+            statements.run(parts.get(1));
             requireBrokers(node, QualifiedName.of(create.name(), MirrorTables.TOPICS));
-            statements.run("CREATE VIEW " + database + "." + MirrorTables.STATUS
-                    + " DEFINER = CURRENT_USER SQL SECURITY DEFINER AS " + MirrorTables.statusQuery(create.name()));
+            statements.run(parts.getLast());
         } catch (UserException e) {
             try {
                 new DefinerStatements(node.statements(), Principal.NODE, create.name()).runIf(
@@ -77,7 +116,7 @@ public record CreateMirroredDatabase(Mirrors mirrors) implements StatementTask<D
                             + " a named collection, and the topics, as in Debezium('kafka:9092', 'shop.public.*')");
         }
         Map<String, String> settings = new LinkedHashMap<>();
-        settings.put(TopicDiscovery.GROUP, SqlText.string("millrace-" + create.name().replaceAll("\\W", "_")));
+        settings.put(TopicDiscovery.GROUP, SqlText.string(usualGroup(create.name())));
         for (Setting setting : create.settings()) {
             if (setting.name().matches("kafka_(topic_list|format|mirror_(view|history|state))")
                     || setting.value() == null) {
@@ -87,7 +126,7 @@ public record CreateMirroredDatabase(Mirrors mirrors) implements StatementTask<D
             settings.put(setting.name(), SqlText.literal(setting.value()));
         }
         settings.put(TopicDiscovery.TOPIC, SqlText.string(new TopicGlob(topics.value()).pattern()));
-        settings.put("kafka_format", SqlText.string(DebeziumDecoder.FORMAT));
+        settings.put(FORMAT, SqlText.string(DebeziumDecoder.FORMAT));
         return "CREATE TABLE " + SqlText.name(QualifiedName.of(create.name(), MirrorTables.TOPICS)) + " ("
                 + ChangeColumns.OPERATION
                 + " String) ENGINE = " + TopicDiscovery.engineText(arguments.subList(0, 1)) + " SETTINGS "

@@ -30,6 +30,11 @@ public record TopicGlob(String text) {
         return "^" + text.replace(".", "\\.").replaceAll("\\*+", ".*") + "$";
     }
 
+    /** Returns the glob of which {@link #pattern} has made this regular expression. */
+    static String textOf(String pattern) {
+        return pattern.replaceAll("^\\^|\\$$", "").replaceAll("(?<!\\\\)\\.\\*", "*").replace("\\.", ".");
+    }
+
     /**
      * Returns a topic's name without the fixed prefix of the pattern that matches it, to name the topic's table. For the topic {@code
      * shop.public.orders} and the pattern of {@code shop.public.*}, that is {@code orders}.

@@ -66,20 +66,23 @@ final class SyntaxErrors {
             int start = token.getStartIndex();
             int end = token.getType() == SqlLexer.UNKNOWN ? start + 1 : text.length;
             return new UserException(ErrorCode.SYNTAX_ERROR,
-                    reason + ": Syntax error" + place(text, start, shown(text, start, end)).stripTrailing());
+                    reason + ": Syntax error" + place(text, start, shown(text, start, end)).stripTrailing(),
+                    new ErrorPosition(start));
         }
         Token parenthesis = unmatchedParenthesis(tokens.tokens());
         if (parenthesis != null) {
             return new UserException(ErrorCode.SYNTAX_ERROR,
                     "Syntax error" + place(text, parenthesis.getStartIndex(), parenthesis.getText())
-                            + "Unmatched parentheses: " + parenthesis.getText());
+                            + "Unmatched parentheses: " + parenthesis.getText(),
+                    new ErrorPosition(parenthesis.getStartIndex()));
         }
         boolean end = token.getType() == Token.EOF;
         return new UserException(ErrorCode.SYNTAX_ERROR,
                 "Syntax error"
                         + place(text, token.getStartIndex(),
                                 end ? null : shown(text, token.getStartIndex(), token.getStopIndex() + 1))
-                        + (expected.size() == 1 ? "Expected " : "Expected one of: ") + String.join(", ", expected));
+                        + (expected.size() == 1 ? "Expected " : "Expected one of: ") + String.join(", ", expected),
+                new ErrorPosition(token.getStartIndex()));
     }
 
     private static @Nullable String lexicalReason(Token token) {

@@ -3,6 +3,7 @@ package io.millrace.database.statement.define;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.CatalogStep;
 import io.millrace.catalog.definition.TableEntry;
+import io.millrace.database.table.CheckedTables;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.table.QueryContext;
 
@@ -29,4 +30,13 @@ public interface DdlHook {
     void checkDrop(TableEntry table, Catalog catalog, QueryContext context);
 
     Guard guard(DdlStatement statement, QueryContext context);
+
+    /** For {@link DraftDdl}: returns a statement as it would be logged, if the node had these tables. */
+    default DdlStatement prepareDraft(DdlStatement statement, CheckedTables tables, Catalog catalog,
+            QueryContext context) {
+        return complete(statement, context.currentDatabase());
+    }
+
+    /** For {@link DraftDdl}: refuses a step as a {@link Guard} would, but must change nothing. */
+    default void checkDraft(Catalog before, CatalogStep step, CheckedTables tables, QueryContext context) {}
 }

@@ -113,7 +113,7 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         return statement;
     }
 
-    private static DdlStatement withSecurity(DdlStatement statement, QueryContext context) {
+    static DdlStatement withSecurity(DdlStatement statement, QueryContext context) {
         return new SecurityClauses(context.principal(), context.settings()).complete(statement);
     }
 

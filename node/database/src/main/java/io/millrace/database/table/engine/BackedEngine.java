@@ -15,6 +15,7 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
+import io.millrace.sql.table.TableSource;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.mergescheduler.OptimizeRequest;
 import io.millrace.storage.mergescheduler.TableMerges;
@@ -79,6 +80,14 @@ final class BackedEngine implements SmallEngine {
     @Override
     public BackedSource rows() {
         return Objects.requireNonNull(open, "not open").source();
+    }
+
+    @Override
+    public TableSource withoutRows() {
+        BackingTable backing = BackingTable.of(entry);
+        return backing.purpose()
+                .<TableSource> map(purpose -> new EmptyLookup(describe(), purpose, backing.keys()))
+                .orElseGet(SmallEngine.super::withoutRows);
     }
 
     @Override

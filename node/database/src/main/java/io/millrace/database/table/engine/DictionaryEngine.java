@@ -43,7 +43,13 @@ final class DictionaryEngine implements SmallEngine {
 
     @Override
     public void open(@Nullable TableEngine previous) {
-        rows = DictionaryRows.of(new DictionaryDefinition(entry), server, storage, resolver);
+        rows = withoutRows();
+    }
+
+    /** A new copy of the dictionary is empty until its first lookup. */
+    @Override
+    public DictionaryRows withoutRows() {
+        return DictionaryRows.of(new DictionaryDefinition(entry), server, storage, resolver);
     }
 
     @Override

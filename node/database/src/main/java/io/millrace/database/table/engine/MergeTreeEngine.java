@@ -21,12 +21,14 @@ import io.millrace.database.table.mergetree.MergeTreeMutator;
 import io.millrace.database.table.mergetree.MergeTreeRecipe;
 import io.millrace.database.table.mergetree.MergeTreeRows;
 import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.database.table.mergetree.MergeTreeTable;
 import io.millrace.database.table.projection.CompiledProjection;
 import io.millrace.database.table.projection.ProjectionModes;
 import io.millrace.ingest.block.FlushDelay;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableSource;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.merge.MergeSettings;
@@ -94,6 +96,12 @@ final class MergeTreeEngine implements TableEngine {
     public TableDefinition describe() {
         MergeTreeDefinition meaning = meaning();
         return Definitions.of(entry, List.of(), meaning.sortingKey(), meaning.primaryKey(), meaning.partitionKey());
+    }
+
+    @Override
+    public TableSource withoutRows() {
+        return new MergeTreeTable.Empty(meaning(), describe(), TableSetting.FORCE_SELECT_FINAL.isOnIn(entry),
+                IncrementalResults.isOne(entry));
     }
 
     @Override

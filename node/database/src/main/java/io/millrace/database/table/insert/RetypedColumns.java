@@ -64,7 +64,7 @@ public final class RetypedColumns {
     }
 
     /** Returns an expression that is true if converting {@code value} into {@code next} has changed it. The expression is never NULL. */
-    private static Expression differs(Expression value, DataType from, Expression next, DataType to) {
+    public static Expression differs(Expression value, DataType from, Expression next, DataType to) {
         if (from instanceof ArrayType before && to instanceof ArrayType after) {
             Expression each = differs(Expression.Identifier.of("a"), before.element(), Expression.Identifier.of("b"),
                     after.element());

@@ -2,7 +2,6 @@ package io.millrace.database.table.mergetree;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.database.table.index.IndexPruner;
-import io.millrace.database.table.index.SkipIndex;
 import io.millrace.database.table.mask.MaskCache;
 import io.millrace.database.table.mask.MaskedGranules;
 import io.millrace.database.table.mask.TableMasks;
@@ -10,7 +9,6 @@ import io.millrace.database.table.projection.CompiledProjection;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
-import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.Granules;
 import io.millrace.sql.table.QueryContext;
@@ -20,8 +18,6 @@ import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.ScannedPaths;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableProjection;
-import io.millrace.sql.table.TableSource;
-import io.millrace.sql.table.TextIndexDefinition;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.ProjectionRecipe;
 import io.millrace.storage.part.TableColumn;
@@ -54,24 +50,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition definition, TableReplica replica,
         AddedColumns added, Supplier<MergeTreeRows> keys, MergeTreeMutator mutator, MaskCache masks,
-        boolean isFinalByDefault, boolean isViewResult, Optional<PartSnapshot> only) implements TableSource {
+        boolean isFinalByDefault, boolean isViewResult, Optional<PartSnapshot> only) implements MergeTreeTable {
     public MergeTreeSource {
         definition = ScannedColumns.withVirtual(definition);
-    }
-
-    @Override
-    public Optional<Expression> samplingKey() {
-        return meaning.samplingKey();
-    }
-
-    @Override
-    public List<TextIndexDefinition> textIndexes() {
-        return SkipIndex.textIndexesOf(meaning.layout());
-    }
-
-    @Override
-    public boolean supportsFinal() {
-        return !meaning.variant().isPlain();
     }
 
     @Override

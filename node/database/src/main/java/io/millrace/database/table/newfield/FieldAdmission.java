@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 
 /** Decides, field by field, which ones become columns. Pure but for its count of admitted fields; used once, by one thread. */
 final class FieldAdmission {
-    /** Marks the columns that count for the limit. Durable. */
-    static final String COMMENT = "Added for a new field of Kafka messages";
+    /** Marks the columns that count for the limit. */
+    static final String COMMENT = NewFields.COLUMN_COMMENT;
     /** Of names, types and comments. With the words around them, that stays below the default {@code max_query_size}. */
     private static final int STATEMENT_CHARS = 65_536;
 

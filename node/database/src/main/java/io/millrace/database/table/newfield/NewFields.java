@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /** What this node knows of the new fields of its Kafka tables, and does about them. Any thread. */
 public final class NewFields {
+    /** The comment of each column that a Kafka table has added by itself. It is stored, so it must not change. */
+    public static final String COLUMN_COMMENT = "Added for a new field of Kafka messages";
     private static final String STOPS = "{}. Messages with a new field wait until that is put right";
     private static final String LEFT_OUT = "Messages of {} have {} new fields that do not become columns, because of"
             + " kafka_max_added_columns or their names. See system.kafka_new_fields";
