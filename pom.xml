@@ -33,6 +33,7 @@
     <module>node/jobs</module>
     <module>node/incremental</module>
     <module>node/pipelines</module>
+    <module>node/folders</module>
     <module>node/api</module>
     <module>node/client</module>
     <module>node/console</module>
@@ -277,6 +278,11 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-jobs</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-folders</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -27,7 +27,7 @@ final class ArchitectureTest {
                         "io.millrace.values..", "io.millrace.formats..", "io.millrace.sql..", "io.millrace.server..",
                         "io.millrace.catalog..", "io.millrace.database..", "io.millrace.backup..", "io.millrace.lake..",
                         "io.millrace.rebalance..", "io.millrace.jobs..", "io.millrace.incremental..",
-                        "io.millrace.pipelines..", "io.millrace.api..",
+                        "io.millrace.pipelines..", "io.millrace.folders..", "io.millrace.api..",
                         "io.millrace.client..",
                         "io.millrace.deploy..").and(not(simpleName("SeaweedFs"))))
                 .check(TESTS);

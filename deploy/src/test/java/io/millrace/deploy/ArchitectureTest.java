@@ -57,7 +57,7 @@ final class ArchitectureTest {
 
     private static final String BELOW_CATALOG = "coordination values storage formats ingest sql";
     private static final String BELOW_FEATURES = BELOW_CATALOG + " catalog database";
-    private static final String FEATURES = " backup lake rebalance pipelines jobs incremental";
+    private static final String FEATURES = " backup lake rebalance pipelines jobs incremental folders";
     private static final List<MavenModule> MODULES = List.of(
             new MavenModule("coordination", "", "disk failure failpoint meter thread", "time loop", "tls codec",
                     "znode egress",
@@ -99,8 +99,11 @@ final class ArchitectureTest {
             new MavenModule("node/incremental", BELOW_FEATURES, "shape", "round statement", "feature"),
             new MavenModule("node/pipelines", BELOW_FEATURES + " lake", "mirror source", "verify", "proposal state",
                     "topic", "feature"),
+            new MavenModule("node/folders", BELOW_FEATURES + " pipelines", "definition", "file applied", "plan",
+                    "statement", "feature"),
             new MavenModule("node/api", "coordination values", "configfile http rpc terminal"),
-            new MavenModule("node/client", "coordination values sql api", "login", "admin sql", "load", "doctor pipe"),
+            new MavenModule("node/client", "coordination values sql api", "login", "admin sql", "load folder",
+                    "doctor pipe"),
             new MavenModule("node/server", BELOW_FEATURES + FEATURES + " api", "config",
                     "outbound", "login formatschema", "initial failpoint identity console warmup", "wire zkrecovery",
                     "http tcp rpc",
@@ -109,7 +112,7 @@ final class ArchitectureTest {
             new MavenModule("deploy", BELOW_FEATURES + FEATURES + " api client server",
                     "cli events doctor",
                     "broker zookeeper",
-                    "produce local", "demo", "train", "completion"));
+                    "produce local", "demo foldertest", "train", "completion"));
 
     private static JavaClasses production;
 
@@ -247,7 +250,8 @@ final class ArchitectureTest {
         livesOnlyIn(List.of(tree("coordination"), tree("deploy")), "org.apache.curator..",
                 "org.apache.zookeeper..");
         livesOnlyIn(List.of(tree("server.login.token")), "com.nimbusds..");
-        livesOnlyIn(List.of(tree("lake")), "org.apache.iceberg..", "org.apache.avro..");
+        livesOnlyIn(List.of(tree("lake")), "org.apache.iceberg..");
+        livesOnlyIn(List.of(tree("lake"), "io.millrace.deploy.foldertest.."), "org.apache.avro..");
         livesOnlyIn(List.of(tree("storage.rocks")), "org.rocksdb..");
         livesOnlyIn(List.of(tree("storage.s3")), "software.amazon.awssdk.services.s3..");
         livesOnlyIn(List.of(tree("ingest"), tree("deploy")), "org.apache.kafka..", "kafka..");

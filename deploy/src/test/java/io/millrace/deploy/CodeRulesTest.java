@@ -53,6 +53,7 @@ final class CodeRulesTest {
             entry("ArrayType.text", "writes the text of a Nested from that of its tuple"),
             entry("CallBinder.inScope", "words a message, which must not quote the query twice"),
             entry("LostGrant.named", "offers the grant that a shown error names"),
+            entry("PlanText.markdown", "chooses a fence that is longer than any run of backticks in a statement"),
             entry("SecretText", "masks secrets, also in SQL that cannot be parsed"),
             entry("TypedStatement.wantsData", "the client reads what the user types before a node parses it"),
             entry("ResultPrinter.load", "the client reads what the user types before a node parses it"),

@@ -3,12 +3,16 @@ package io.millrace.deploy.completion;
 import io.millrace.api.terminal.Arguments;
 import io.millrace.client.admin.AdminOptions;
 import io.millrace.client.doctor.DoctorCommand;
+import io.millrace.client.folder.ApplyCommand;
+import io.millrace.client.folder.PlanCommand;
+import io.millrace.client.folder.PullCommand;
 import io.millrace.client.load.LoadCommand;
 import io.millrace.client.pipe.PipeCommand;
 import io.millrace.client.sql.SqlArguments;
 import io.millrace.deploy.broker.BrokerMain;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.demo.DemoOptions;
+import io.millrace.deploy.foldertest.TestMain;
 import io.millrace.deploy.produce.ProduceMain;
 import io.millrace.deploy.train.TrainMain;
 import io.millrace.deploy.zookeeper.ZooKeeperMain;
@@ -41,8 +45,12 @@ public final class CompletionMain {
 
     /** The commands whose help the start script prints from a file, without Java. */
     static List<CommandSpec> tools() {
-        return Stream.of(new DemoOptions(), new ProduceMain(), new BrokerMain(), new ZooKeeperMain(), new TrainMain(),
-                new CompletionMain()).map(tool -> Arguments.spec(tool, false)).toList();
+        return Stream
+                .of(new DemoOptions(), new ProduceMain(), new BrokerMain(), new ZooKeeperMain(), new TrainMain(),
+                        new TestMain(),
+                        new CompletionMain())
+                .map(tool -> Arguments.spec(tool, false))
+                .toList();
     }
 
     static String script() {
@@ -50,7 +58,8 @@ public final class CompletionMain {
         AdminOptions.commands().forEach(word -> admin.addSubcommand(word, AdminOptions.spec(word)));
         CommandSpec millrace = CommandSpec.create().name("millrace");
         Stream.concat(Stream.of(ServerCommand.spec(), SqlArguments.spec(), DoctorCommand.spec(), PipeCommand.spec(),
-                LoadCommand.spec(), admin), tools().stream())
+                PullCommand.spec(), PlanCommand.spec(), ApplyCommand.spec(), LoadCommand.spec(), admin),
+                tools().stream())
                 .forEach(command -> {
                     String word = command.name().replace("millrace ", "");
                     millrace.addSubcommand(word, command.name(word));

@@ -4,6 +4,7 @@ import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
 import io.millrace.deploy.local.LocalNode;
+import io.millrace.deploy.local.TemporaryDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

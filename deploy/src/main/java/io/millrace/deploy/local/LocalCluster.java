@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * ZooKeeper, a Kafka broker and nodes, each in its own process. Built and started by one thread; {@link #close} may come from another, such as a
@@ -44,6 +45,7 @@ public final class LocalCluster implements AutoCloseable {
     private final LocalProcess zooKeeper;
     private final LocalProcess broker;
     private final List<LocalNode> nodes;
+    private final boolean isShortRun;
     private volatile boolean closing;
 
     private LocalCluster(Builder builder) throws IOException {
@@ -53,8 +55,12 @@ public final class LocalCluster implements AutoCloseable {
         FreePorts ports = new FreePorts(ThreadLocalRandom.current());
         zooKeeperPort = ports.next();
         brokerPort = ports.prefer(builder.preferredBrokerPort);
-        List<String> tools = List.of("-Dlogback.configurationFile=io/millrace/deploy/logback-tools.xml",
-                "-Dmillrace.log.level=INFO");
+        isShortRun = builder.isShortRun;
+        List<String> quick = isShortRun ? List.of("-XX:TieredStopAtLevel=1") : List.of();
+        List<String> tools = Stream
+                .concat(quick.stream(), Stream.of("-Dlogback.configurationFile=io/millrace/deploy/logback-tools.xml",
+                        "-Dmillrace.log.level=" + (isShortRun ? "WARN" : "INFO")))
+                .toList();
         zooKeeper = new LocalProcess("zookeeper", layout.command(SERVICE_HEAP_MB, tools, ZooKeeperMain.class.getName(),
                 List.of("--port", Integer.toString(zooKeeperPort), "--dir", layout.data("zookeeper").toString())),
                 layout.output("zookeeper"));
@@ -77,7 +83,9 @@ public final class LocalCluster implements AutoCloseable {
                     SESSION_TIMEOUT_MS,
                     "tcp_port: " + tcpPort + "\n" + builder.nodeYaml);
             LocalProcess process = new LocalProcess(name,
-                    layout.command(builder.nodeHeapMb, builder.nodeJvmOptions, LocalLayout.NODE_MAIN,
+                    layout.command(builder.nodeHeapMb,
+                            Stream.concat(quick.stream(), builder.nodeJvmOptions.stream()).toList(),
+                            LocalLayout.NODE_MAIN,
                             List.of("server", "--config", config.toString())),
                     layout.output(name));
             all.add(new LocalNode(name, shard, httpPort, tcpPort, rpcPort, transferPort, config, layout.log(name),
@@ -98,6 +106,14 @@ public final class LocalCluster implements AutoCloseable {
         awaitZooKeeper(progress);
         await(broker, "the Kafka broker", () -> printed(broker, BrokerMain.READY));
         progress.accept("Kafka broker on " + bootstrap() + ", pid " + broker.pid());
+    }
+
+    /** Starts the services and the nodes side by side, and waits until all serve. */
+    public void startAll() throws IOException, InterruptedException {
+        broker.start();
+        startZooKeeper(_ -> {});
+        startNodes(_ -> {});
+        await(broker, "the Kafka broker", () -> printed(broker, BrokerMain.READY));
     }
 
     /** Starts ZooKeeper alone and waits until it serves. */
@@ -262,6 +278,11 @@ public final class LocalCluster implements AutoCloseable {
     public void close() {
         closing = true;
         List<LocalProcess> nodeProcesses = nodes.stream().map(LocalNode::process).toList();
+        if (isShortRun) {
+            Stream.concat(nodeProcesses.stream(), Stream.of(broker, zooKeeper))
+                    .filter(LocalProcess::isAlive)
+                    .forEach(LocalProcess::killNow);
+        }
         end(nodeProcesses);
         nodes.forEach(LocalCluster::endStartedByHand);
         end(List.of(broker));
@@ -311,6 +332,7 @@ public final class LocalCluster implements AutoCloseable {
         private int preferredBrokerPort;
         private Duration startTimeout = Duration.ofSeconds(90);
         private String nodeYaml = "";
+        private boolean isShortRun;
         private List<String> nodeJvmOptions = List.of();
         private List<String> brokerSettings = List.of();
         private Path java = Path.of(System.getProperty("java.home"), "bin", "java");
@@ -367,6 +389,12 @@ public final class LocalCluster implements AutoCloseable {
 
         public Builder nodeJvmOptions(List<String> options) {
             nodeJvmOptions = List.copyOf(options);
+            return this;
+        }
+
+        /** For a cluster that lives for seconds and is never started again: its processes start sooner, and are killed at the end. */
+        public Builder forShortRun() {
+            isShortRun = true;
             return this;
         }
 

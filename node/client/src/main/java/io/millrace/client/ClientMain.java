@@ -1,6 +1,9 @@
 package io.millrace.client;
 
 import io.millrace.client.admin.AdminCli;
+import io.millrace.client.folder.ApplyCommand;
+import io.millrace.client.folder.PlanCommand;
+import io.millrace.client.folder.PullCommand;
 import io.millrace.client.load.LoadCommand;
 import io.millrace.client.pipe.PipeCommand;
 import io.millrace.client.sql.SqlClient;
@@ -16,6 +19,9 @@ public final class ClientMain {
             case "sql" -> SqlClient.run(rest, System.in, System.out, System.err);
             case "load" -> LoadCommand.run(rest, System.in, System.out, System.err);
             case "pipe" -> PipeCommand.run(rest, System.out, System.err);
+            case "pull" -> PullCommand.run(rest, System.out, System.err);
+            case "plan" -> PlanCommand.run(rest, System.out, System.err);
+            case "apply" -> ApplyCommand.run(rest, System.in, System.out, System.err);
             case "admin" -> AdminCli.run(rest, System.out, System.err);
             default -> throw new IllegalArgumentException("no client is called " + args[0]);
         });

@@ -2,12 +2,20 @@ package io.millrace.client.pipe;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.api.terminal.TextTable;
+import io.millrace.client.folder.LocalFolder;
+import io.millrace.client.sql.ClientFailure;
 import io.millrace.client.sql.NodeCommand;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code millrace pipe}. */
@@ -31,6 +39,10 @@ public final class PipeCommand {
                     .map(row -> new ProposalScript.Row(row.path("kind").asText(), row.path("name").asText(),
                             row.path("value").asText(), row.path("reason").asText()))
                     .toList());
+            if (options.folder != null) {
+                write(proposal, options.folder, err);
+                return 0;
+            }
             // Only a script that somebody else will run needs the password.
             out.writeBytes((options.creates ? proposal.withoutPasswords() : proposal).text()
                     .getBytes(StandardCharsets.UTF_8));
@@ -42,6 +54,23 @@ public final class PipeCommand {
             }
             return 0;
         });
+    }
+
+    private static void write(ProposalScript proposal, Path folder, PrintStream err) throws ClientFailure, IOException {
+        Path file = folder.resolve(LocalFolder.fileName(proposal.topic()) + ".sql");
+        if (Files.exists(file)) {
+            throw new ClientFailure(file + " is there already. Nothing was written.");
+        }
+        LocalFolder.create(folder, LocalFolder.usualName(folder));
+        AtomicInteger secretCount = new AtomicInteger();
+        String text = Pattern.compile("\\[HIDDEN]|\\$(?=\\{\\w+})")
+                .matcher(proposal.withoutPasswords().text())
+                .replaceAll(found -> Matcher.quoteReplacement(
+                        found.group().equals("$") ? "$$" : "${secret" + secretCount.incrementAndGet() + "}"));
+        Files.writeString(file, text);
+        err.println("Wrote " + file + ". Nothing was created; millrace apply does that."
+                + (secretCount.get() == 0 ? ""
+                        : " Its secrets are variables: set MILLRACE_VAR_secret1, and so on, in the environment."));
     }
 
     private static void printTopics(List<JsonNode> topics, PrintStream out, PrintStream err) {

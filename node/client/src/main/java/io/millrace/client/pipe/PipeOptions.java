@@ -24,6 +24,7 @@ import picocli.CommandLine.Option;
                   ./millrace pipe localhost:9092 clicks                propose a pipeline
                   ./millrace pipe localhost:9092 clicks --create       create it, and wait for the first rows
                   ./millrace pipe localhost:9092 clicks > clicks.sql   edit it, then run it with sql --file
+                  ./millrace pipe localhost:9092 clicks --folder web/  write it into a folder, for millrace apply
                   ./millrace pipe kafka:9092 orders --registry http://registry:8081
                   ./millrace pipe kafka:9093 logs --set kafka_security_protocol=SASL_SSL \\
                       --set kafka_sasl_mechanism=PLAIN --set kafka_sasl_username=ann --kafka-password-file secret
@@ -48,6 +49,10 @@ import picocli.CommandLine.Option;
 final class PipeOptions {
     @Option(names = "--create", description = "run the statements, and wait for the first rows")
     boolean creates;
+
+    @Option(names = "--folder", paramLabel = "DIR", description = "write the statements into a folder for millrace apply")
+    @Nullable
+    Path folder;
 
     @Option(names = "--wait", paramLabel = "SECONDS", description = "how long --create waits; 60 if not given, 0 for not at all")
     @Within(least = 0, most = 86_400)
@@ -125,6 +130,10 @@ final class PipeOptions {
         options.values().removeIf(String::isEmpty);
         if (!into.isEmpty() && !words.getLast().contains("*")) {
             throw new UsageException("--into needs a TOPIC with *. For one topic, choose the database with --database");
+        }
+        if (folder != null && (creates || words.size() == 1)) {
+            throw new UsageException(creates ? "With --folder, millrace apply creates the pipeline. Leave --create out"
+                    : "--folder needs a TOPIC");
         }
         if (words.size() == 1 && (creates || !options.isEmpty())) {
             throw new UsageException(

@@ -39,7 +39,7 @@ record PipelineStart(ProposalScript proposal, NodeSession node, PrintStream prog
         }
         progress.println("\nTry:      millrace sql " + Stream
                 .concat(Stream.of(proposal.note("query")), node.connectionWords().stream())
-                .map(word -> word.matches("[\\w=/.:-]+") ? word : shellWord(ProposalScript.printable(word)))
+                .map(word -> word.matches("[\\w=/.:-]+") ? word : shellWord(TextTable.printableSql(word)))
                 .collect(Collectors.joining(" ")));
         progress.println("Console:  " + node.url() + "/ui");
     }
@@ -67,7 +67,7 @@ record PipelineStart(ProposalScript proposal, NodeSession node, PrintStream prog
                                         + removal(created),
                                 e);
             }
-            created.add(ProposalScript.printable(SqlText.name(nameOf(statement))));
+            created.add(TextTable.printableSql(SqlText.name(nameOf(statement))));
             progress.println("Created " + created.getLast());
             node.takeNotices().forEach(notice -> progress.println("Notice: " + TextTable.oneLine(notice)));
         }

@@ -2,8 +2,6 @@ package io.millrace.client.pipe;
 
 import io.millrace.api.terminal.TextTable;
 import io.millrace.sql.syntax.SecretText;
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -76,7 +74,7 @@ record ProposalScript(String topic, List<Row> rows) {
                 of("column").forEach(column -> out.append(("--   %-" + width + "s  %s\n")
                         .formatted(oneLine(column.name()), oneLine(column.reason()))));
             }
-            out.append(printable(statement.value())).append(";\n");
+            out.append(TextTable.printableSql(statement.value())).append(";\n");
         }
         return out.toString();
     }
@@ -101,20 +99,5 @@ record ProposalScript(String topic, List<Row> rows) {
     private static String shortened(String text) {
         return text.codePointCount(0, text.length()) <= SHOWN_CHARS ? text
                 : text.substring(0, text.offsetByCodePoints(0, SHOWN_CHARS)) + "…";
-    }
-
-    /** The same SQL, without terminal control characters. They occur only in quotes, where an escape means the same. */
-    static String printable(String sql) {
-        StringBuilder out = new StringBuilder();
-        for (int i = 0; i < sql.length(); i++) {
-            char c = sql.charAt(i);
-            if (c == '\n' || !Character.isISOControl(c)) {
-                out.append(c);
-            } else {
-                out.append(
-                        HexFormat.of().withPrefix("\\x").formatHex(String.valueOf(c).getBytes(StandardCharsets.UTF_8)));
-            }
-        }
-        return out.toString();
     }
 }

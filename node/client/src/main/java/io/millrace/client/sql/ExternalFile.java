@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -75,17 +76,26 @@ record ExternalFile(String path, String name, String format, String columns) {
         if (files.isEmpty()) {
             return StatementBody::of;
         }
+        Map<ExternalFile, byte[]> contents = new LinkedHashMap<>();
+        for (ExternalFile file : files) {
+            contents.put(file, file.read(input));
+        }
+        return formOf(contents);
+    }
+
+    /** Returns what makes a form of these tables and a statement. */
+    static Function<String, StatementBody> formOf(Map<ExternalFile, byte[]> contents) {
         String boundary = UUID.randomUUID().toString();
         String part = "--" + boundary + "\r\nContent-Disposition: form-data; name=\"";
         Map<String, String> parameters = new HashMap<>();
         ByteArrayOutputStream form = new ByteArrayOutputStream();
-        for (ExternalFile file : files) {
+        contents.forEach((file, content) -> {
             parameters.put(file.name + "_structure", file.columns);
             parameters.put(file.name + "_format", file.format);
-            form.write((part + file.name + "\"; filename=\"data\"\r\n\r\n").getBytes(StandardCharsets.UTF_8));
-            form.write(file.read(input));
-            form.write(new byte[] {'\r', '\n'});
-        }
+            form.writeBytes((part + file.name + "\"; filename=\"data\"\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+            form.writeBytes(content);
+            form.writeBytes(new byte[] {'\r', '\n'});
+        });
         byte[] tables = form.toByteArray();
         return statement -> new StatementBody(() -> new SequenceInputStream(new ByteArrayInputStream(tables),
                 StatementBody.streamOf(part + "query\"\r\n\r\n" + statement + "\r\n--" + boundary + "--\r\n")),

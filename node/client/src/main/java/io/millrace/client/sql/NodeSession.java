@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,15 @@ public final class NodeSession implements AutoCloseable {
         this.connectionWords = connectionWords;
     }
 
+    /**
+     * Returns a session with a node on this machine that has no passwords. Neither the environment nor a configuration file can lead it
+     * elsewhere.
+     */
+    public static NodeSession local(int port) {
+        List<String> words = List.of("--port", Integer.toString(port), "--password=");
+        return new NodeSession(SqlOptions.of(SqlArguments.read(words), List.of(), Map.of()), List.of());
+    }
+
     /** The options that lead another command to this node, without secrets. */
     public List<String> connectionWords() {
         return connectionWords;
@@ -45,6 +55,33 @@ public final class NodeSession implements AutoCloseable {
     /** Runs a statement that has no FORMAT clause. */
     public List<JsonNode> rows(String statement) throws ClientFailure, InterruptedException {
         return rows(StatementBody.of(statement), UUID.randomUUID().toString());
+    }
+
+    /**
+     * Runs a statement that has a table of its own.
+     *
+     * @param structure the table's columns, as in {@code a String, b UInt8}
+     * @param rows in the format JSONCompactEachRow
+     */
+    public List<JsonNode> rowsWith(String statement, String table, String structure, byte[] rows)
+            throws ClientFailure, InterruptedException {
+        return rows(
+                ExternalFile.formOf(Map.of(new ExternalFile("", table, "JSONCompactEachRow", structure), rows))
+                        .apply(statement),
+                UUID.randomUUID().toString());
+    }
+
+    /** Runs a statement, and returns its answer in a format. */
+    public String text(String statement, String format) throws ClientFailure, InterruptedException {
+        ByteArrayOutputStream answer = new ByteArrayOutputStream();
+        connection().execute(StatementBody.of(statement), UUID.randomUUID().toString(), format, answer);
+        return answer.toString(StandardCharsets.UTF_8);
+    }
+
+    /** Returns the value of {@code --database}. The session then begins in the user's usual database, since that one may not exist yet. */
+    public Optional<String> takeDatabase() {
+        isInDatabase = true;
+        return Optional.ofNullable(options.database());
     }
 
     /**

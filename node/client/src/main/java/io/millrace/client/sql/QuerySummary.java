@@ -5,7 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The counters of X-ClickHouse-Summary; rows are -1 where the header does not tell. */
-record QuerySummary(long readRows, long readBytes, long writtenRows, long resultRows) {
+public record QuerySummary(long readRows, long readBytes, long writtenRows, long resultRows) {
 
     /** @param isFinal whether the header was sent after the last row */
     static QuerySummary parse(String header, boolean isFinal) {
@@ -46,6 +46,12 @@ record QuerySummary(long readRows, long readBytes, long writtenRows, long result
         return String.format(Locale.ROOT, "%s rows, %sB (%s rows/s., %sB/s.)", quantity((double) rows, true),
                 quantity((double) bytes, false),
                 quantity(rows / seconds, true), quantity(bytes / seconds, false));
+    }
+
+    /** Returns a text such as {@code 1.20 million rows, 30.00 MB}. */
+    public static String size(long rows, long bytes) {
+        return (rows < 1000 ? rows(rows) : quantity((double) rows, true) + " rows") + ", "
+                + (bytes < 1000 ? bytes + " " : quantity((double) bytes, false)) + "B";
     }
 
     private static String rows(long count) {

@@ -11,6 +11,7 @@ import io.millrace.database.refresh.RefreshFailpoints;
 import io.millrace.database.table.kafka.ProduceFailpoints;
 import io.millrace.database.table.newfield.NewColumnFailpoints;
 import io.millrace.database.table.outbox.topic.OutboxFailpoints;
+import io.millrace.folders.statement.FolderFailpoints;
 import io.millrace.ingest.consume.ConsumerFailpoints;
 import io.millrace.jobs.runner.JobFailpoints;
 import io.millrace.lake.table.IcebergFailpoints;
@@ -48,7 +49,7 @@ public final class FailpointNames {
             MutationFailpoints.class, MoveFailpoints.class, LoadFailpoints.class,
             ConsumerFailpoints.class, DdlFailpoints.class, ProduceFailpoints.class, OutboxFailpoints.class,
             IcebergFailpoints.class,
-            NewColumnFailpoints.class, MirrorFailpoints.class,
+            NewColumnFailpoints.class, FolderFailpoints.class, MirrorFailpoints.class,
             CutFailpoints.class, BackupFailpoints.class, RestoreFailpoints.class,
             RefreshFailpoints.class, JobFailpoints.class, OnClusterFailpoints.class,
             ZkRecoveryFailpoints.class, StartFailpoints.class);

@@ -2,6 +2,7 @@ package io.millrace.server.main;
 
 import io.millrace.backup.feature.BackupFeature;
 import io.millrace.database.feature.Feature;
+import io.millrace.folders.feature.FoldersFeature;
 import io.millrace.incremental.feature.IncrementalFeature;
 import io.millrace.jobs.feature.JobsFeature;
 import io.millrace.lake.feature.LakeFeature;
@@ -17,7 +18,7 @@ final class NodeFeatures {
 
     static List<Feature> all(ConfigInForce config) {
         return List.of(new LakeFeature(), new PipelinesFeature(), new RebalanceFeature(), new JobsFeature(),
-                new IncrementalFeature(),
+                new IncrementalFeature(), new FoldersFeature(),
                 new WarmUpFeature(),
                 new BackupFeature(() -> config.get().backups(), () -> config.get().schedule()));
     }

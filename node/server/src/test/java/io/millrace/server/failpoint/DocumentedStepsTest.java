@@ -28,6 +28,7 @@ final class DocumentedStepsTest {
 
     private static final List<Protocol> PROTOCOLS = List.of(
             new Protocol("consume", "kafka-ingest/ingest/src/main/java/io/millrace/ingest/consume", "Steps"),
+            new Protocol("folder", "node/folders/src/main/java/io/millrace/folders", "Steps"),
             new Protocol("revoke", "kafka-ingest/ingest/src/main/java/io/millrace/ingest/consume",
                     "Steps of a revocation"),
             new Protocol("produce", "kafka-ingest/ingest/src/main/java/io/millrace/ingest/produce",
@@ -98,11 +99,18 @@ final class DocumentedStepsTest {
             "consume.7", "commit.3", "fence.1", "start.3", "fence.2", "commit.3");
 
     /** Steps that leave no trace outside the process's memory, or none that others see, with the reason. */
-    private static final Map<String, String> UNSEEN = Map.of("consume.3", "decodes into memory", "consume.4",
-            "closes a block in memory", "revoke.2", "forgets", "produce.3", "answers the client", "ddl.1",
-            "tries on a copy of the catalog", "start.1", "opens the store, which has its own protocol", "start.2",
-            "opens a port", "rebuild.1", "reads and plans", "columns.1", "waits for a lease and the DDL log",
-            "mirror.1", "takes a lease and reads");
+    private static final Map<String, String> UNSEEN = Map.ofEntries(Map.entry("consume.3", "decodes into memory"),
+            Map.entry("consume.4", "closes a block in memory"),
+            Map.entry("revoke.2", "forgets"),
+            Map.entry("produce.3", "answers the client"),
+            Map.entry("ddl.1", "tries on a copy of the catalog"),
+            Map.entry("start.1", "opens the store, which has its own protocol"),
+            Map.entry("start.2", "opens a port"),
+            Map.entry("rebuild.1", "reads and plans"),
+            Map.entry("columns.1", "waits for a lease and the DDL log"),
+            Map.entry("mirror.1", "takes a lease and reads"),
+            Map.entry("folder.1", "only reads"),
+            Map.entry("folder.2", "takes a lease and reads"));
 
     /** Packages with numbered steps that are not interrupted step by step, with the reason. */
     private static final Map<String, String> WHOLE = Map.ofEntries(
@@ -221,6 +229,7 @@ final class DocumentedStepsTest {
         List<String> forgotten = new ArrayList<>();
         for (String module : List.of("coordination", "replication/storage", "kafka-ingest/ingest", "node/catalog",
                 "node/database", "node/backup", "node/lake", "node/rebalance", "node/pipelines", "node/jobs",
+                "node/folders",
                 "node/server")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
                 for (Path file : files.filter(f -> f.endsWith("package-info.java")).toList()) {
@@ -245,6 +254,7 @@ final class DocumentedStepsTest {
         Set<String> found = new TreeSet<>();
         for (String module : List.of("coordination", "replication/storage", "kafka-ingest/ingest", "node/catalog",
                 "node/database", "node/backup", "node/lake", "node/rebalance", "node/pipelines", "node/jobs",
+                "node/folders",
                 "node/server")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
                 files.filter(f -> f.getFileName().toString().matches("\\w+Failpoints\\.java"))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.backup.feature.BackupFeature;
 import io.millrace.database.feature.Feature;
+import io.millrace.folders.feature.FoldersFeature;
 import io.millrace.incremental.feature.IncrementalFeature;
 import io.millrace.jobs.feature.JobsFeature;
 import io.millrace.lake.feature.LakeFeature;
@@ -24,7 +25,7 @@ final class FeaturesIT {
             "CREATE TABLE lake (x Int64) ENGINE = IcebergLocal('lake')",
             PipelinesFeature.class, "SELECT * FROM system.kafka_pipelines", RebalanceFeature.class,
             "SELECT * FROM system.rebalance", JobsFeature.class, "REBUILD TABLE t ORDER BY (x, -x)",
-            IncrementalFeature.class,
+            FoldersFeature.class, "SYSTEM PULL FOLDER default", IncrementalFeature.class,
             "CREATE MATERIALIZED VIEW v REFRESH EVERY 1 HOUR INCREMENTAL AS SELECT count() FROM t");
     private static final String TABLE = "CREATE TABLE t ENGINE = MergeTree ORDER BY x AS SELECT toInt64(number) AS x FROM numbers(5)";
 
@@ -44,7 +45,7 @@ final class FeaturesIT {
             for (Map.Entry<Class<? extends Feature>, String> use : USES.entrySet()) {
                 String answer = node.ask(use.getValue());
                 if (use.getKey() == left) {
-                    assertThat(answer).containsAnyOf("SUPPORT_IS_DISABLED", "UNKNOWN_TABLE");
+                    assertThat(answer).containsAnyOf("SUPPORT_IS_DISABLED", "UNKNOWN_TABLE", "FOLDER is not supported");
                 } else {
                     assertThat(answer).as(use.getValue()).doesNotStartWith("Code: ");
                 }

@@ -426,7 +426,8 @@ public final class StatementNeeds {
             case Statement.Use _,Statement.SetSettings _,Statement.SelectStatement _,Statement.Explain _,Statement.ShowTables _,Statement.ShowDatabases _,Statement.ShowCreate _,Statement.ShowColumns _,Statement.ShowOther _,Statement.Describe _,Statement.Exists _,Statement.ShowBackups _,Statement.CheckTable _,Statement.CheckBackup _,Statement.SetRole _,Statement.CheckGrant _,ShowAccess _ ->
                 false;
             case Statement.Kill kill -> kill.target() == Statement.KillTarget.MUTATION;
-            case Statement.Insert _,Statement.SystemCommand _,Statement.Backup _,Statement.Restore _,Statement.DropBackup _,JobStatement _,DdlStatement _ ->
+            case Statement.SystemCommand command -> !SystemNeeds.isRead(command.action());
+            case Statement.Insert _,Statement.Backup _,Statement.Restore _,Statement.DropBackup _,JobStatement _,DdlStatement _ ->
                 true;
         };
     }

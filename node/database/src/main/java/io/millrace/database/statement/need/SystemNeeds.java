@@ -17,6 +17,9 @@ public final class SystemNeeds {
     static void check(Statement.SystemCommand command, RequestScope scope) {
         QualifiedName name = command.target();
         Privilege privilege = privilegeOf(command.action());
+        if (isAboutFolder(command.action())) {
+            return; // the grants depend on the objects, and on the steps of the plan
+        }
         if (name == null || privilege.level() == Privilege.Level.GLOBAL
                 || command.action().words().matches(".* (VIEWS|REPLICAS|BACKGROUND)")) {
             scope.require(GrantTarget.ALL, privilege);
@@ -53,6 +56,15 @@ public final class SystemNeeds {
         }
     }
 
+    private static boolean isAboutFolder(SystemAction action) {
+        return action == SystemAction.APPLY_FOLDER || isRead(action);
+    }
+
+    /** Whether the command changes nothing, so that a read-only user may send it. */
+    static boolean isRead(SystemAction action) {
+        return action == SystemAction.PLAN_FOLDER || action == SystemAction.PULL_FOLDER;
+    }
+
     /** Whether the name after SYSTEM VERIFY MIRROR means a database. A table of the current database comes first. */
     public static boolean namesDatabase(QualifiedName written, QualifiedName asTable, Catalog catalog, Principal user) {
         return written.database() == null && user.maySee(written.name()) && catalog.database(written.name()).isPresent()
@@ -72,6 +84,7 @@ public final class SystemNeeds {
             case ANSWER_MIRROR -> Privilege.ALTER_DROP_COLUMN;
             case PRUNE_MIRROR -> Privilege.ALTER_DELETE;
             case VERIFY_MIRROR -> Privilege.SELECT;
+            case PLAN_FOLDER, APPLY_FOLDER, PULL_FOLDER -> Privilege.SHOW_COLUMNS;
             case SEEK -> Privilege.SYSTEM_SEEK_CONSUMERS;
             case REPLAY_DEAD_LETTERS -> Privilege.SYSTEM_REPLAY_DEAD_LETTERS;
             case START_SHARD_REBALANCE, STOP_SHARD_REBALANCE -> Privilege.SYSTEM_REBALANCE;

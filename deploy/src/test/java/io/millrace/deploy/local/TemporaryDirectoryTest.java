@@ -1,4 +1,4 @@
-package io.millrace.deploy.demo;
+package io.millrace.deploy.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

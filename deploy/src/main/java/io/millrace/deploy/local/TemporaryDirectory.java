@@ -1,6 +1,5 @@
-package io.millrace.deploy.demo;
+package io.millrace.deploy.local;
 
-import io.millrace.deploy.local.FileTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -13,10 +12,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A directory that is deleted when the demo ends. A killed demo cannot delete its own, but its file lock dies with it, so the next demo can
+ * A directory that is deleted when the demo or a test of a folder ends. A killed one cannot delete its own, but its file lock dies with it, so the next can
  * see that the directory is abandoned and deletes it.
  */
-final class TemporaryDirectory {
+public final class TemporaryDirectory {
     private static final String PREFIX = "millrace-demo-";
     private static final String LOCK = "demo.lock";
 
@@ -29,7 +28,7 @@ final class TemporaryDirectory {
     }
 
     /** A new directory below {@code parent}, where those of killed demos are deleted. */
-    static TemporaryDirectory create(Path parent) throws IOException {
+    public static TemporaryDirectory create(Path parent) throws IOException {
         try (DirectoryStream<Path> others = Files.newDirectoryStream(parent, PREFIX + "*")) {
             for (Path other : others) {
                 deleteIfAbandoned(other);
@@ -60,11 +59,11 @@ final class TemporaryDirectory {
         }
     }
 
-    Path path() {
+    public Path path() {
         return path;
     }
 
-    void delete() {
+    public void delete() {
         try {
             lock.close();
             delete(path);

@@ -1,0 +1,57 @@
+package io.millrace.folders.plan;
+
+import io.millrace.folders.definition.ObjectName;
+import io.millrace.values.error.UserException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Runs attempts at steps in the order in which they were added. One that the draft refuses is tried again after each later step, since it
+ * may need that: a column can be dropped only when no view writes it, for example. Used by one thread.
+ */
+final class Changes {
+    private record Change(ObjectName object, Runnable attempt) {}
+
+    private final PlanDraft draft;
+    private final Deque<Change> open = new ArrayDeque<>();
+    /** The first error of each object whose change could not be made. */
+    private final Map<ObjectName, UserException> failures = new LinkedHashMap<>();
+
+    Changes(PlanDraft draft) {
+        this.draft = draft;
+    }
+
+    /** @param attempt may run several times, and must look at the draft each time */
+    void add(ObjectName object, Runnable attempt) {
+        open.add(new Change(object, attempt));
+    }
+
+    /** Runs all that were added since the last call. */
+    void run() {
+        Map<Change, UserException> refused = new LinkedHashMap<>();
+        while (!open.isEmpty()) {
+            Change change = open.poll();
+            int stepCount = draft.stepCount();
+            try {
+                change.attempt().run();
+                if (draft.stepCount() > stepCount) {
+                    List.copyOf(refused.keySet()).reversed().forEach(open::addFirst);
+                    refused.clear();
+                }
+            } catch (UserException e) {
+                if (e.isOfStatement()) {
+                    throw e;
+                }
+                refused.put(change, e);
+            }
+        }
+        refused.forEach((change, error) -> failures.putIfAbsent(change.object(), error));
+    }
+
+    Map<ObjectName, UserException> failures() {
+        return failures;
+    }
+}
