@@ -254,6 +254,7 @@ public final class Rig implements AutoCloseable {
         never.removeIf(name -> name.matches("(cut|backup|erase)[.].*")); // only BACKUP and DROP BACKUP reach them
         never.removeIf(name -> name.matches("(relocate|upload|tail|sweep)[.].*")); // only cold parts reach them
         never.removeIf(name -> name.startsWith("job.")); // only the cells on jobs reach them
+        never.removeIf(name -> name.startsWith("folder.")); // only millrace apply reaches them, as in RandomEditsIT
         never.removeIf(name -> name.startsWith("mirror.")); // only a mirror reaches them, as in MirrorsIT
         never.removeIf(name -> name.matches("(verify|repair)[.].*")); // only a mirror with a source reaches them, as in VerificationIT
         return never;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.clustertests.process.Cluster;
 import io.millrace.clustertests.process.ClusterFixture;
 import io.millrace.clustertests.process.Node;
+import io.millrace.clustertests.process.TwoShards;
 import io.millrace.clustertests.report.Report;
 import java.io.IOException;
 import java.util.List;

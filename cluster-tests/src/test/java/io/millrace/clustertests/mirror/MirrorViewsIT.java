@@ -7,6 +7,7 @@ import io.millrace.clustertests.process.Cluster;
 import io.millrace.clustertests.process.ClusterFixture;
 import io.millrace.clustertests.process.Node;
 import io.millrace.clustertests.process.Setup;
+import io.millrace.clustertests.process.TwoShards;
 import io.millrace.clustertests.report.Report;
 import io.millrace.clustertests.sql.SqlClient;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.clustertests.process.Cluster;
 import io.millrace.clustertests.process.ClusterFixture;
+import io.millrace.clustertests.process.TwoShards;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
