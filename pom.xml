@@ -52,59 +52,59 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <antlr.version>4.13.2</antlr.version>
-    <archunit.version>1.5.0</archunit.version>
-    <arrow.version>18.3.0</arrow.version>
+    <archunit.version>1.5.1</archunit.version>
+    <arrow.version>20.0.0</arrow.version>
     <assertj.version>3.27.7</assertj.version>
-    <brotli4j.version>1.23.0</brotli4j.version>
-    <clickhouse-java.version>0.11.2</clickhouse-java.version>
+    <brotli4j.version>1.24.0</brotli4j.version>
+    <clickhouse-java.version>0.11.3</clickhouse-java.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-io.version>2.22.0</commons-io.version>
-    <commons-lang3.version>3.21.0</commons-lang3.version>
-    <checker-qual.version>3.55.1</checker-qual.version>
+    <commons-lang3.version>3.22.0</commons-lang3.version>
+    <checker-qual.version>4.5.0</checker-qual.version>
     <curator.version>5.9.0</curator.version>
     <aws-msk.version>2.4.0</aws-msk.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <bcrypt.version>0.10.2</bcrypt.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <grpc.version>1.83.1</grpc.version>
-    <guava.version>33.7.2-jre</guava.version>
-    <helm-java.version>0.0.19</helm-java.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <grpc.version>1.86.0</grpc.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <helm-java.version>0.0.21</helm-java.version>
     <housepower.version>2.7.1</housepower.version>
     <iceberg.version>1.12.0</iceberg.version>
-    <jackson.version>2.22.4</jackson.version>
-    <jacoco.version>0.8.15</jacoco.version>
-    <jedis.version>5.2.0</jedis.version>
-    <jline.version>3.30.17</jline.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jacoco.version>0.8.16</jacoco.version>
+    <jedis.version>8.0.2</jedis.version>
+    <jline.version>4.7.1</jline.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <kafka.version>4.3.2</kafka.version>
+    <kafka.version>4.4.0</kafka.version>
     <kubernetes-client.version>27.0.1</kubernetes-client.version>
-    <logback.version>1.5.38</logback.version>
-    <lz4.version>1.16.0</lz4.version>
-    <metrics.version>4.1.12.1</metrics.version>
-    <mongodb.version>5.15.0</mongodb.version>
+    <logback.version>1.6.10</logback.version>
+    <lz4.version>1.17.1</lz4.version>
+    <metrics.version>4.2.40</metrics.version>
+    <mongodb.version>5.17.0</mongodb.version>
     <netty.version>4.2.22.Final</netty.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <orc-format.version>1.1.1</orc-format.version>
-    <parquet.version>1.16.0</parquet.version>
+    <parquet.version>1.18.2</parquet.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <re2j.version>1.8</re2j.version>
-    <roaringbitmap.version>1.6.30</roaringbitmap.version>
-    <nimbus.version>10.11.1</nimbus.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <selenium.version>4.53.0</selenium.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <re2j.version>1.9</re2j.version>
+    <roaringbitmap.version>2.0.0</roaringbitmap.version>
+    <nimbus.version>10.11.2</nimbus.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <selenium.version>4.55.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
-    <snappy.version>1.1.10.12</snappy.version>
-    <xz.version>1.12</xz.version>
+    <snappy.version>1.1.10.13</snappy.version>
+    <xz.version>1.13</xz.version>
     <vertx.version>5.2.3</vertx.version>
-    <zookeeper.version>3.9.7</zookeeper.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
     <!-- The last of the servers without persistent watches; for tests. -->
     <zookeeper.older.version>3.5.10</zookeeper.older.version>
-    <zstd.version>1.5.7-29</zstd.version>
+    <zstd.version>1.6.0-3</zstd.version>
 
     <!-- Every warning is an error. Off is what would only be suppressed again and again:
          processing, options, classfile, path: about the class path, not about this code;
@@ -112,13 +112,14 @@
          try: a lease held for the length of a block is not referenced in it. -->
     <javac.lint>all,-processing,-options,-classfile,-path,-serial,-try</javac.lint>
     <!-- Off: ArrayRecordComponent (columns are primitive arrays on purpose), LabelledBreakTarget, MissingSummary and
-         OperatorPrecedence (taste), StringSplitter (its advice needs Guava). -->
-    <errorprone.checks>-Xep:RemoveUnusedImports:ERROR -Xep:WildcardImport:ERROR -Xep:ArrayRecordComponent:OFF -Xep:LabelledBreakTarget:OFF -Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:StringSplitter:OFF ${errorprone.android} ${errorprone.injection} ${errorprone.guava} ${errorprone.junit4} ${errorprone.mockitoAndTruth} ${errorprone.compilerPlugins} ${errorprone.others}</errorprone.checks>
+         OperatorPrecedence (taste), MixedMutabilityReturnType and StringSplitter (their advice needs Guava), IfChainToSwitch (a switch
+         on types goes through invokedynamic, and the chains are in code that runs for each value). -->
+    <errorprone.checks>-Xep:RemoveUnusedImports:ERROR -Xep:WildcardImport:ERROR -Xep:ArrayRecordComponent:OFF -Xep:IfChainToSwitch:OFF -Xep:LabelledBreakTarget:OFF -Xep:MissingSummary:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:OperatorPrecedence:OFF -Xep:StringSplitter:OFF ${errorprone.android} ${errorprone.injection} ${errorprone.guava} ${errorprone.junit4} ${errorprone.mockitoAndTruth} ${errorprone.compilerPlugins} ${errorprone.others}</errorprone.checks>
     <!-- The checks of libraries that this code does not use. They can find nothing here, and take their time. -->
     <errorprone.android>-Xep:AndroidInjectionBeforeSuper:OFF -Xep:BundleDeserializationCast:OFF -Xep:FragmentInjection:OFF -Xep:FragmentNotInstantiable:OFF -Xep:IsLoggableTagLength:OFF -Xep:LiteByteStringUtf8:OFF -Xep:LiteEnumValueOf:OFF -Xep:LiteProtoToString:OFF -Xep:MislabeledAndroidString:OFF -Xep:ParcelableCreator:OFF -Xep:RectIntersectReturnValueIgnored:OFF -Xep:RobolectricShadowDirectlyOn:OFF -Xep:WakelockReleasedDangerously:OFF</errorprone.android>
     <errorprone.injection>-Xep:AssistedInjectAndInjectOnSameConstructor:OFF -Xep:CloseableProvides:OFF -Xep:DaggerProvidesNull:OFF -Xep:EmptySetMultibindingContributions:OFF -Xep:GuiceAssistedInjectScoping:OFF -Xep:GuiceAssistedParameters:OFF -Xep:GuiceInjectOnFinalField:OFF -Xep:GuiceNestedCombine:OFF -Xep:InjectInvalidTargetingOnScopingAnnotation:OFF -Xep:InjectMoreThanOneScopeAnnotationOnClass:OFF -Xep:InjectOnConstructorOfAbstractClass:OFF -Xep:InjectOnMemberAndConstructor:OFF -Xep:InjectScopeAnnotationOnInterfaceOrAbstractClass:OFF -Xep:InjectedConstructorAnnotations:OFF -Xep:JavaxInjectOnAbstractMethod:OFF -Xep:JavaxInjectOnFinalField:OFF -Xep:MisplacedScopeAnnotations:OFF -Xep:MoreThanOneInjectableConstructor:OFF -Xep:OverlappingQualifierAndScopeAnnotation:OFF -Xep:OverridesGuiceInjectableMethod:OFF -Xep:OverridesJavaxInjectableMethod:OFF -Xep:ProvidesMethodOutsideOfModule:OFF -Xep:QualifierOrScopeOnInjectMethod:OFF -Xep:UnnecessaryQualifier:OFF -Xep:UseBinds:OFF</errorprone.injection>
     <errorprone.guava>-Xep:AsyncCallableReturnsNull:OFF -Xep:AsyncFunctionReturnsNull:OFF -Xep:CacheLoaderNull:OFF -Xep:CheckNotNullMultipleTimes:OFF -Xep:ExpensiveLenientFormatString:OFF -Xep:FutureTransformAsync:OFF -Xep:FuturesGetCheckedIllegalExceptionType:OFF -Xep:FuzzyEqualsShouldNotBeUsedInEqualsMethod:OFF -Xep:LenientFormatStringValidation:OFF -Xep:MultimapKeys:OFF -Xep:PreconditionsCheckNotNullRepeated:OFF -Xep:PreconditionsInvalidPlaceholder:OFF -Xep:ThrowIfUncheckedKnownChecked:OFF -Xep:ThrowIfUncheckedKnownUnchecked:OFF</errorprone.guava>
-    <errorprone.junit4>-Xep:ExtendingJUnitAssert:OFF -Xep:JUnit3FloatingPointComparisonWithoutDelta:OFF -Xep:JUnit3TestNotRun:OFF -Xep:JUnit4ClassAnnotationNonStatic:OFF -Xep:JUnit4ClassUsedInJUnit3:OFF -Xep:JUnit4EmptyMethods:OFF -Xep:JUnit4SetUpNotRun:OFF -Xep:JUnit4TearDownNotRun:OFF -Xep:JUnit4TestNotRun:OFF -Xep:JUnit4TestsNotRunWithinEnclosed:OFF -Xep:JUnitAmbiguousTestClass:OFF -Xep:JUnitAssertSameCheck:OFF -Xep:JUnitParameterMethodNotFound:OFF -Xep:MissingTestCall:OFF -Xep:ParametersButNotParameterized:OFF -Xep:PreferTestParameter:OFF -Xep:RuleNotRun:OFF -Xep:TestParametersNotInitialized:OFF -Xep:TheoryButNoTheories:OFF</errorprone.junit4>
+    <errorprone.junit4>-Xep:ExtendingJUnitAssert:OFF -Xep:JUnit3FloatingPointComparisonWithoutDelta:OFF -Xep:JUnit3TestNotRun:OFF -Xep:JUnit4ClassAnnotationNonStatic:OFF -Xep:JUnit4ClassUsedInJUnit3:OFF -Xep:JUnit4EmptyMethods:OFF -Xep:JUnit4SetUpNotRun:OFF -Xep:JUnit4TearDownNotRun:OFF -Xep:JUnit4TestNotRun:OFF -Xep:JUnit4TestsNotRunWithinEnclosed:OFF -Xep:JUnitAmbiguousTestClass:OFF -Xep:JUnitAssertSameCheck:OFF -Xep:JUnitParameterMethodNotFound:OFF -Xep:MissingTestCall:OFF -Xep:ParametersButNotParameterized:OFF -Xep:RuleNotRun:OFF -Xep:TestParametersNotInitialized:OFF -Xep:TheoryButNoTheories:OFF</errorprone.junit4>
     <errorprone.mockitoAndTruth>-Xep:ChainedAssertionLosesContext:OFF -Xep:DirectInvocationOnMock:OFF -Xep:DoNotMock:OFF -Xep:DoNotMockAutoValue:OFF -Xep:MockIllegalThrows:OFF -Xep:MockNotUsedInProduction:OFF -Xep:MockitoUsage:OFF -Xep:ProtoTruthMixedDescriptors:OFF -Xep:ShouldHaveEvenArgs:OFF -Xep:StaticMockMember:OFF -Xep:TruthAssertExpected:OFF -Xep:TruthConstantAsserts:OFF -Xep:TruthGetOrDefault:OFF -Xep:TruthIncompatibleType:OFF</errorprone.mockitoAndTruth>
     <errorprone.compilerPlugins>-Xep:ASTHelpersSuggestions:OFF -Xep:BugPatternNaming:OFF -Xep:DoNotClaimAnnotations:OFF -Xep:InjectOnBugCheckers:OFF -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:MisformattedTestData:OFF -Xep:MissingRefasterAnnotation:OFF -Xep:PreferInstanceofOverGetKind:OFF -Xep:TreeToString:OFF -Xep:TypeEquals:OFF -Xep:UnnecessaryMethodInvocationMatcher:OFF</errorprone.compilerPlugins>
     <errorprone.others>-Xep:AutoValueBoxedValues:OFF -Xep:AutoValueBuilderDefaultsInConstructor:OFF -Xep:AutoValueConstructorOrderChecker:OFF -Xep:AutoValueFinalMethods:OFF -Xep:AutoValueImmutableFields:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:FloggerArgumentToString:OFF -Xep:FloggerFormatString:OFF -Xep:FloggerLogString:OFF -Xep:FloggerLogVarargs:OFF -Xep:FloggerPerWithoutRateLimit:OFF -Xep:FloggerSplitLogStatement:OFF -Xep:FloggerStringConcatenation:OFF -Xep:JodaConstructors:OFF -Xep:JodaDateTimeConstants:OFF -Xep:JodaDurationWithMillis:OFF -Xep:JodaInstantWithMillis:OFF -Xep:JodaNewPeriod:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaTimeConverterManager:OFF -Xep:JodaToSelf:OFF -Xep:JodaWithDurationAddedLong:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:RxReturnValueIgnored:OFF -Xep:SwigMemoryLeak:OFF</errorprone.others>
@@ -336,7 +337,7 @@
       <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
-        <version>2.14.0</version>
+        <version>2.15.0</version>
       </dependency>
       <dependency>
         <groupId>org.apache.zookeeper</groupId>
@@ -526,6 +527,12 @@
         <artifactId>guava</artifactId>
         <version>${guava.version}</version>
       </dependency>
+      <!-- gRPC, Guava and Gson ask for different versions. -->
+      <dependency>
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>${errorprone.version}</version>
+      </dependency>
       <dependency>
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
@@ -607,7 +614,7 @@
       <dependency>
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>
-        <version>3.2.4</version>
+        <version>3.3.1</version>
         <exclusions>
           <!-- Only needed to compile it. -->
           <exclusion>
@@ -635,7 +642,7 @@
       <dependency>
         <groupId>org.webjars.npm</groupId>
         <artifactId>codemirror__autocomplete</artifactId>
-        <version>6.18.6</version>
+        <version>6.20.3</version>
         <exclusions>
           <exclusion>
             <groupId>*</groupId>
@@ -646,7 +653,7 @@
       <dependency>
         <groupId>org.webjars.npm</groupId>
         <artifactId>codemirror__commands</artifactId>
-        <version>6.8.1</version>
+        <version>6.10.4</version>
         <exclusions>
           <exclusion>
             <groupId>*</groupId>
@@ -657,7 +664,7 @@
       <dependency>
         <groupId>org.webjars.npm</groupId>
         <artifactId>codemirror__language</artifactId>
-        <version>6.11.2</version>
+        <version>6.12.4</version>
         <exclusions>
           <exclusion>
             <groupId>*</groupId>
@@ -668,7 +675,7 @@
       <dependency>
         <groupId>org.webjars.npm</groupId>
         <artifactId>codemirror__state</artifactId>
-        <version>6.5.2</version>
+        <version>6.7.1</version>
         <exclusions>
           <exclusion>
             <groupId>*</groupId>
@@ -679,7 +686,7 @@
       <dependency>
         <groupId>org.webjars.npm</groupId>
         <artifactId>codemirror__view</artifactId>
-        <version>6.38.1</version>
+        <version>6.43.7</version>
         <exclusions>
           <exclusion>
             <groupId>*</groupId>
@@ -690,17 +697,17 @@
       <dependency>
         <groupId>org.webjars.npm</groupId>
         <artifactId>crelt</artifactId>
-        <version>1.0.6</version>
+        <version>1.0.7</version>
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>
         <artifactId>lezer__common</artifactId>
-        <version>1.2.3</version>
+        <version>1.5.2</version>
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>
         <artifactId>lezer__highlight</artifactId>
-        <version>1.2.1</version>
+        <version>1.2.3</version>
         <exclusions>
           <exclusion>
             <groupId>*</groupId>
@@ -711,17 +718,17 @@
       <dependency>
         <groupId>org.webjars.npm</groupId>
         <artifactId>marijn__find-cluster-break</artifactId>
-        <version>1.0.2</version>
+        <version>1.0.3</version>
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>
         <artifactId>preact</artifactId>
-        <version>10.26.9</version>
+        <version>10.28.0</version>
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>
         <artifactId>style-mod</artifactId>
-        <version>4.1.2</version>
+        <version>4.1.3</version>
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>
@@ -847,35 +854,31 @@
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
-        </plugin>
-        <plugin>
-          <artifactId>maven-toolchains-plugin</artifactId>
-          <version>3.3.0</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
@@ -883,11 +886,11 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <groupId>org.antlr</groupId>
@@ -897,18 +900,17 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <!-- Later lines want Maven 3.9. -->
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.vafer</groupId>
@@ -924,24 +926,6 @@
     </pluginManagement>
 
     <plugins>
-      <!-- Maven itself may run on 17; everything it starts runs on 25. Maven warns that this plugin is not marked thread-safe.
-           It searches for JDKs first in this parent, before two modules are built at a time. -->
-      <plugin>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>jdk-25</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,)</version>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
@@ -953,10 +937,10 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requirePluginVersions/>
                 <reactorModuleConvergence/>
@@ -991,6 +975,7 @@
           <!-- Error Prone needs the -J flags below, so javac runs in its own process. It would spend a tenth of its time on growing a heap
                that starts at 8 MB. For the flags with -XX, see test.shortRunArgs. -->
           <fork>true</fork>
+          <executable>${java.home}/bin/javac</executable>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <annotationProcessorPaths>
@@ -1135,8 +1120,7 @@
   </build>
 
   <profiles>
-    <!-- Mutation testing of the classes in -DtargetClasses, against the tests in -DtargetTests. Reports in target/pit-reports.
-         PIT ignores the toolchain: unless Maven runs on JDK 25, it finds no test and reports every mutant as not covered. -->
+    <!-- Mutation testing of the classes in -DtargetClasses, against the tests in -DtargetTests. Reports in target/pit-reports. -->
     <profile>
       <id>pit</id>
       <build>
@@ -1209,7 +1193,7 @@
       </build>
     </profile>
 
-    <!-- For the start script, after "quick". If Maven runs on JDK 25, all modules share one warm compiler, and Error Prone is not fetched. -->
+    <!-- For the start script, after "quick". All modules share one warm compiler, and Error Prone is not fetched. -->
     <profile>
       <id>start</id>
       <properties>

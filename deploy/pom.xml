@@ -130,6 +130,9 @@
                 </goals>
                 <configuration>
                   <executable>${project.basedir}/image/build</executable>
+                  <environmentVariables>
+                    <JAVA_HOME>${java.home}</JAVA_HOME>
+                  </environmentVariables>
                 </configuration>
               </execution>
             </executions>

@@ -43,14 +43,10 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: '25'
-      - name: Install Maven, and the tools for the image
+      - uses: ./.github/actions/maven
+      - name: Install the tools for the image
         run: |
-          apt-get update
-          DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends buildah debian-archive-keyring debootstrap maven
+          DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends buildah debian-archive-keyring debootstrap
       - name: Build the Debian package, the archive and the image
         run: |
           mvn --batch-mode -Pdeb,image -DskipTests package

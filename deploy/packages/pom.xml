@@ -94,6 +94,9 @@
             <configuration>
               <skip>${package.skip}</skip>
               <executable>${project.basedir}/with-java</executable>
+              <environmentVariables>
+                <JAVA_HOME>${java.home}</JAVA_HOME>
+              </environmentVariables>
               <arguments>
                 <argument>${project.basedir}/../target/millrace</argument>
                 <argument>${project.build.directory}/millrace</argument>

@@ -13,6 +13,11 @@
   <artifactId>millrace-api</artifactId>
   <name>Millrace: api</name>
 
+  <properties>
+    <!-- As in the parent. The code that protoc generates falls through cases; Error Prone still checks that in all other code. -->
+    <javac.lint>all,-processing,-options,-classfile,-path,-serial,-try,-fallthrough</javac.lint>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
@@ -77,15 +82,15 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
-          <binaryMavenPlugins>
-            <binaryMavenPlugin>
+          <protoc>${protobuf.version}</protoc>
+          <plugins>
+            <plugin kind="binary-maven">
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
               <version>${grpc.version}</version>
               <options>@generated=omit</options>
-            </binaryMavenPlugin>
-          </binaryMavenPlugins>
+            </plugin>
+          </plugins>
           <failOnMissingSources>false</failOnMissingSources>
         </configuration>
         <executions>

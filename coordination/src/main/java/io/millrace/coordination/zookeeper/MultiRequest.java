@@ -72,10 +72,9 @@ final class MultiRequest {
             }
         }
         return switch (e.code()) {
-            case CONNECTIONLOSS, SESSIONEXPIRED, OPERATIONTIMEOUT, SESSIONMOVED, REQUESTTIMEOUT -> {
-                yield new UnknownOutcomeException(
+            case CONNECTIONLOSS, SESSIONEXPIRED, OPERATIONTIMEOUT, SESSIONMOVED, REQUESTTIMEOUT ->
+                new UnknownOutcomeException(
                         "the connection to ZooKeeper was lost while a multi was under way: " + describe(ops), e);
-            }
             default -> refused(ops.getFirst().path(), e.code(), e);
         };
     }

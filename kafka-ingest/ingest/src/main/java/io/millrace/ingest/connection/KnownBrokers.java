@@ -3,6 +3,7 @@ package io.millrace.ingest.connection;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -39,12 +40,18 @@ public final class KnownBrokers {
     public KnownBrokers(BrokerLink link, AbstractConfig config, String clientId) {
         this.link = link;
         this.clientId = clientId;
-        this.bootstrap = Cluster.bootstrap(ClientUtils.parseAndValidateAddresses(config)).nodes();
+        this.bootstrap = Cluster.bootstrap(bootstrapAddresses(config)).nodes();
         this.mayBootstrapAgain = MetadataRecoveryStrategy.forName(config.getString(
                 CommonClientConfigs.METADATA_RECOVERY_STRATEGY_CONFIG)) == MetadataRecoveryStrategy.REBOOTSTRAP;
         this.firstPause = Duration.ofMillis(config.getLong(CommonClientConfigs.RETRY_BACKOFF_MS_CONFIG));
         this.longestPause = Duration.ofMillis(config.getLong(CommonClientConfigs.RETRY_BACKOFF_MAX_MS_CONFIG));
         this.candidates = new LinkedHashSet<>(bootstrap);
+    }
+
+    /** @throws KafkaException no name of the bootstrap list can be resolved */
+    public static List<InetSocketAddress> bootstrapAddresses(AbstractConfig config) {
+        return ClientUtils.parseAndValidateAddresses(config.getList(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG),
+                config.getString(CommonClientConfigs.CLIENT_DNS_LOOKUP_CONFIG));
     }
 
     /** One try. */

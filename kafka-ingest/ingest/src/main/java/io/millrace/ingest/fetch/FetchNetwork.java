@@ -3,6 +3,7 @@ package io.millrace.ingest.fetch;
 import io.millrace.ingest.connection.AnswerLimit;
 import java.util.Map;
 import org.apache.kafka.clients.ApiVersions;
+import org.apache.kafka.clients.BootstrapConfiguration;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.KafkaClient;
@@ -13,9 +14,9 @@ import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.KafkaChannel;
 import org.apache.kafka.common.network.NetworkReceive;
 import org.apache.kafka.common.network.Selector;
-import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.LogContext;
 import org.jspecify.annotations.Nullable;
 
 /** The connections of one fetcher. {@code versions} are those that the client finds out; {@code selector} is null without sockets. */
@@ -43,7 +44,9 @@ record FetchNetwork(KafkaClient client, ApiVersions versions, Metrics metrics,
                         versions, log,
                         config.getLong(CommonClientConfigs.METADATA_RECOVERY_REBOOTSTRAP_TRIGGER_MS_CONFIG),
                         MetadataRecoveryStrategy
-                                .forName(config.getString(CommonClientConfigs.METADATA_RECOVERY_STRATEGY_CONFIG))),
+                                .forName(config.getString(CommonClientConfigs.METADATA_RECOVERY_STRATEGY_CONFIG)),
+                        BootstrapConfiguration.DISABLED,
+                        config.getBoolean(CommonClientConfigs.METADATA_CLUSTER_CHECK_ENABLE_CONFIG)),
                 versions, metrics, selector);
     }
 

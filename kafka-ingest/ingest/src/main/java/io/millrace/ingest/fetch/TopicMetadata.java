@@ -1,11 +1,11 @@
 package io.millrace.ingest.fetch;
 
+import io.millrace.ingest.connection.KnownBrokers;
 import io.millrace.ingest.connection.PartitionLeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.Metadata;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.ClusterResourceListeners;
 import org.apache.kafka.common.requests.MetadataRequest;
-import org.apache.kafka.common.utils.LogContext;
+import org.apache.kafka.common.utils.internals.LogContext;
 
 /** Who leads the topic partitions that are read, and which topics they are. Asked for by the network client as it polls. */
 final class TopicMetadata extends Metadata {
@@ -26,7 +26,7 @@ final class TopicMetadata extends Metadata {
                 config.getLong(CommonClientConfigs.RETRY_BACKOFF_MAX_MS_CONFIG),
                 config.getLong(CommonClientConfigs.METADATA_MAX_AGE_CONFIG), log, new ClusterResourceListeners());
         this.side = side;
-        bootstrap(ClientUtils.parseAndValidateAddresses(config));
+        bootstrap(KnownBrokers.bootstrapAddresses(config));
     }
 
     /** The topics to know about from now on. */

@@ -68,7 +68,7 @@ final class WebConsoleTest {
     @ParameterizedTest
     @ValueSource(strings = {"../console/index.html", "app/../index.html", "%2e%2e/console/index.html", "/index.html",
         "app\\main.js", "app",
-        "app/", "./index.html", "lib/preact/../10.26.9/dist/preact.module.js", "lib/preact/package.json",
+        "app/", "./index.html", "lib/preact/../10.28.0/dist/preact.module.js", "lib/preact/package.json",
         "lib/none/index.js", "index.html\0"})
     void noPathLeadsOut(String path) {
         assertThat(console.answer("/ui/" + path, headers(Map.of())).status()).isEqualTo(404);

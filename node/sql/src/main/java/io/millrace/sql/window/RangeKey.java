@@ -49,7 +49,8 @@ public final class RangeKey {
             return side;
         }
         if (floats != null) {
-            return direction * Double.compare(floats.at(row) + 0.0, floats.at(current) + (double) (direction * offset));
+            return direction * Integer
+                    .signum(Double.compare(floats.at(row) + 0.0, floats.at(current) + (double) (direction * offset)));
         }
         long distance = (Cells.integer(values, row, isSigned) - Cells.integer(values, current, isSigned)) * side
                 * direction;

@@ -68,6 +68,7 @@ final class RankSelection {
     }
 
     /** Moves the values below {@code bound} to the front, with no branch to mispredict, and returns where they end. */
+    @SuppressWarnings("CompareToZero") // The sign bit counts a smaller value without a branch.
     private int moveToFront(int from, int end, long bound) {
         int front = from;
         for (int i = from; i < end; i++) {

@@ -94,6 +94,7 @@ record ValuePages(List<Page> pages, int count, int margin) {
             this.high = high;
         }
 
+        @SuppressWarnings("CompareToZero") // The sign bit counts a smaller value without a branch.
         void take(long[] values, int count) {
             int below = 0;
             for (int i = 0; i < count; i++) {
