@@ -24,6 +24,8 @@
  * touched groups from the sources. If a cursor is broken, or a definition has changed, run the whole query instead of steps 2 and 3.</li>
  * <li>Compare the computed rows with the stored ones, and write the difference for the result and the receiver.</li>
  * <li>Commit those parts with the new bounds, if the claim still holds.</li>
+ * <li>If TO names an Iceberg table, step 5 has kept the claim, and has written only the result. Let the lake read from it the rows with versions that
+ * it lacks, and then end the attempt. If that fails, the round stays, and the lake catches up after a later one.</li>
  * </ol>
  *
  * <h2>Guarantees</h2>

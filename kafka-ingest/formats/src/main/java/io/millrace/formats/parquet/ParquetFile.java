@@ -8,9 +8,13 @@ import io.millrace.formats.columnar.InputSection;
 import io.millrace.formats.columnar.UnpackBudget;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.parquet.format.ColumnMetaData;
 import org.apache.parquet.format.FileMetaData;
 import org.apache.parquet.format.RowGroup;
+import org.apache.parquet.format.SchemaElement;
+import org.apache.parquet.format.Statistics;
 
 /** Reads the row groups of a file. Owned by one thread. */
 public final class ParquetFile implements ColumnarFile {
@@ -75,6 +79,28 @@ public final class ParquetFile implements ColumnarFile {
         openChunks.add(new ParquetChunk(this, meta, data.slice(start, meta.total_compressed_size),
                 values, definition, repetition));
         return openChunks.getLast();
+    }
+
+    /** Returns the top-level field with this id, if it has plain values. The footer must have been read. */
+    public Optional<ColumnarField> fieldWithId(int id) {
+        return leaves().filter(leaf -> leaf.isSetField_id() && leaf.field_id == id)
+                .flatMap(leaf -> fields.stream()
+                        .filter(field -> field.name().equals(leaf.name) && field.children().isEmpty()))
+                .<ColumnarField> map(field -> field)
+                .findFirst();
+    }
+
+    /** Returns what the current row group says about the values of the field with this id. */
+    public Optional<Statistics> statisticsOf(int id) {
+        int leaf = leaves().map(element -> element.isSetField_id() && element.field_id == id).toList().indexOf(true);
+        return Optional.of(leaf)
+                .filter(_ -> leaf >= 0)
+                .map(_ -> footer.row_groups.get(group).columns.get(leaf).meta_data)
+                .map(ColumnMetaData::getStatistics);
+    }
+
+    private Stream<SchemaElement> leaves() {
+        return footer.schema.stream().skip(1).filter(element -> element.num_children == 0 && element.isSetType());
     }
 
     @Override

@@ -56,7 +56,7 @@ final class KafkaSettingsParser {
             "AWS_ZONE_NAME_THEN_GCP_ZONE");
     private static final long MAX_POOL_TTL_MS = 600_000;
 
-    static final Set<String> NAMES = Stream.of(POSITIONAL, OTHERS, VerificationSettings.NAMES)
+    static final Set<String> NAMES = Stream.of(POSITIONAL, OTHERS, DebeziumSettings.OF_DATABASE)
             .flatMap(Collection::stream)
             .collect(Collectors.toUnmodifiableSet());
 

@@ -1,7 +1,9 @@
 package io.millrace.catalog.ddl;
 
 import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.EngineName;
 import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.catalog.definition.ViewSources;
 import io.millrace.catalog.namedcollection.CollectionArguments;
 import io.millrace.coordination.codec.FormatLevel;
@@ -109,6 +111,7 @@ public final class PreviousRelease {
             case AlterAction.ModifyQuery(Query query) when readsQueryLog(query) ->
                 Stream.of("a materialized view of system.query_log");
             case DdlStatement _,AlterAction _ -> statement(node.getClass().getSimpleName());
+            case DdlStatement.Storage storage when isKeyedLake(storage) -> Stream.of("an Iceberg table with ORDER BY");
             case RefreshClause.Incremental _ -> Stream.of("an INCREMENTAL view");
             case DdlStatement.Engine engine -> Stream.concat(unlisted("engine", engine.name()), arguments(engine));
             case DdlStatement.IndexDefinition index -> index(index);
@@ -142,6 +145,13 @@ public final class PreviousRelease {
             default -> unlisted("setting", name)
                     .filter(_ -> KafkaTableSettings.isKnown(name) || FormatSettings.isKnown(name));
         };
+    }
+
+    private static boolean isKeyedLake(DdlStatement.Storage storage) {
+        return storage.orderBy() != null && Optional.ofNullable(storage.engine())
+                .flatMap(engine -> EngineName.find(engine.name()))
+                .filter(name -> name.kind() == TableKind.ICEBERG)
+                .isPresent();
     }
 
     private static boolean readsQueryLog(Query query) {

@@ -10,10 +10,10 @@ import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.QualifiedName;
-import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** What the definer of a materialized view needs besides SELECT, which is asked when the query is analyzed. Pure. */
 public final class DefinerNeeds {
@@ -61,6 +61,18 @@ public final class DefinerNeeds {
             definer.requireColumns(Privilege.INSERT, Objects.requireNonNull(target.database()), target.name(),
                     reaching.getOrDefault(target, columns));
         }
+    }
+
+    /**
+     * Requires what the definer of an incremental view needs for an Iceberg table, whose rows and columns the view replaces.
+     *
+     * @throws UserException ACCESS_DENIED (497)
+     */
+    public static void requireOwnership(Principal definer, QualifiedName lake) {
+        Stream.of(Privilege.INSERT, Privilege.TRUNCATE)
+                .forEach(privilege -> definer
+                        .require(new Need(privilege,
+                                GrantTarget.table(Objects.requireNonNull(lake.database()), lake.name()))));
     }
 
     /** The privilege to attach a view to a table, where it can block the table's inserts and changes. */

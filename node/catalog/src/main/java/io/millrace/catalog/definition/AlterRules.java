@@ -46,7 +46,8 @@ final class AlterRules {
         if (old.isStored() && !next.isStored()) {
             checkNotNeeded(mentions);
         }
-        if (!old.type().equals(next.type())) {
+        // A lake's key may grow with that of its view. Its rows are written anew where the stored ones do not fit.
+        if (!old.type().equals(next.type()) && !table.isKeyedLake()) {
             checkType(mentions, old.type(), next.type());
         }
         // It may have come with MODIFY ORDER BY. Older parts are sorted only while it has the same value in all their rows.

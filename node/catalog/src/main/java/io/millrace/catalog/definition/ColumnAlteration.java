@@ -35,7 +35,7 @@ final class ColumnAlteration {
 
     private static void requireChangeable(TableEntry table, String command) {
         ClauseAlteration.require(table, TableKind.Feature.ADD_COLUMN, command);
-        if (table.kind() == TableKind.ICEBERG) {
+        if (table.kind() == TableKind.ICEBERG && !table.isKeyedLake()) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
                     command.replace('_', ' ') + " is not supported for Iceberg table "
                             + table.name()

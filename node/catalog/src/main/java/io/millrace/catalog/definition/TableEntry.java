@@ -183,6 +183,11 @@ public record TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn
         return refresh().filter(RefreshClause::isIncremental).isPresent();
     }
 
+    /** Whether it is an Iceberg table with ORDER BY. Such a table follows an incremental view, and takes no inserts. */
+    public boolean isKeyedLake() {
+        return kind == TableKind.ICEBERG && storage().orderBy() != null;
+    }
+
     /** The column of that name. */
     public Optional<CatalogColumn> column(String columnName) {
         return columns.stream().filter(c -> c.name().equals(columnName)).findFirst();

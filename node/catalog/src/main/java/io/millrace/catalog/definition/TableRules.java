@@ -86,9 +86,9 @@ final class TableRules {
                         "Engine " + engine.name() + " takes a PRIMARY KEY, and no ORDER BY or PARTITION BY");
             }
         } else if (kind == TableKind.ICEBERG) {
-            if (hasKey) {
+            if (storage.primaryKey() != null) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS, "Engine " + engine.name()
-                        + " writes rows in the order of their arrival. Leave ORDER BY and PRIMARY KEY out");
+                        + " takes no PRIMARY KEY. For a table that follows an INCREMENTAL view, name the key in ORDER BY");
             }
         } else if (hasKey || storage.partitionBy() != null) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "Engine " + engine.name()

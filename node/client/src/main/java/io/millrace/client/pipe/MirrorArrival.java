@@ -50,6 +50,35 @@ record MirrorArrival(String status, int topicCount, NodeSession node, PrintStrea
         }
     }
 
+    /** Waits until each table that has arrived has had a commit to its lake, or an error. */
+    void awaitLake(Duration maxWait) throws ClientFailure, InterruptedException {
+        long startNs = System.nanoTime();
+        while (true) {
+            List<JsonNode> tables = node
+                    .rows("SELECT table, lake_error, lake_as_of IS NOT NULL AS is_written FROM " + status
+                            + " WHERE state != 'failing' ORDER BY table");
+            List<JsonNode> failing = tables.stream()
+                    .filter(table -> !table.path("lake_error").asText().isEmpty())
+                    .toList();
+            long written = tables.stream()
+                    .filter(table -> table.path("is_written").asInt() == 1 && !failing.contains(table))
+                    .count();
+            if (written + failing.size() == tables.size() || System.nanoTime() - startNs >= maxWait.toNanos()) {
+                progress.println(written + " of " + tables.size()
+                        + " tables are in the lake. Later rows follow with each commit.");
+                failing.forEach(table -> progress.println(TextTable
+                        .oneLine(table.path("table").asText() + " is not: " + table.path("lake_error").asText())));
+                if (written == 0 && !failing.isEmpty()) {
+                    throw new ClientFailure(
+                            "The database is mirrored, but its lake has no table yet. It tries again by itself. See lake_error in "
+                                    + status);
+                }
+                return;
+            }
+            Thread.sleep(PAUSE);
+        }
+    }
+
     private void explain(JsonNode table) {
         String question = table.path("question").asText();
         progress.println(TextTable.oneLine(table.path("topic").asText() + " waits: "

@@ -45,6 +45,10 @@ import picocli.CommandLine.Option;
                   ./millrace pipe kafka:9092 clicks --lake lake/      a directory in the node's user_files_path
                   ./millrace pipe kafka:9092 clicks --lake my_collection --catalog https://catalog/api \\
                       --catalog-credential-file login --set storage_warehouse=main
+
+                For the topics of a whole database, each table in the lake follows its updates and deletes:
+
+                  ./millrace pipe kafka:9092 'shop.public.*' --lake my_collection --create
                 """)
 final class PipeOptions {
     @Option(names = "--create", description = "run the statements, and wait for the first rows")

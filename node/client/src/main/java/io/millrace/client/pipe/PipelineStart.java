@@ -31,8 +31,12 @@ record PipelineStart(ProposalScript proposal, NodeSession node, PrintStream prog
         create();
         if (expectsRows && maxWait.isPositive()) {
             if (proposal.findStatement("database").isPresent()) {
-                new MirrorArrival(proposal.note("target"), Integer.parseInt(proposal.note("accepted")), node, progress)
-                        .await(maxWait);
+                MirrorArrival arrival = new MirrorArrival(proposal.note("target"),
+                        Integer.parseInt(proposal.note("accepted")), node, progress);
+                arrival.await(maxWait);
+                if (proposal.of("note").stream().anyMatch(note -> note.name().equals("lakes"))) {
+                    arrival.awaitLake(maxWait);
+                }
             } else {
                 awaitRows(maxWait);
             }
@@ -63,7 +67,7 @@ record PipelineStart(ProposalScript proposal, NodeSession node, PrintStream prog
                         : new ClientFailure(
                                 e.getMessage()
                                         + "\nThe pipeline is incomplete. To finish it, mend the cause and run the other statements above."
-                                        + " To begin again, also with another --group or --table, remove its tables first: "
+                                        + " To begin again, also with another --group or --table, remove what it has first: "
                                         + removal(created),
                                 e);
             }
@@ -75,6 +79,9 @@ record PipelineStart(ProposalScript proposal, NodeSession node, PrintStream prog
 
     /** A lake is created first, and can be dropped only when its view is gone. */
     private String removal(List<String> created) {
+        if (proposal.findStatement("lake_collection").isPresent()) {
+            return "DROP NAMED COLLECTION " + created.getFirst();
+        }
         boolean isLakeApart = proposal.findStatement("lake").isPresent() && created.size() > 1;
         return "DROP TABLE " + String.join(", ", created.subList(isLakeApart ? 1 : 0, created.size()).reversed())
                 + (isLakeApart ? "; DROP TABLE " + created.getFirst() : "");
@@ -83,6 +90,7 @@ record PipelineStart(ProposalScript proposal, NodeSession node, PrintStream prog
     private static QualifiedName nameOf(ProposalScript.Row statement) {
         return switch (SqlParser.parse(statement.value()).statement()) {
             case DdlStatement.CreateDatabase database -> QualifiedName.of(database.name());
+            case DdlStatement.CreateNamedCollection collection -> QualifiedName.of(collection.name());
             case DdlStatement.CreateTable table -> table.name();
             case DdlStatement.CreateMaterializedView view -> view.name();
             default -> throw new IllegalStateException("the statement '" + statement.name() + "' creates nothing");

@@ -33,6 +33,9 @@ public interface IncrementalRounds {
 
         /** Commits the inserts and the state in one transaction. Returns false, with nothing written, if the claim has ended. */
         boolean commit(RoundState next, List<StagedInsert> inserts);
+
+        /** As {@link #commit}, but the attempt keeps its claim, and can still fail. It has to end with another commit. */
+        boolean commitAndGoOn(RoundState next, List<StagedInsert> inserts);
     }
 
     /** Returns whether the round was committed. */

@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,10 +44,12 @@ final class RefreshAttempt {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long FETCH_TIME_MS = 10_000;
 
-    /** Sends the transaction of step 3 with these operations. Returns false if the claim has ended. */
-    @FunctionalInterface
+    /** Sends the transaction of step 3 with these operations. Both methods return false if the claim has ended. */
     interface Commit {
         boolean send(boolean hasRunQuery, RoundState round, Supplier<List<ZnodeOp>> ops);
+
+        /** Stores the round's state, but leaves the slot due and the claim in place. */
+        boolean sendAndKeepClaim(RoundState round, Supplier<List<ZnodeOp>> ops);
     }
 
     private final RefreshServices shared;
@@ -121,7 +124,7 @@ final class RefreshAttempt {
                 shared.storage().replicas().find(target.uuid()).ifPresent(this::awaitPeers);
             }
             long lastOldIndex = merges.map(table -> table.sync(TIMEOUT)).orElse(0L);
-            if (!send(commit, RoundState.NONE, List.of(insert), target)) { // step 3
+            if (!send(ops -> commit.send(true, RoundState.NONE, ops), List.of(insert), target)) { // step 3
                 return false;
             }
             try {
@@ -189,8 +192,17 @@ final class RefreshAttempt {
 
         @Override
         public boolean commit(RoundState next, List<StagedInsert> inserts) {
+            return commitBy(ops -> commit.send(true, next, ops), inserts);
+        }
+
+        @Override
+        public boolean commitAndGoOn(RoundState next, List<StagedInsert> inserts) {
+            return commitBy(ops -> commit.sendAndKeepClaim(next, ops), inserts);
+        }
+
+        private boolean commitBy(Predicate<Supplier<List<ZnodeOp>>> transaction, List<StagedInsert> inserts) {
             shared.node().failpoints().reach(RefreshFailpoints.AFTER_QUERY);
-            if (!send(commit, next, inserts, result)) {
+            if (!send(transaction, inserts, result)) {
                 return false;
             }
             try {
@@ -220,13 +232,14 @@ final class RefreshAttempt {
         return changes.livePeers().stream().allMatch(peer -> changes.localPartsOf(peer).containsAll(parts));
     }
 
-    private boolean send(Commit commit, RoundState round, List<StagedInsert> inserts, TableEntry target) {
+    private boolean send(Predicate<Supplier<List<ZnodeOp>>> transaction, List<StagedInsert> inserts,
+            TableEntry target) {
         return Retry.doubling(Duration.ofMillis(5), Duration.ofMillis(500))
                 .call(deadline(), List.of(RetriableException.class), () -> {
                     context.checkRunning();
                     requireTarget(shared.catalog().require(), target);
                     inserts.forEach(StagedInsert::beforeCommit);
-                    return commit.send(true, round, () -> {
+                    return transaction.test(() -> {
                         List<ZnodeOp> ops = inserts.stream().flatMap(insert -> insert.ops().stream()).toList();
                         shared.node().failpoints().reach(RefreshFailpoints.BEFORE_COMMIT);
                         return ops;

@@ -16,7 +16,6 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Watch;
-import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.session.UserErrors;
 import io.millrace.database.system.RefreshStatus;
 import io.millrace.database.system.RoundState;
@@ -27,12 +26,9 @@ import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -318,15 +314,16 @@ final class RefreshTask implements Loop.Step {
             shared.node()
                     .threads()
                     .runHeavy("refresh-" + view.entry().name(),
-                            () -> refresh(view, new Versioned<>(claimed, view.stored().version() + 1), next));
+                            () -> refresh(view, new RefreshClaim(shared, view, sharedSlots(view),
+                                    new Versioned<>(claimed, view.stored().version() + 1)), next));
         } finally {
             servedRequests = requested;
         }
     }
 
-    private void refresh(RefreshView view, Versioned<RefreshState> claim, RefreshAttempt running) {
+    private void refresh(RefreshView view, RefreshClaim claim, RefreshAttempt running) {
         try {
-            if (running.run((hasRunQuery, round, ops) -> commit(view, claim, hasRunQuery, round, ops))) {
+            if (running.run(claim)) {
                 shared.successes().increment();
                 if (hasNewColumns()) {
                     request();
@@ -337,21 +334,8 @@ final class RefreshTask implements Loop.Step {
         } catch (SupersededException e) {
             throw e;
         } catch (RuntimeException | StackOverflowError e) { // as in a statement, even a bug fails only the query
-            view.znode()
-                    .replace(claim, running.isCancelled() ? afterCancel(view, claim.value())
-                            : afterFailure(view, claim.value(), e));
+            claim.end(running.isCancelled() ? afterCancel(view, claim.state()) : afterFailure(view, claim.state(), e));
         }
-    }
-
-    private boolean commit(RefreshView view, Versioned<RefreshState> claim, boolean hasRunQuery, RoundState round,
-            Supplier<List<ZnodeOp>> ops) {
-        RefreshState next = view.schedule().succeeded(claim.value(), shared.nowMs()).with(round);
-        return view.znode()
-                .replace(claim, next, !hasRunQuery ? ops
-                        : () -> Stream
-                                .concat(sharedSlots(view).record(next.slots().doneUpToMs()).stream(),
-                                        ops.get().stream())
-                                .toList());
     }
 
     private SharedSlots sharedSlots(RefreshView view) {

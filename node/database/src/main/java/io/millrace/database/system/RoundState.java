@@ -15,6 +15,8 @@ import java.util.stream.Stream;
  * @param receiver stands for the table, and its columns, that has got all changes so far; empty if the view has no TO
  * @param version the highest version that a row of the result has
  * @param asOfMs the result has every row that was committed before this time
+ * @param epochMs the time of the first round since the view was created, restored or recovered
+ * @param rowCount the rows that readers of the view see
  * @param totals of all rounds of the view
  * @param fullComputations the latest ones, the oldest first
  */
@@ -22,10 +24,12 @@ public record RoundState(@Stored(orElse = "\"\"", omitDefault = true) String fin
         @Stored(orElse = "{}", omitDefault = true) Map<String, Long> bounds,
         @Stored(orElse = "\"\"", omitDefault = true) String receiver,
         @Stored(orElse = "0", omitDefault = true) long version, @Stored(orElse = "0", omitDefault = true) long asOfMs,
+        @Stored(orElse = "0", omitDefault = true) long epochMs, @Stored(orElse = "0", omitDefault = true) long rowCount,
         @Stored(orElse = "{}", omitDefault = true) Totals totals,
         @Stored(orElse = "[]", omitDefault = true) List<FullComputation> fullComputations) {
 
-    public static final RoundState NONE = new RoundState("", Map.of(), "", 0, 0, new Totals(0, 0, 0, 0), List.of());
+    public static final RoundState NONE = new RoundState("", Map.of(), "", 0, 0, 0, 0, new Totals(0, 0, 0, 0),
+            List.of());
 
     private static final int KEPT_FULL_COMPUTATIONS = 10;
 
@@ -52,7 +56,12 @@ public record RoundState(@Stored(orElse = "\"\"", omitDefault = true) String fin
     /** Returns the state of the next round, before its cost is counted. */
     public RoundState at(String nextFingerprint, Map<String, Long> nextBounds, String nextReceiver, long nextVersion,
             long nextAsOfMs) {
-        return new RoundState(nextFingerprint, nextBounds, nextReceiver, nextVersion, nextAsOfMs, totals,
+        return new RoundState(nextFingerprint, nextBounds, nextReceiver, nextVersion, nextAsOfMs, epochMs, rowCount,
+                totals, fullComputations);
+    }
+
+    public RoundState withRows(long nextEpochMs, long nextRowCount) {
+        return new RoundState(fingerprint, bounds, receiver, version, asOfMs, nextEpochMs, nextRowCount, totals,
                 fullComputations);
     }
 
@@ -61,7 +70,7 @@ public record RoundState(@Stored(orElse = "\"\"", omitDefault = true) String fin
         List<FullComputation> all = Stream
                 .concat(fullComputations.stream(), reason.map(why -> new FullComputation(asOfMs, why)).stream())
                 .toList();
-        return new RoundState(fingerprint, bounds, receiver, version, asOfMs,
+        return new RoundState(fingerprint, bounds, receiver, version, asOfMs, epochMs, rowCount,
                 totals.plus(new Totals(reason.isPresent() ? 1 : 0, durationMs, readRows, changedRows)),
                 all.subList(Math.max(0, all.size() - KEPT_FULL_COMPUTATIONS), all.size()));
     }

@@ -146,6 +146,16 @@ final class RefreshScheduleTest {
     }
 
     @Test
+    void theEpochAndTheRowsOfAViewAreThoseOfTheGoldenFile() throws IOException {
+        RefreshState state = RefreshState.first("i", 1, Map.of()).with(RoundState.NONE.withRows(2, 3));
+        try (InputStream in = RefreshScheduleTest.class.getResourceAsStream("refresh-rows-v1.txt")) {
+            String golden = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(RefreshState.CODEC.text(state)).isEqualTo(golden);
+            assertThat(RefreshState.CODEC.parse(golden, "golden")).isEqualTo(state);
+        }
+    }
+
+    @Test
     void theStateIsThatOfTheGoldenFile() throws IOException {
         RefreshState state = new RefreshState(new RefreshState.Slots(1, Map.of("d", 2L), 3, 4),
                 new RefreshState.Success(5, 6, 7), new RefreshState.Attempt("n", "i", 8, true, 9, "bad"), false, 0,

@@ -37,7 +37,7 @@ public record StandIns(String broker, String registry) {
     private static final String REGISTRY = "format_avro_schema_registry_url";
     /** The settings and the keys of collections that say where a service is, or how to log in there. */
     private static final Pattern OF_CONNECTION = Pattern.compile(BROKERS + "|" + REGISTRY
-            + "|kafka\\..*|kafka_(security_protocol|sasl_.*|aws_region|autodetect_client_rack|mirror_source|partition_shard_num|shard_count)"
+            + "|kafka\\..*|kafka_(security_protocol|sasl_.*|aws_region|autodetect_client_rack|mirror_(source|lake.*)|partition_shard_num|shard_count)"
             + "|kafka_(auto_offset_reset|start_timestamp)|storage_.*|object_storage_endpoint|iceberg_table_name");
 
     /** Returns the files with each statement changed, and with a stand-in for each named collection that they use but do not declare. */

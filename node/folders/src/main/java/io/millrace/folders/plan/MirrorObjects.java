@@ -19,7 +19,9 @@ public final class MirrorObjects {
         Stream<QualifiedName> ofTables = MirrorTables.all(catalog)
                 .flatMap(mirror -> Stream.concat(
                         Stream.of(mirror.queue(), mirror.view(), mirror.target(), mirror.local()).map(TableEntry::name),
-                        mirror.copyNames().stream()));
+                        Stream.concat(mirror.copyNames().stream(),
+                                Stream.of(mirror.lakeName(), mirror.lakeViewName())
+                                        .filter(_ -> mirror.listingIn(catalog).isPresent()))));
         Stream<QualifiedName> ofDatabases = catalog.databases()
                 .keySet()
                 .stream()

@@ -7,7 +7,7 @@ import io.millrace.folders.applied.Applied;
 import io.millrace.folders.definition.Definition;
 import io.millrace.folders.definition.ObjectName;
 import io.millrace.folders.definition.Property;
-import io.millrace.ingest.settings.VerificationSettings;
+import io.millrace.ingest.settings.DebeziumSettings;
 import io.millrace.pipelines.mirror.CreateMirroredDatabase;
 import io.millrace.pipelines.mirror.TopicGlob;
 import io.millrace.sql.settings.Settings;
@@ -121,7 +121,7 @@ record ObjectSteps(PlanDraft draft) {
                     "The brokers and the group of a mirrored database cannot change."
                             + " Declare a database with another name. If brokers may move, name them in a named collection");
         }
-        List<String> copied = names.stream().filter(name -> !VerificationSettings.NAMES.contains(name)).toList();
+        List<String> copied = names.stream().filter(name -> !DebeziumSettings.OF_DATABASE.contains(name)).toList();
         for (TableEntry queue : draft.catalog().requireDatabase(create.name()).tables().values()) {
             List<String> own = copied.stream()
                     .filter(name -> wanted.definition().settings().containsKey(name)

@@ -76,7 +76,8 @@ record CursorRelease(StorageServices storage, CurrentCatalog catalog,
         return switch (status.phase()) {
             case RUNNING, ELSEWHERE, SCHEDULING -> true;
             case SCHEDULED, DISABLED, WAITING, MISSING ->
-                status.round().bounds().containsKey(log.path()) && nowMs - status.successEndMs() <= longestMs;
+                status.round().bounds().containsKey(log.path())
+                        && nowMs - Math.max(status.successEndMs(), status.round().asOfMs()) <= longestMs;
         };
     }
 

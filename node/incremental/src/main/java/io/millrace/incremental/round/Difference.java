@@ -36,6 +36,8 @@ final class Difference {
     /** The position of the flag for a deleted row. The version follows it, then whether a row is present, whether it is immutable, and the signs of zeros. */
     private final int deleted;
     private @Nullable Batch lastKey;
+    private long shownBefore;
+    private long shownNow;
 
     Difference(StoredRows table, RowSets sets, ChangeWriter out) {
         this.shape = table.shape();
@@ -62,6 +64,16 @@ final class Difference {
         if (lastKey != null) {
             compare(lastKey, true);
         }
+    }
+
+    /** Returns how many of the compared keys readers have seen so far. */
+    long shownBefore() {
+        return shownBefore;
+    }
+
+    /** Returns how many of the compared keys readers will see. */
+    long shownNow() {
+        return shownNow;
     }
 
     private PlanNode with(PlanNode rows, Bound... more) {
@@ -152,6 +164,8 @@ final class Difference {
             boolean wasShown = wasThere && isDeleted.at(old) == 0;
             int now = wasThere && isImmutable.at(old) != 0 ? old : computed;
             boolean isShown = now >= 0 && isDeleted.at(now) == 0;
+            shownBefore += wasShown ? 1 : 0;
+            shownNow += isShown ? 1 : 0;
             if (now >= 0 && (out.isSwap() || !wasThere || !areEqual(columns, old, now))) {
                 stored.add(now);
             } else if (now < 0 && wasThere && !out.isSwap()) {

@@ -7,6 +7,7 @@ import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.ViewCursor;
 import io.millrace.database.refresh.IncrementalRounds;
 import io.millrace.database.system.RoundState;
+import io.millrace.database.table.iceberg.KeyedLake;
 import io.millrace.database.table.insert.HistoryWriter;
 import io.millrace.database.table.insert.InsertPlanner;
 import io.millrace.database.table.insert.StagedInsert;
@@ -30,6 +31,8 @@ public final class ViewRound {
     /** A round starts over this often if rows are changed under it, before it leaves the matter to the schedule. */
     private static final int MOST_TRIES = 3;
 
+    /** A change of columns takes up to two statements for the result, and one for a lake. */
+    private static final int MOST_ALTERS = 3;
     private static final Duration PEERS_TIMEOUT = Duration.ofMinutes(2);
 
     private final RoundServices services;
@@ -51,9 +54,15 @@ public final class ViewRound {
 
     /** Returns whether it was committed. */
     public boolean run() {
+        return compute().filter(Try::sendToLake).isPresent();
+    }
+
+    /** Returns the try whose result was committed; none if the claim has ended. */
+    private Optional<Try> compute() {
         for (int tries = 1;; tries++) {
             try {
-                return new Try(followedDefinition()).run();
+                Try next = new Try(followedDefinition());
+                return next.run() ? Optional.of(next) : Optional.empty();
             } catch (RetriableException | UserException e) {
                 if (tries == MOST_TRIES || context.allowance().isCancelled() || cursors.areUnchanged(bounded)) {
                     throw e;
@@ -64,7 +73,7 @@ public final class ViewRound {
 
     private record Planned(ViewDefinition definition, Planning planning, Catalog catalog) {}
 
-    /** Analyzes the view, and first gives its table the columns that the query has now.  */
+    /** Analyzes the view, and first gives its tables the columns that the query has now. */
     private Planned followedDefinition() {
         for (int alterCount = 0;; alterCount++) {
             Catalog catalog = services.catalog().get();
@@ -81,18 +90,21 @@ public final class ViewRound {
                 });
                 actions = definition.columns().publications();
             }
-            if (actions.isEmpty()) {
+            Optional<String> alter = actions.isEmpty()
+                    ? definition.lake().flatMap(lake -> lake.alteration(definition.shape().columns()))
+                    : Optional.of("ALTER TABLE " + SqlText.name(definition.result().name()) + " "
+                            + String.join(", ", actions));
+            if (alter.isEmpty()) {
                 return new Planned(definition, planning, catalog);
             }
-            if (alterCount == 2) {
+            if (alterCount == MOST_ALTERS) {
                 throw new RetriableException("the columns of the view's table are being changed");
             }
             try {
-                services.statements()
-                        .accept("ALTER TABLE " + SqlText.name(definition.result().name()) + " "
-                                + String.join(", ", actions));
+                services.statements().accept(alter.get());
             } catch (UserException e) {
-                throw e.withDetail(": while giving the view the columns that its query has now. Create it anew");
+                throw e.withDetail(": while giving the " + (actions.isEmpty() ? "view's Iceberg table" : "view")
+                        + " the columns that its query has now. Create it anew");
             }
         }
     }
@@ -106,6 +118,7 @@ public final class ViewRound {
         private final ViewLogs logs;
         private final long asOfMs = services.storage().context().clock().millis();
         private final MergeTreeSource result;
+        private RoundState committed = last;
 
         Try(Planned planned) {
             this.definition = planned.definition();
@@ -156,7 +169,7 @@ public final class ViewRound {
                 try {
                     affected = AffectedRows.ofRoot(shape, tables, sets); // step 2
                     if (affected.of(shape.root()).isEmpty()) {
-                        return commit(last.version(), Optional.empty(), 0, List.of());
+                        return commit(last.version(), last.rowCount(), Optional.empty(), 0, List.of());
                     }
                     StoredRows stored = stored(tables);
                     return write(new Computation(shape, tables, stored, sets).incremental(affected), stored, sets,
@@ -223,20 +236,43 @@ public final class ViewRound {
                             isReceiverNew));
             try (ChangeWriter writer = new ChangeWriter(call, sets, definition.columns(), version, isSwap,
                     planner.planWhole(definition.result()), target)) {
-                new Difference(stored, sets, writer).write(rows, definition.immutable()); // step 4
+                Difference difference = new Difference(stored, sets, writer);
+                difference.write(rows, definition.immutable()); // step 4
+                long uncompared = reason.isPresent() ? 0 : last.rowCount() - difference.shownBefore();
                 List<StagedInsert> inserts = writer.finish();
-                return commit(version, reason, writer.changedRows(), inserts);
+                return commit(inserts.isEmpty() ? highestVersion : version, uncompared + difference.shownNow(), reason,
+                        writer.changedRows(), inserts);
             }
         }
 
-        private boolean commit(long version, Optional<String> reason, long changedRows, List<StagedInsert> inserts) {
+        private boolean commit(long version, long rowCount, Optional<String> reason, long changedRows,
+                List<StagedInsert> inserts) {
             Map<String, Long> bounds = bounded.entrySet()
                     .stream()
                     .collect(
                             Collectors.toMap(each -> each.getKey().path(), each -> each.getValue().bounds().getLast()));
             long durationMs = Duration.ofNanos(services.storage().ticker().nanoTime() - startNs).toMillis();
-            return call.commit(last.at(definition.fingerprint(), bounds, definition.receiverId(), version, asOfMs)
-                    .counting(reason, durationMs, context.readRows(), changedRows), inserts); // step 5
+            committed = last.at(definition.fingerprint(), bounds, definition.receiverId(), version, asOfMs)
+                    .withRows(last.epochMs() == 0 ? asOfMs : last.epochMs(), rowCount)
+                    .counting(reason, durationMs, context.readRows(), changedRows);
+            return definition.lake().isPresent() ? call.commitAndGoOn(committed, inserts)
+                    : call.commit(committed, inserts); // step 5
+        }
+
+        /** Step 6. Returns false if the claim has ended. */
+        boolean sendToLake() {
+            return definition.lake().map(lake -> {
+                try (LakeRows rows = LakeRows.open(definition, lake, committed, result, planning, services.storage())) {
+                    services.tables()
+                            .engine(lake.table().uuid())
+                            .filter(open -> open.entry().equals(lake.table()))
+                            .map(KeyedLake.class::cast)
+                            .orElseThrow(() -> new RetriableException(
+                                    "table " + lake.table().name() + " is detached, or is being changed"))
+                            .upsert(rows);
+                }
+                return call.commit(committed, List.of());
+            }).orElse(true);
         }
     }
 }

@@ -28,7 +28,6 @@ import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
-import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.number.NumberRules;
@@ -45,17 +44,23 @@ public final class Planning {
             .statement()).query()).settings();
 
     private final QueryContext context;
+    private final CheckedTables tables;
     private final Analyzer analyzer;
     private final ExpressionFactory expressions;
 
     public Planning(QueryContext context, CheckedTables tables, Catalog catalog) {
         this.context = context.withNodesSettings(SettingValues.DEFAULTS.withStored(SETTINGS));
+        this.tables = tables;
         this.analyzer = QueryPlanner.analyzer(this.context, new OwnShardTables(tables, catalog));
         this.expressions = ExpressionBinder.apart(analyzer).calls();
     }
 
     public QueryContext context() {
         return context;
+    }
+
+    CheckedTables tables() {
+        return tables;
     }
 
     Analyzer analyzer() {

@@ -4,6 +4,7 @@ import io.millrace.catalog.definer.DefinerNeeds;
 import io.millrace.catalog.definer.Definers;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.RefreshClause;
@@ -22,10 +23,11 @@ import java.util.stream.Collectors;
  *
  * @param result its hidden table
  * @param key the positions of the columns by which the rows of that table replace each other
+ * @param receiver the table after TO, unless that is a {@code lake}
  * @param immutable the condition for stored rows that stay as they are
  */
 public record ViewDefinition(TableEntry view, TableEntry result, ViewShape shape, List<Integer> key,
-        Optional<ChangeReceiver> receiver, Optional<Expression> immutable) {
+        Optional<ChangeReceiver> receiver, Optional<LakeReceiver> lake, Optional<Expression> immutable) {
 
     public ViewDefinition {
         key = List.copyOf(key);
@@ -43,17 +45,25 @@ public record ViewDefinition(TableEntry view, TableEntry result, ViewShape shape
             }
             List<Integer> key = ResultTable.keyOf(shape, Objects.requireNonNull(result.storage().orderBy()));
             new ViewTableColumns(result, shape, key).checkKey();
-            Optional<ChangeReceiver> receiver = clause.changesTo().map(name -> {
-                DefinerNeeds.requireChanges(definer, name, catalog, List.of()); // first, since a refusal shows something of the table
-                ChangeReceiver found = ChangeReceiver.of(name, catalog, shape,
-                        key.stream().map(position -> shape.columns().field(position).name()).toList(), planning);
+            List<String> keyNames = key.stream().map(position -> shape.columns().field(position).name()).toList();
+            // This comes first, since a refusal shows something of the table.
+            clause.changesTo().ifPresent(name -> DefinerNeeds.requireChanges(definer, name, catalog, List.of()));
+            Optional<LakeReceiver> lake = clause.changesTo()
+                    .map(catalog::require)
+                    .filter(table -> table.kind() == TableKind.ICEBERG)
+                    .map(table -> {
+                        DefinerNeeds.requireOwnership(definer, table.name());
+                        return LakeReceiver.of(table, keyNames, planning.tables());
+                    });
+            Optional<ChangeReceiver> receiver = clause.changesTo().filter(_ -> lake.isEmpty()).map(name -> {
+                ChangeReceiver found = ChangeReceiver.of(name, catalog, shape, keyNames, planning);
                 DefinerNeeds.requireChanges(definer, name, catalog, found.columns(shape.columns()));
                 return found;
             });
             Optional<Expression> immutable = Optional
                     .ofNullable(Objects.requireNonNull(clause.incremental()).immutable());
             immutable.ifPresent(condition -> ResultTable.checkImmutable(condition, shape, planning));
-            return new ViewDefinition(view, result, shape, key, receiver, immutable);
+            return new ViewDefinition(view, result, shape, key, receiver, lake, immutable);
         } catch (UserException e) {
             throw Definers.explained(view, e);
         }
@@ -76,7 +86,7 @@ public record ViewDefinition(TableEntry view, TableEntry result, ViewShape shape
         return immutable.filter(condition -> !SqlText.format(condition).equals("0")).isPresent();
     }
 
-    /** Stands for the table that gets the changes, and for the columns on both sides. With another one it needs all rows. It is empty without TO. */
+    /** Stands for the table that gets the changes, and for the columns on both sides. With another one it needs all rows. It is empty without a {@link #receiver}. */
     public String receiverId() {
         return receiver.map(found -> found.table().uuid() + shape.columns()
                 .names()

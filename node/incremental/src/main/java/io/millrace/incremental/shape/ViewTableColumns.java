@@ -32,7 +32,7 @@ public record ViewTableColumns(TableEntry table, ViewShape shape, List<Integer> 
     }
 
     /** Returns the column that has the values of one of {@link ResultTable#columnsOf}. */
-    Optional<CatalogColumn> stored(String name) {
+    public Optional<CatalogColumn> stored(String name) {
         return table.column(name).or(() -> table.column(NEW + name));
     }
 
@@ -149,7 +149,7 @@ public record ViewTableColumns(TableEntry table, ViewShape shape, List<Integer> 
     }
 
     /** Whether every value of the second type is one of the first. */
-    private static boolean holds(DataType wide, DataType narrow) {
+    static boolean holds(DataType wide, DataType narrow) {
         DataType to = TypeTraits.withoutLowCardinality(wide);
         DataType from = TypeTraits.withoutLowCardinality(narrow);
         if (TypeTraits.plain(to) instanceof DecimalType big && TypeTraits.plain(from) instanceof DecimalType small) {

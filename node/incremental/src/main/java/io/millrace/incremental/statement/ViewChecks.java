@@ -15,12 +15,14 @@ import io.millrace.database.statement.StatementSettings;
 import io.millrace.database.statement.define.DdlHook;
 import io.millrace.database.statement.insert.BackgroundInsert;
 import io.millrace.database.table.CheckedTables;
+import io.millrace.incremental.shape.LakeReceiver;
 import io.millrace.incremental.shape.Planning;
 import io.millrace.incremental.shape.Source;
 import io.millrace.incremental.shape.ViewDefinition;
 import io.millrace.sql.analysis.scope.QueryLine;
 import io.millrace.sql.settings.ExactlyOnce;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.RefreshClause;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
@@ -79,7 +81,9 @@ public record ViewChecks(CheckedTables tables, QueryResources resources) impleme
                     case Effect.Altered altered when altered.after().kind().isView() -> Stream.of(altered.after());
                     default -> Stream.<TableEntry> empty();
                 }).toList();
-                defined.stream().filter(TableEntry::isIncremental).forEach(view -> checkView(view, step.next()));
+                defined.stream()
+                        .filter(TableEntry::isIncremental)
+                        .forEach(view -> checkView(view, step.next(), before.byUuid(view.uuid()).isEmpty()));
                 defined.forEach(view -> checkSourceGetsRows(view, step.next()));
                 notices.clear();
                 defined.forEach(view -> versionNotice(view, step.next()).ifPresent(notices::add));
@@ -100,13 +104,14 @@ public record ViewChecks(CheckedTables tables, QueryResources resources) impleme
         };
     }
 
-    private void checkView(TableEntry view, Catalog catalog) {
+    private void checkView(TableEntry view, Catalog catalog, boolean isNew) {
         QueryContext context = BackgroundInsert.context(StatementSettings.clauseOf(view.query().orElseThrow()),
                 tables.services(), view.database(), resources);
         try (Allowance allowance = context.allowance()) {
             ViewDefinition definition = allowance.during(() -> ViewDefinition.of(view, catalog,
                     new Planning(context, tables, catalog), tables.services().server().definers()));
             checkTtl(definition, catalog);
+            definition.lake().filter(_ -> isNew).ifPresent(lake -> checkLake(definition, lake, catalog));
             definition.receiver()
                     .ifPresent(receiver -> definition.shape()
                             .columns()
@@ -120,6 +125,22 @@ public record ViewChecks(CheckedTables tables, QueryResources resources) impleme
                                                 + receiver.table().name() + " lacks");
                             }));
         }
+    }
+
+    /** Later rounds change the lake's columns by themselves. At the start, a difference is more likely a mistake. */
+    private static void checkLake(ViewDefinition definition, LakeReceiver lake, Catalog catalog) {
+        QualifiedName name = lake.table().name();
+        if (catalog.tables()
+                .anyMatch(other -> !other.uuid().equals(definition.view().uuid())
+                        && other.refresh().flatMap(RefreshClause::changesTo).equals(Optional.of(name)))) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Another view writes to the Iceberg table " + name
+                    + ", which can have the rows of only one. Drop that view, or use another table");
+        }
+        lake.alteration(definition.shape().columns()).ifPresent(alter -> {
+            throw new UserException(ErrorCode.INCOMPATIBLE_COLUMNS, "The Iceberg table " + name
+                    + " must have the columns of the query, in types that hold all their values. Use CAST in the query, or run "
+                    + alter);
+        });
     }
 
     /** An ordinary view runs for the rows that are inserted into its source, and nothing is ever inserted into an incremental view. */
@@ -158,10 +179,11 @@ public record ViewChecks(CheckedTables tables, QueryResources resources) impleme
                 .toList();
     }
 
-    /** A new view starts without stored rows, so it cannot send the deletes for those of the view that it replaces. */
+    /** A new view starts without stored rows, so it cannot send the deletes for those of the view that it replaces. A lake is written anew. */
     private static Optional<String> replacementRisk(TableEntry view, Catalog before) {
         return view.refresh()
                 .flatMap(RefreshClause::changesTo)
+                .filter(table -> before.entry(table).filter(TableEntry::isKeyedLake).isEmpty())
                 .filter(table -> before.entry(view.name())
                         .filter(old -> !old.uuid().equals(view.uuid()))
                         .flatMap(TableEntry::refresh)

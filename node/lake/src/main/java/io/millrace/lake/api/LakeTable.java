@@ -1,5 +1,7 @@
 package io.millrace.lake.api;
 
+import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.database.table.iceberg.ViewRows;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Schema;
 import java.util.Map;
@@ -29,6 +31,13 @@ public interface LakeTable extends AutoCloseable {
      * @param columns of the blocks. The table must have each; its other columns become NULL
      */
     Optional<LakeAppend> begin(String writerId, Optional<LakeProgress> expected, Schema columns);
+
+    /**
+     * Makes the rows of a table with a key equal to those of a view, in one snapshot. See the steps in {@code iceberg}.
+     *
+     * @return empty if nothing had to be committed
+     */
+    Optional<LakeAppend.Outcome> upsert(LakeOwner owner, ViewRows rows, Failpoints failpoints);
 
     /** Makes sure that readers find the current version. Without a catalog they follow a hint, which a commit may fail to write. */
     void publish();

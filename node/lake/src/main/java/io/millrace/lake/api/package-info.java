@@ -1,5 +1,5 @@
 /**
- * Exactly-once appends to an Iceberg table of format version 2. This package has what a writer needs, without any class of Iceberg.
+ * Exactly-once commits to an Iceberg table. This package has what a writer needs, without any class of Iceberg.
  * {@code iceberg.IcebergTables} opens a table. The other packages of {@code lake} use {@code iceberg-core}.
  *
  * <h2>Terms</h2> <i>version</i>: one state of the table's metadata. <i>writer</i>: one sequence of commits, with an id; several senders

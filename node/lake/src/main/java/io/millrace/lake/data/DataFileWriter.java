@@ -17,8 +17,8 @@ import org.apache.iceberg.FileFormat;
 import org.apache.iceberg.Metrics;
 import org.apache.iceberg.types.Type;
 
-/** One data file. Owned by one thread. */
-final class DataFileWriter implements AutoCloseable {
+/** One Parquet file of a table. Owned by one thread. */
+public final class DataFileWriter implements AutoCloseable {
     private final MatchedColumns columns;
     private final ParquetWriter parquet;
     private final ObjectWriter object;
@@ -27,14 +27,14 @@ final class DataFileWriter implements AutoCloseable {
     private long rowCount;
 
     /** Takes ownership of the object. */
-    DataFileWriter(MatchedColumns columns, ObjectWriter object, long fileBytes) {
+    public DataFileWriter(MatchedColumns columns, ObjectWriter object, long fileBytes) {
         this.columns = columns;
         this.object = object;
         this.parquet = new ParquetWriter(columns.nodes(), ParquetOptions.ofDataFile(fileBytes));
         parquet.begin(out);
     }
 
-    void write(Block block) {
+    public void write(Block block) {
         parquet.write(columns.columnsOf(block), block.rowCount(), out);
         rowCount += block.rowCount();
         flush();
@@ -57,7 +57,7 @@ final class DataFileWriter implements AutoCloseable {
      * @param file      has the location and the partition
      * @param leafCount only so many leaves get metrics; readers know nothing of the later ones
      */
-    DataFile finish(DataFiles.Builder file, long leafCount) {
+    public DataFile finish(DataFiles.Builder file, long leafCount) {
         parquet.end(out);
         flush();
         object.commit();

@@ -29,8 +29,8 @@ public final class PartitionedFiles implements AutoCloseable {
     private static final int LEAST_MEASURED_LEAVES = 4;
 
     /**
-     * @param key      of the folder in the store, with a final {@code /}
-     * @param location of the same folder, as the table's metadata names it
+     * @param key      how the keys of the files in the store begin. A number follows
+     * @param location the same, as the table's metadata names them
      */
     public record Folder(ObjectStore store, String key, String location) {}
 

@@ -78,6 +78,7 @@ record LakeStatements(LiveTables tables, TableServices services) implements DdlH
                         .anyMatch(table -> table.kind() == TableKind.ICEBERG
                                 || ((table.kind() == TableKind.KAFKA || table.passesTo().isPresent())
                                         && !before.entry(table.name()).equals(Optional.of(table))));
+                requireNoInserts(before, step.next());
                 reach(before, step, context.settings());
                 feeds.check(before, step);
             }
@@ -99,6 +100,20 @@ record LakeStatements(LiveTables tables, TableServices services) implements DdlH
         if (table.kind() == TableKind.ICEBERG && !context.settings().get(QuerySettings.ICEBERG_DISCARD_UNSENT_ROWS)) {
             requireSent(table, catalog, context.principal());
         }
+    }
+
+    /** Such a view would fail for each block, and so stop its Kafka table. */
+    private static void requireNoInserts(Catalog before, Catalog after) {
+        after.tables()
+                .forEach(writer -> keyedTarget(writer, after)
+                        .filter(_ -> before.byUuid(writer.uuid()).flatMap(old -> keyedTarget(old, before)).isEmpty())
+                        .ifPresent(lake -> {
+                            throw IcebergEngine.takesNoInserts(lake);
+                        }));
+    }
+
+    private static Optional<TableEntry> keyedTarget(TableEntry writer, Catalog catalog) {
+        return writer.passesTo().flatMap(catalog::entry).filter(TableEntry::isKeyedLake);
     }
 
     /** Makes new tables in their lakes, and tries new credentials. ATTACH, UNDROP and other ALTERs work while a lake is unreachable. */

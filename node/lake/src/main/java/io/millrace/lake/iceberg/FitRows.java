@@ -11,8 +11,13 @@ import io.millrace.lake.schema.ValueChecks;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
+import java.time.ZoneOffset;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Refuses rows that could never be written, while their source can still get the error. No I/O. Owned by one thread. */
 public final class FitRows {
@@ -29,6 +34,33 @@ public final class FitRows {
         this.truncates = description.partitioning()
                 .stream()
                 .anyMatch(field -> field.transform() == LakePartitionField.Transform.TRUNCATE);
+    }
+
+    /** As {@link #check}, but the error also has these columns of the first row that does not fit. */
+    void checkNaming(List<String> key, Block block) {
+        try {
+            check(block);
+        } catch (UserException e) {
+            if (block.rowCount() > 1) {
+                checkNaming(key, block.slice(0, block.rowCount() / 2));
+                checkNaming(key, block.slice(block.rowCount() / 2, block.rowCount()));
+            }
+            throw block.rowCount() > 1 || key.isEmpty() ? e
+                    : e.withDetail(". The Iceberg table gets no change until this row is mended: "
+                            + key.stream()
+                                    .map(name -> name + " = " + firstValue(block, name))
+                                    .collect(Collectors.joining(", ")));
+        }
+    }
+
+    private static String firstValue(Block block, String column) {
+        ByteSink text = new ByteSink(16);
+        block.schema()
+                .field(block.schema().indexOf(column))
+                .type()
+                .newWriter(FormatSettings.defaults(ZoneOffset.UTC))
+                .quoted(Columns.full(block.column(column)), 0, text);
+        return text.copyString();
     }
 
     /** @throws UserException with the value, its column and the remedy */

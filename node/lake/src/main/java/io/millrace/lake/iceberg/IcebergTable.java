@@ -1,12 +1,16 @@
 package io.millrace.lake.iceberg;
 
+import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.database.table.iceberg.ViewRows;
 import io.millrace.formats.columnar.ColumnarWriter;
 import io.millrace.lake.api.LakeAccess;
 import io.millrace.lake.api.LakeAppend;
 import io.millrace.lake.api.LakeDescription;
+import io.millrace.lake.api.LakeOwner;
 import io.millrace.lake.api.LakeProgress;
 import io.millrace.lake.api.LakeSources;
 import io.millrace.lake.api.LakeTable;
+import io.millrace.lake.api.UpsertFailpoints;
 import io.millrace.lake.data.PartitionedFiles;
 import io.millrace.lake.place.LakeFiles;
 import io.millrace.lake.schema.LakeTypes;
@@ -133,6 +137,7 @@ final class IcebergTable implements LakeTable {
     public Optional<LakeAppend> begin(String writerId, Optional<LakeProgress> expected, Schema columns) {
         return reported(() -> {
             TableMetadata current = table.current(); // step 1
+            KnownTable.requireAppendable(current, table.versions());
             WriterState state = WriterState.of(current, writerId);
             if (!state.progress().equals(expected)) {
                 return Optional.empty();
@@ -143,8 +148,16 @@ final class IcebergTable implements LakeTable {
                     new PartitionedFiles.Folder(files.store(), attempt.folder(), files.locationOf(attempt.folder())),
                     new PartitionedFiles.Sizes(description.fileBytes(), ColumnarWriter.MAX_BATCH_BYTES),
                     access.scratchDirectory());
-            return Optional.of(new IcebergAppend(table, files, writerId, state, attempt, data));
+            return Optional
+                    .of(new IcebergAppend(table, new PendingCommit(table, files, writerId, state, attempt), data));
         });
+    }
+
+    @Override
+    public Optional<LakeAppend.Outcome> upsert(LakeOwner owner, ViewRows rows, Failpoints failpoints) {
+        failpoints.reach(UpsertFailpoints.BEFORE_PROGRESS);
+        return reported(() -> new IcebergUpsert(table, description, access.scratchDirectory(), owner.writerId(), rows,
+                failpoints).run(owner));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.millrace.lake.api.LakeDescription;
 import io.millrace.lake.api.LakePlace;
 import io.millrace.lake.api.LakeTable;
 import io.millrace.lake.data.PartitionNumbers;
+import io.millrace.lake.delete.KeyColumn;
 import io.millrace.lake.place.TableVersions;
 import io.millrace.lake.schema.LakePartitioning;
 import io.millrace.lake.schema.LakeTypes;
@@ -26,12 +27,14 @@ import org.apache.iceberg.util.ThreadPools;
 
 /** Checks, creates and opens tables. Each failure is a {@link UserException}. */
 public final class IcebergTables {
-    /** Without the last two, a table would keep every version for ever. */
-    private static final Map<String, String> PROPERTIES = Map.of(TableProperties.FORMAT_VERSION, "2",
-            TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, "true",
-            TableProperties.METADATA_PREVIOUS_VERSIONS_MAX, "100");
-
     private IcebergTables() {}
+
+    /** Without the last two, a table would keep every version for ever. */
+    private static Map<String, String> propertiesOf(LakeDescription description) {
+        return Map.of(TableProperties.FORMAT_VERSION, Integer.toString(description.formatVersion()),
+                TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, "true",
+                TableProperties.METADATA_PREVIOUS_VERSIONS_MAX, "100");
+    }
 
     /**
      * Lets the library add the shutdown hooks of its thread pools, which stay unused. Otherwise its first commit adds them, and that fails
@@ -43,7 +46,9 @@ public final class IcebergTables {
 
     /** Without I/O: whether Iceberg has such columns and partitions. */
     public static void check(LakeDescription description) {
-        LakePartitioning.specOf(LakeTypes.schemaOf(description.columns()), description.partitioning());
+        org.apache.iceberg.Schema schema = LakeTypes.schemaOf(description.columns());
+        LakePartitioning.specOf(schema, description.partitioning());
+        description.key().ifPresent(key -> key.forEach(name -> KeyColumn.of(schema.asStruct().field(name))));
         if (description.place() instanceof LakePlace.InCatalog catalog) {
             requireHttp(catalog.url());
             if (catalog.login() instanceof CatalogLogin.Client client) {
@@ -66,16 +71,21 @@ public final class IcebergTables {
         }
     }
 
-    /** Creates the table unless it exists. Then checks that it takes the columns, and that files can be written. */
+    /** Creates the table unless it exists. Then checks that files can be written, and that one without a key takes the columns. */
     public static LakeTable create(LakeDescription description, LakeAccess access) {
         return open(description, access, InstantSource.system(), versions -> {
             org.apache.iceberg.Schema schema = LakeTypes.schemaOf(description.columns());
             if (versions.current().isEmpty()) {
-                versions.create(schema, LakePartitioning.specOf(schema, description.partitioning()), PROPERTIES);
+                versions.create(schema, LakePartitioning.specOf(schema, description.partitioning()),
+                        propertiesOf(description));
             }
             KnownTable table = KnownTable.find(versions);
             TableMetadata current = table.current();
-            var _ = new PartitionNumbers(new MatchedColumns(description.columns(), current.schema()), current.spec()); // may refuse
+            if (description.key().isEmpty()) {
+                KnownTable.requireAppendable(current, versions);
+                var _ = new PartitionNumbers(new MatchedColumns(description.columns(), current.schema()),
+                        current.spec()); // may refuse
+            }
             ObjectStore store = versions.openFiles().store();
             String probe = Attempt.begin(Attempt.writerOf(table.uuid(), ""), 0).marker();
             try {

@@ -1,6 +1,8 @@
 package io.millrace.lake.iceberg;
 
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
@@ -16,7 +18,8 @@ import org.apache.iceberg.TableMetadata;
 
 /** The versions of the one table that was opened, whatever takes its place later. */
 record KnownTable(TableVersions versions, String uuid) {
-    private static final int FORMAT_VERSION = 2;
+    private static final int APPENDED_VERSION = 2;
+    private static final int LAST_VERSION = 3;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     static KnownTable find(TableVersions versions) {
@@ -27,12 +30,24 @@ record KnownTable(TableVersions versions, String uuid) {
         TableMetadata table = versions.current()
                 .orElseThrow(() -> new UserException(ErrorCode.UNKNOWN_TABLE,
                         "The Iceberg table " + versions.name() + " does not exist"));
-        if (table.formatVersion() != FORMAT_VERSION) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    "The Iceberg table " + versions.name() + " has format version "
-                            + table.formatVersion() + ". Only version " + FORMAT_VERSION + " is supported");
+        if (table.formatVersion() < APPENDED_VERSION || table.formatVersion() > LAST_VERSION) {
+            throw unsupported(table, versions);
         }
         return table;
+    }
+
+    /** From version 3 on, a writer must fill in the defaults of the columns that it lacks. */
+    static void requireAppendable(TableMetadata table, TableVersions versions) {
+        if (table.formatVersion() != APPENDED_VERSION) {
+            throw unsupported(table, versions);
+        }
+    }
+
+    private static UserException unsupported(TableMetadata table, TableVersions versions) {
+        return new UserException(ErrorCode.NOT_IMPLEMENTED,
+                "The Iceberg table " + versions.name() + " has format version " + table.formatVersion()
+                        + ". Only version " + APPENDED_VERSION
+                        + " is supported, and for a table with ORDER BY also version " + LAST_VERSION);
     }
 
     TableMetadata current() {
@@ -70,8 +85,9 @@ record KnownTable(TableVersions versions, String uuid) {
             throw new UserException(ErrorCode.RECEIVED_ERROR_FROM_REMOTE_IO_SERVER, String.valueOf(e.getMessage()), e);
         } catch (RuntimeException e) {
             for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-                if (cause instanceof UserException ours) {
-                    throw ours;
+                if (cause instanceof UserException || cause instanceof RetriableException
+                        || cause instanceof SupersededException) {
+                    throw (RuntimeException) cause;
                 }
             }
             throw new UserException(ErrorCode.INCORRECT_DATA,

@@ -4,6 +4,7 @@ import io.millrace.lake.api.LakeProgress;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,6 +25,21 @@ record WriterState(long commitCount, String attempt, Optional<LakeProgress> prog
 
     static String propertyOf(String writerId) {
         return "millrace.progress." + writerId;
+    }
+
+    /** Returns the id of the table with a key that has made the latest commit of that kind. */
+    static Optional<String> lastWriterOf(TableMetadata table) {
+        return table.properties()
+                .keySet()
+                .stream()
+                .filter(name -> name.startsWith(propertyOf("")))
+                .map(name -> name.substring(propertyOf("").length()))
+                .flatMap(id -> of(table, id).progress()
+                        .flatMap(UpsertProgress::parse)
+                        .map(progress -> Map.entry(id, progress.sequence()))
+                        .stream())
+                .max(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey);
     }
 
     /** If somebody has removed the property, or a catalog does not keep it, the writer's newest snapshot tells. */

@@ -4,18 +4,21 @@ import io.millrace.lake.api.LakeAccess;
 import io.millrace.storage.object.ObjectStore;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.apache.iceberg.io.FileIO;
 import org.apache.iceberg.io.InputFile;
 import org.apache.iceberg.io.OutputFile;
 
 /**
  * The files of one table. It writes and deletes only below the table's location, and reads wherever {@link LakeAccess} allows. The
- * library uses it only for manifests and their lists, which are read and written whole. Owned by one thread.
+ * library uses it only for manifests, their lists and deletion vectors, which are read and written whole. Owned by one thread.
  */
 public final class LakeFiles implements FileIO {
     private static final int MAX_OTHER_STORES = 8;
@@ -72,23 +75,37 @@ public final class LakeFiles implements FileIO {
         return keyOf(file).orElseThrow(() -> new IllegalArgumentException(file + " is outside " + location));
     }
 
-    private byte[] read(String file) {
+    /** Finds the store and the key of a file, and reads with them. */
+    private <T> T read(String file, BiFunction<ObjectStore, String, Optional<T>> reader) {
         LakeLocation parsed = LakeLocation.parse(file);
         Optional<String> key = root.keyOf(parsed);
         if (key.isEmpty() && others.size() >= MAX_OTHER_STORES) {
             closeOthers();
         }
-        Optional<byte[]> bytes = key.isPresent()
-                ? store.get(key.get())
-                : others.computeIfAbsent(parsed.folder(), this::open).get(parsed.folder().keyOf(parsed).orElseThrow());
+        Optional<T> bytes = key.isPresent() ? reader.apply(store, key.get())
+                : reader.apply(others.computeIfAbsent(parsed.folder(), this::open),
+                        parsed.folder().keyOf(parsed).orElseThrow());
         return bytes.orElseThrow(
                 () -> new UserException(ErrorCode.FILE_DOESNT_EXIST,
                         "The file " + file + " of the Iceberg table is missing"));
     }
 
+    /** Reads a range that lies within a file. */
+    public byte[] read(String file, long offset, int lengthBytes) {
+        try (InputStream range = read(file, (from, key) -> from.open(key, offset, lengthBytes))) {
+            byte[] bytes = range.readNBytes(lengthBytes);
+            if (bytes.length < lengthBytes) {
+                throw new IOException("it is shorter than the table's metadata says");
+            }
+            return bytes;
+        } catch (IOException e) {
+            throw new UserException(ErrorCode.CANNOT_READ_ALL_DATA, "Cannot read " + file + ": " + e.getMessage(), e);
+        }
+    }
+
     @Override
     public InputFile newInputFile(String file) {
-        return new WholeInput(file, () -> read(file));
+        return new WholeInput(file, () -> read(file, ObjectStore::get));
     }
 
     @Override

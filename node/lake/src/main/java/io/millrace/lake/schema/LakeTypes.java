@@ -2,7 +2,9 @@ package io.millrace.lake.schema;
 
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
@@ -60,6 +62,17 @@ public final class LakeTypes {
         } catch (ValidationException | IllegalArgumentException e) {
             throw new UserException(ErrorCode.DUPLICATE_COLUMN,
                     "Two columns would have the same name in Iceberg, where case does not count. " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the type itself if Iceberg has one for it, and otherwise that of its text. */
+    public static DataType orText(DataType type) {
+        try {
+            var _ = schemaOf(new Schema(List.of(new Field("column", type))));
+            return type;
+        } catch (UserException _) {
+            return DataTypes.parse(
+                    type.isNullable() || TypeTraits.plain(type) instanceof MixedType ? "Nullable(String)" : "String");
         }
     }
 

@@ -54,6 +54,16 @@ public final class MatchedColumns {
         }
     }
 
+    /** Whether a field of a table takes all values of our column of the same name. */
+    public static boolean fits(Field column, Types.NestedField field) {
+        try {
+            var _ = new MatchedColumns(new Schema(List.of(column)), new org.apache.iceberg.Schema(field));
+            return true;
+        } catch (UserException _) {
+            return false;
+        }
+    }
+
     private static void requireOthersOptional(Types.StructType struct, List<String> written, String prefix) {
         Set<String> names = Set.copyOf(written);
         for (Types.NestedField field : struct.fields()) {

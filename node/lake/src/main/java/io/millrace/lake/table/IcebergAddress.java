@@ -41,6 +41,15 @@ final class IcebergAddress {
         return arguments.hasCatalog();
     }
 
+    int formatVersion(boolean isKeyed) {
+        String version = IcebergSetting.ICEBERG_FORMAT_VERSION.in(keys);
+        if (!version.matches(isKeyed ? "[23]" : "2")) {
+            throw arguments
+                    .unsupported("Only iceberg_format_version = 2 is written, and for a table with ORDER BY also 3");
+        }
+        return Integer.parseInt(version);
+    }
+
     /** Only for IcebergS3. */
     S3Place bucket() {
         return S3Place.of(keys);
@@ -88,9 +97,7 @@ final class IcebergAddress {
             throw arguments
                     .unsupported("Parquet files are not compressed as a whole. Leave the compression method out");
         }
-        if (!IcebergSetting.ICEBERG_FORMAT_VERSION.isUsualIn(keys)) {
-            throw arguments.unsupported("Only iceberg_format_version = 2 is written");
-        }
+
         if (!IcebergSetting.ICEBERG_USE_VERSION_HINT.isUsualIn(keys)) {
             throw arguments.unsupported(
                     "A table without a catalog always gets version-hint.text. Leave iceberg_use_version_hint out");

@@ -5,17 +5,24 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.iceberg.IcebergSetting;
 import io.millrace.database.table.outbox.OutboxRules;
 import io.millrace.lake.api.LakeDescription;
+import io.millrace.lake.api.LakeOwner;
 import io.millrace.lake.api.LakePlace;
 import io.millrace.lake.schema.LakePartitioning;
 import io.millrace.lake.schema.LakeTypes;
 import io.millrace.sql.settings.Settings;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** What a CREATE TABLE with an Iceberg engine means, but for the {@link IcebergAddress}. Throws a UserException for a wrong one. Pure. */
@@ -23,6 +30,9 @@ public record IcebergDefinition(TableEntry table) {
     private static final long MAX_BYTES = 1L << 50;
     /** Each costs memory on every replica. */
     private static final long MAX_BLOCKS = 1_000_000;
+    private static final List<IcebergSetting> OF_OUTBOX = List.of(IcebergSetting.ICEBERG_COMMIT_INTERVAL_MS,
+            IcebergSetting.ICEBERG_COMMIT_BYTES,
+            IcebergSetting.ICEBERG_OUTBOX_MAX_BYTES, IcebergSetting.ICEBERG_OUTBOX_MAX_BLOCKS);
 
     private Map<String, String> settings() {
         return Settings.texts(table.storage().settings());
@@ -51,9 +61,60 @@ public record IcebergDefinition(TableEntry table) {
         return IcebergSetting.ICEBERG_SHARED_DIRECTORY.numberIn(settings(), 0, 1) == 1;
     }
 
-    LakeDescription description(LakePlace place) {
+    /** A table that is created again or restored has another UUID, so to it the rows in the lake are those of another writer. */
+    LakeOwner owner() {
         Map<String, String> settings = settings();
-        return new LakeDescription(layout().schema(), new IcebergPartitioning(table).fields(), place,
+        return new LakeOwner(table.uuid().toString(),
+                Stream.of(IcebergSetting.ICEBERG_PREVIOUS_WRITERS.in(settings).split(","))
+                        .map(String::strip)
+                        .filter(id -> !id.isEmpty())
+                        .toList(),
+                IcebergSetting.ICEBERG_OVERWRITE_FOREIGN_ROWS.numberIn(settings, 0, 1) == 1);
+    }
+
+    /** Refuses what would have no effect in a table of this kind. */
+    void checkClauses() {
+        List<IcebergSetting> unused = table.isKeyedLake() ? OF_OUTBOX
+                : List.of(IcebergSetting.ICEBERG_OVERWRITE_FOREIGN_ROWS, IcebergSetting.ICEBERG_PREVIOUS_WRITERS);
+        unused.stream().filter(setting -> settings().containsKey(setting.key())).findFirst().ifPresent(setting -> {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Setting " + setting.key() + " is only for an Iceberg table "
+                            + (table.isKeyedLake()
+                                    ? "without ORDER BY. One with it gets a commit for each round of its view"
+                                    : "with ORDER BY"));
+        });
+        table.columns()
+                .stream()
+                .filter(column -> table.isKeyedLake() && column.written().defaultKind() != null)
+                .findFirst()
+                .ifPresent(column -> {
+                    throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                            "An Iceberg table with ORDER BY gets all values from its view, so column "
+                                    + column.name() + " can have no " + column.written().defaultKind()
+                                    + ". Compute it in the view's query");
+                });
+    }
+
+    private Optional<List<String>> key() {
+        return Optional.ofNullable(table.storage().orderBy())
+                .map(key -> key.elements().stream().map(this::columnOf).distinct().toList());
+    }
+
+    private String columnOf(DdlStatement.KeyElement element) {
+        if (element.expression() instanceof Expression.Identifier name && table.column(name.joined()).isPresent()
+                && element.equals(new DdlStatement.KeyElement(name, false))) {
+            return name.joined();
+        }
+        throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                "The ORDER BY of an Iceberg table names the columns that tell its rows apart, without DESC, and "
+                        + SqlText.format(element.expression())
+                        + " does not. Leave it out for a table that is only appended to");
+    }
+
+    LakeDescription description(LakePlace place, int formatVersion) {
+        Map<String, String> settings = settings();
+        return new LakeDescription(layout().schema(), new IcebergPartitioning(table).fields(), key(), formatVersion,
+                place,
                 IcebergSetting.ICEBERG_FILE_BYTES.numberIn(settings, 1 << 20, 4L << 30),
                 Duration.ofMillis(IcebergSetting.ICEBERG_SNAPSHOT_LIFETIME_MS.numberIn(settings, 0,
                         Duration.ofDays(36_500).toMillis())));

@@ -62,14 +62,17 @@ public final class IcebergDestination implements OutboxDestination, LakeSender.T
     }
 
     private LakeDescription description(GuardedLake access) {
-        return definition.description(access.address().place(access::directory, access::addressOf));
+        return definition.description(access.address().place(access::directory, access::addressOf),
+                access.address().formatVersion(entry.isKeyedLake()));
     }
 
     /** Refuses a definition that no lake could follow. Contacts none. */
     public void check(boolean isNew) {
         GuardedLake access = access();
         IcebergTables.check(description(access));
+        definition.checkClauses();
         var _ = definition.hasSharedDirectory();
+        var _ = definition.owner();
         if (isNew) {
             new IcebergPartitioning(entry).requireUtc(services.server().zone());
             requireOneDirectory(access);
@@ -106,9 +109,16 @@ public final class IcebergDestination implements OutboxDestination, LakeSender.T
                     + (access.address().isLocal()
                             ? "Node " + services.storage().nodeName() + " must see its directory. "
                             : "")
-                    + "Rows wait until it is back. To begin a new one there, create a second table AS " + entry.name()
+                    + (entry.isKeyedLake() ? "It catches up when it is back" : "Rows wait until it is back")
+                    + ". To begin a new one there, create a second table AS " + entry.name()
                     + ", and drop that again");
         }
+    }
+
+    /** Returns what a table with a key is written by. */
+    LakeUpserts newUpserts() {
+        return new LakeUpserts(entry, this, upkeep, services.storage().ticker(),
+                services.storage().context().failpoints());
     }
 
     /** Any node may become the sender, and each would write to a directory of its own. */

@@ -9,10 +9,14 @@ import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.OutboxEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.engine.TableWrite;
+import io.millrace.database.table.iceberg.KeyedLake;
+import io.millrace.database.table.iceberg.ViewRows;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.database.table.outbox.OutboxRules;
 import io.millrace.ingest.block.FlushDelay;
 import io.millrace.lake.api.LakeTable;
+import io.millrace.lake.schema.LakeTypes;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.ScannedTable;
 import io.millrace.sql.table.TableSource;
 import io.millrace.storage.part.TableLayout;
@@ -20,6 +24,7 @@ import io.millrace.storage.s3.S3UriStyle;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import java.time.Duration;
 import java.util.List;
@@ -27,12 +32,16 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Appends to an Iceberg table, through its outbox. Nothing but {@link #createInLake} and {@link #openLake} waits for the lake. */
-public final class IcebergEngine implements OutboxEngine {
+/**
+ * Appends to an Iceberg table, through its outbox. A table with ORDER BY follows a view instead, and its outbox is never started. Nothing but
+ * {@link #createInLake}, {@link #openLake} and {@link #upsert} waits for the lake.
+ */
+public final class IcebergEngine implements OutboxEngine, KeyedLake {
     private final TableEntry entry;
     private final TableServices services;
     private volatile @Nullable IcebergDestination destination;
     private volatile @Nullable Outbox outbox;
+    private volatile @Nullable LakeUpserts upserts;
 
     public IcebergEngine(TableEntry entry, TableServices services) {
         this.entry = entry;
@@ -80,8 +89,21 @@ public final class IcebergEngine implements OutboxEngine {
         } else {
             destination = trial();
             outbox = new Outbox(entry.uuid(), destination(), services.storage());
-            outbox().start(); // also without a view, since an INSERT on any node may create it
+            if (!entry.isKeyedLake()) {
+                outbox().start(); // also without a view, since an INSERT on any node may create it
+            }
         }
+        upserts = entry.isKeyedLake() ? destination().newUpserts() : null;
+    }
+
+    @Override
+    public DataType typeFor(DataType type) {
+        return LakeTypes.orText(type);
+    }
+
+    @Override
+    public void upsert(ViewRows rows) {
+        Objects.requireNonNull(upserts, "not open, or without a key").upsert(rows);
     }
 
     @Override
@@ -135,14 +157,26 @@ public final class IcebergEngine implements OutboxEngine {
 
     @Override
     public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
+        if (entry.isKeyedLake()) {
+            throw takesNoInserts(entry);
+        }
         destination().checkRows(rows);
         return new TableWrite.Outgoing(destination(), outbox());
+    }
+
+    /** Returns the error for a table with a key. */
+    public static UserException takesNoInserts(TableEntry lake) {
+        return new UserException(ErrorCode.NOT_IMPLEMENTED, "The Iceberg table " + lake.name()
+                + " has ORDER BY, so its rows are those of one view with REFRESH … INCREMENTAL TO "
+                + SqlText.name(lake.name())
+                + ". To append rows, create it without ORDER BY");
     }
 
     @Override
     public void clear() {
         throw new UserException(ErrorCode.NOT_IMPLEMENTED, "TRUNCATE is not supported for " + entry.name()
-                + ": rows of an Iceberg table are never deleted from here. Use another engine, such as Spark or Trino");
+                + (entry.isKeyedLake() ? ": its rows are those of its view. Truncate the table that the view reads"
+                        : ": rows of an Iceberg table are never deleted from here. Use another engine, such as Spark or Trino"));
     }
 
     @Override
@@ -160,5 +194,6 @@ public final class IcebergEngine implements OutboxEngine {
     @Override
     public void close() {
         Optional.ofNullable(outbox).ifPresent(open -> open.release(destination()));
+        Optional.ofNullable(upserts).ifPresent(LakeUpserts::close);
     }
 }

@@ -30,7 +30,6 @@ final class LakeSender implements OutboxSender {
     /** These two limits let a catch-up commit be large, but keep it bounded. */
     private static final int COMMIT_PARTS = 50_000;
     private static final long COMMIT_BYTES = 1L << 30;
-    private static final Duration UPKEEP_INTERVAL = Duration.ofMinutes(10);
 
     /** What the sender needs of its table's definition. */
     interface Target {
@@ -158,7 +157,7 @@ final class LakeSender implements OutboxSender {
     private void keepUp(LakeTable open) {
         if (nextUpkeep.isPassed() && upkeep.start(target.table(), open, id)) {
             lake = null;
-            nextUpkeep = Deadline.after(ticker, UPKEEP_INTERVAL);
+            nextUpkeep = Deadline.after(ticker, UpkeepThread.INTERVAL);
         }
     }
 

@@ -11,6 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /** The thread {@code upkeep-<table>}, of which each table has at most one. For the senders of the table's successive definitions. */
 final class UpkeepThread {
+    static final Duration INTERVAL = Duration.ofMinutes(10);
+
     private static final Logger LOG = LoggerFactory.getLogger(UpkeepThread.class);
     /** The stop timeout. Twice this is less than the time that an outbox waits for its sender. */
     private static final Duration STOP_TIMEOUT = Duration.ofMillis(500);

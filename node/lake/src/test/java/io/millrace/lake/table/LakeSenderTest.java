@@ -3,14 +3,17 @@ package io.millrace.lake.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.failpoint.DeclaredFailpoints;
+import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.database.table.iceberg.ViewRows;
 import io.millrace.database.table.outbox.OutboxQueue;
 import io.millrace.database.table.outbox.OutboxQueue.OutboxPart;
 import io.millrace.database.table.outbox.SendingNote;
 import io.millrace.lake.api.LakeAppend;
+import io.millrace.lake.api.LakeOwner;
 import io.millrace.lake.api.LakeProgress;
 import io.millrace.lake.api.LakeSources;
 import io.millrace.lake.api.LakeTable;
@@ -255,6 +258,11 @@ final class LakeSenderTest {
             public Optional<LakeAppend> begin(String writerId, Optional<LakeProgress> expected, Schema columns) {
                 assertThat(columns.size()).isLessThanOrEqualTo(lakeWidth);
                 return Optional.<LakeAppend> of(new Append(expected)).filter(_ -> expected.equals(progress));
+            }
+
+            @Override
+            public Optional<LakeAppend.Outcome> upsert(LakeOwner owner, ViewRows rows, Failpoints failpoints) {
+                throw new AssertionError("a sender only appends");
             }
 
             @Override

@@ -247,7 +247,7 @@ public record MirrorDesign(Names names, List<Field> columns, List<String> key, b
                 + "\nSETTINGS materialized_view_error_mode = 'dead_letter_queue'";
     }
 
-    private static String definitions(List<Field> columns, List<String> more) {
+    static String definitions(List<Field> columns, List<String> more) {
         return Stream
                 .concat(columns.stream()
                         .map(column -> SqlText.identifier(column.name()) + " " + column.declaredType().text()),

@@ -10,7 +10,7 @@ import io.millrace.formats.debezium.ChangeSample;
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.ingest.peek.TopicPeek;
 import io.millrace.ingest.peek.TopicSample;
-import io.millrace.ingest.settings.VerificationSettings;
+import io.millrace.ingest.settings.DebeziumSettings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
@@ -50,8 +50,8 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
     private static final String QUEUE = "_queue";
 
     /**
-     * Asks the brokers for the database's topics, and creates the tables that are missing. Returns the error for each topic whose tables
-     * could not be created.
+     * Asks the brokers for the database's topics, and creates the tables that are missing. Returns the error for each topic whose tables,
+     * or whose table in the lake, could not be created.
      */
     Map<String, String> run() {
         KafkaEngine listing = node.engineOf(topics);
@@ -77,6 +77,7 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
                 problems.put(topic, String.valueOf(e.getMessage()));
             }
         }
+        problems.putAll(new LakeFollower(node, topics, status).run());
         return problems;
     }
 
@@ -116,11 +117,10 @@ record TopicDiscovery(MirrorNode node, TableEntry topics, TableEntry status) {
                 namesOf(freeName(name.substring(0, Math.min(name.length(), MAX_NAME_CHARS)))),
                 sample, Optional.empty());
         Map<String, String> settings = new LinkedHashMap<>(design.settings(sample, oldest.topic(), node.takesNotes()));
-        // The settings of the verification are looked up in the listing, so that changing them there holds for all tables.
         topics.storage()
                 .settings()
                 .stream()
-                .filter(setting -> !VerificationSettings.NAMES.contains(setting.name()))
+                .filter(setting -> !DebeziumSettings.OF_DATABASE.contains(setting.name()))
                 .forEach(setting -> settings.put(setting.name(),
                         SqlText.literal(Objects.requireNonNull(setting.value()))));
         settings.put(TOPIC, SqlText.string(topic));

@@ -1,5 +1,6 @@
 package io.millrace.pipelines.proposal;
 
+import io.millrace.pipelines.naming.PlainNames;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.error.ErrorCode;
@@ -16,8 +17,6 @@ import java.util.stream.Stream;
  */
 record FreeNames(QualifiedName table, QualifiedName distributed, QualifiedName queue, QualifiedName view,
         QualifiedName lake, QualifiedName lakeView) {
-    /** Leaves room for the endings within the limit on names. */
-    private static final int MAX_LENGTH = 100;
 
     /** @throws UserException TABLE_ALREADY_EXISTS (57) if the request names a table that is there */
     static FreeNames of(PipelineRequest request, String topic) {
@@ -28,19 +27,13 @@ record FreeNames(QualifiedName table, QualifiedName distributed, QualifiedName q
                     + " already exists. Choose another name");
         });
         String table = request.table()
-                .orElseGet(() -> first(ofTopic(topic),
+                .orElseGet(() -> first(PlainNames.of(topic),
                         name -> Stream.of("", "_all", "_queue", "_mv", "_lake", "_lake_mv")
                                 .anyMatch(ending -> isTaken.test(name + ending))));
         Function<String, QualifiedName> ending = end -> QualifiedName.of(request.database(),
                 first(table + end, isTaken));
         return new FreeNames(ending.apply(""), ending.apply("_all"), ending.apply("_queue"), ending.apply("_mv"),
                 ending.apply("_lake"), ending.apply("_lake_mv"));
-    }
-
-    /** One that needs no quotes. */
-    static String ofTopic(String topic) {
-        String name = topic.substring(0, Math.min(MAX_LENGTH, topic.length())).replaceAll("\\W", "_");
-        return SqlText.identifier(name).equals(name) ? name : "topic_" + name;
     }
 
     /** The name itself, or else with {@code _2}, {@code _3} and so on. */

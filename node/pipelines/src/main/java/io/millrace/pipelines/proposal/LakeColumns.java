@@ -2,11 +2,9 @@ package io.millrace.pipelines.proposal;
 
 import io.millrace.lake.schema.LakeTypes;
 import io.millrace.sql.syntax.SqlText;
-import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
-import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.dynamic.MixedType;
@@ -90,12 +88,7 @@ record LakeColumns(List<LakeColumn> all) {
 
     /** The engine itself is asked, so that the two cannot disagree. */
     private static boolean fits(DataType type) {
-        try {
-            var _ = LakeTypes.schemaOf(new Schema(List.of(new Field("column", type))));
-            return true;
-        } catch (UserException _) {
-            return false;
-        }
+        return LakeTypes.orText(type).equals(type);
     }
 
     /** What the engine makes of a type, where a reader might not expect it. */

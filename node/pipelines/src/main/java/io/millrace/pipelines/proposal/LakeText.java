@@ -1,5 +1,6 @@
 package io.millrace.pipelines.proposal;
 
+import io.millrace.pipelines.naming.LakeRequest;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
 import java.time.LocalDate;

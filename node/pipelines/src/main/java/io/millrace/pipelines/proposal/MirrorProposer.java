@@ -13,9 +13,11 @@ import io.millrace.ingest.block.RecordDecoder;
 import io.millrace.ingest.consume.KafkaTableReader;
 import io.millrace.ingest.peek.TopicSample;
 import io.millrace.ingest.peek.TopicSummary;
+import io.millrace.ingest.settings.MirrorLakeSettings;
 import io.millrace.ingest.settings.TopicPattern;
 import io.millrace.pipelines.mirror.MirrorDesign;
 import io.millrace.pipelines.mirror.TopicGlob;
+import io.millrace.pipelines.naming.PlainNames;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.SqlText;
@@ -117,7 +119,7 @@ public record MirrorProposer(PipelineRequest request) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("kafka_topic_list", SqlText.string(topic.name()));
         settings.put("kafka_group_name", SqlText.string(request.group()
-                .orElse("millrace-" + FreeNames.ofTopic(design.names().local().name()) + "-" + request.unique())));
+                .orElse("millrace-" + PlainNames.of(design.names().local().name()) + "-" + request.unique())));
         settings.putAll(design.settings(changes, topic, takesNotes));
         settings.keySet().removeAll(request.fixed());
         settings.putAll(given());
@@ -223,6 +225,11 @@ public record MirrorProposer(PipelineRequest request) {
         List<Proposal.Line> lines = new ArrayList<>();
         lines.add(new Proposal.Line(Proposal.Kind.FORMAT, DebeziumDecoder.FORMAT, DebeziumDecoder.FORMAT,
                 "Each topic is a table of a database."));
+        request.lake().map(named -> new DatabaseLakeText(named, request.database())).ifPresent(lake -> {
+            lake.collection().ifPresent(lines::add);
+            lines.add(lake.note());
+            settings.put(MirrorLakeSettings.PLACE, SqlText.string(lake.place()));
+        });
         lines.add(PipelineText.statement("database",
                 "CREATE DATABASE " + database + "\nENGINE = Debezium(" + SqlText.format(request.brokers())
                         + ", " + SqlText.string(glob.text()) + ")" + PipelineText.settings(settings),
@@ -234,7 +241,9 @@ public record MirrorProposer(PipelineRequest request) {
         }
         lines.add(Proposal.Line.note("target", database + "." + MirrorTables.STATUS, "It lists the tables."));
         lines.add(Proposal.Line.note("query",
-                "SELECT table, state, snapshot, lag_messages, question FROM " + database + "." + MirrorTables.STATUS,
+                "SELECT table, state, snapshot, lag_messages, question"
+                        + (request.lake().isPresent() ? ", lake_as_of, lake_error" : "") + " FROM " + database + "."
+                        + MirrorTables.STATUS,
                 "A first query to try."));
         lines.add(Proposal.Line.note("truncate", "",
                 "The connector sends a TRUNCATE only with skipped.operations = none."));
@@ -248,6 +257,6 @@ public record MirrorProposer(PipelineRequest request) {
     /** The name of the database for such topics: that of the connector's prefix, unless it is taken. */
     public static String databaseFor(TopicGlob glob, Predicate<String> isTaken) {
         String prefix = glob.text().replaceFirst("[.*].*", "");
-        return FreeNames.first(prefix.isEmpty() ? "mirror" : FreeNames.ofTopic(prefix), isTaken);
+        return FreeNames.first(prefix.isEmpty() ? "mirror" : PlainNames.of(prefix), isTaken);
     }
 }

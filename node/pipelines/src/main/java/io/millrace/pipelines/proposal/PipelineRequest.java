@@ -1,5 +1,6 @@
 package io.millrace.pipelines.proposal;
 
+import io.millrace.pipelines.naming.LakeRequest;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.values.type.Field;

@@ -1,6 +1,7 @@
 package io.millrace.pipelines.proposal;
 
 import io.millrace.catalog.definition.TableSetting;
+import io.millrace.pipelines.naming.PlainNames;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
@@ -104,7 +105,7 @@ record PipelineText(TargetDesign design, PipelineRequest request, FreeNames name
     private Proposal.Line queue() {
         // Consumers in one group split its messages, and the group of a dropped pipeline would not start at the beginning.
         String group = request.group()
-                .orElse("millrace-" + FreeNames.ofTopic(names.table().name()) + "-" + request.unique());
+                .orElse("millrace-" + PlainNames.of(names.table().name()) + "-" + request.unique());
         Map<String, String> settings = new LinkedHashMap<>();
         String arguments = SqlText.format(request.brokers());
         if (request.brokers() instanceof Expression.Identifier) {

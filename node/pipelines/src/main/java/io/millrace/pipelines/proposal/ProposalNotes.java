@@ -1,6 +1,7 @@
 package io.millrace.pipelines.proposal;
 
 import io.millrace.ingest.peek.TopicSample;
+import io.millrace.pipelines.naming.PlainNames;
 import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.SqlText;
@@ -49,7 +50,7 @@ record ProposalNotes(TopicSample sample, PipelineText text, boolean hasSchema) {
         TargetDesign design = text.design();
         Envelope envelope = design.envelope();
         String tables = text.lake().isEmpty() || text.request().hasOnlyLake() ? "both tables" : "all three tables";
-        String usualName = FreeNames.ofTopic(text.topic());
+        String usualName = PlainNames.of(text.topic());
         if (text.request().table().isEmpty() && !text.names().table().name().equals(usualName)) {
             note.accept("names",
                     "A name that begins with " + usualName + " is taken. Perhaps the topic has a pipeline already.");

@@ -4,6 +4,7 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.database.system.NodeFacts;
+import io.millrace.database.system.RefreshStatus;
 import io.millrace.database.system.RowTable;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
@@ -85,6 +86,10 @@ public final class ClusterPipelines {
 
     Catalog catalog() {
         return node.catalog();
+    }
+
+    List<RefreshStatus> refreshes() {
+        return node.viewRefreshes();
     }
 
     Topology topology() {

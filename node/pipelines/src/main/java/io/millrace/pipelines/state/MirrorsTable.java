@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
 record MirrorsTable(ClusterPipelines pipelines) {
     /** An error may quote a message. A table without rows shows a topic, to those who may read the Kafka table that lists it. */
     private static final Disclosure SHOWN = Disclosure.OPEN.rowsOfTables()
-            .quoting("error findings example_keys notes")
-            .withholding("error", (viewer, row) -> viewer.seesAllOf(viewer.rights()
+            .quoting("error lake_error findings example_keys notes")
+            .withholding("error lake_error", (viewer, row) -> viewer.seesAllOf(viewer.rights()
                     .ownership()
                     .quotedBy(QualifiedName.of(row.text("database"), row.text("kafka_table")))))
             .withholding("lag_messages missing_rows verifying_rows", Disclosure::isUnfiltered);
@@ -60,6 +60,8 @@ record MirrorsTable(ClusterPipelines pipelines) {
                 findings String
                 example_keys Array(String)
                 notes Array(String)
+                lake_as_of Nullable(DateTime)
+                lake_error String
                 """, this::rows);
     }
 
@@ -74,22 +76,25 @@ record MirrorsTable(ClusterPipelines pipelines) {
             return;
         }
         List<Mirrors.Problem> problems = pipelines.mirrorProblems();
+        MirrorLakes lakes = new MirrorLakes(catalog, problems,
+                catalog.tables().anyMatch(TableEntry::isKeyedLake) ? pipelines.refreshes() : List.of());
         for (ClusterPipelines.Pipeline pipeline : pipelines.present(table -> mirrors.containsKey(table.uuid()),
                 scan.viewer())) {
             UUID queue = pipeline.flow().table().uuid();
             row(sink, Objects.requireNonNull(mirrors.get(queue)), pipeline.facts(), problems.stream()
                     .filter(problem -> problem.table().equals(queue.toString()))
-                    .findFirst());
+                    .findFirst(), lakes);
         }
         problems.stream()
-                .filter(problem -> !mirrors.containsKey(UUID.fromString(problem.table())))
+                .filter(problem -> !mirrors.containsKey(UUID.fromString(problem.table())) && !lakes.has(problem))
                 .distinct()
                 .forEach(problem -> catalog.byUuid(UUID.fromString(problem.table()))
                         .ifPresent(table -> sink.row(table.database(), table.name().name(), problem.topic(),
                                 table.name().name(),
                                 List.of(), "failing", "none", null, null, null, 0, "", List.of(),
                                 summaryOf(problem, table),
-                                problem.text(), List.of(), List.of(), "", null, null, null, "", List.of(), List.of())));
+                                problem.text(), List.of(), List.of(), "", null, null, null, "", List.of(), List.of(),
+                                null, "")));
     }
 
     /** For a Kafka table that is no whole mirror. */
@@ -110,7 +115,8 @@ record MirrorsTable(ClusterPipelines pipelines) {
         };
     }
 
-    private void row(RowSink sink, MirrorTables mirror, PipelineFacts facts, Optional<Mirrors.Problem> problem) {
+    private void row(RowSink sink, MirrorTables mirror, PipelineFacts facts, Optional<Mirrors.Problem> problem,
+            MirrorLakes lakes) {
         MirrorState state = MirrorDiagnosis.stateOf(mirror, facts);
         Optional<Verification> verification = pipelines.verificationOf(mirror);
         Optional<VerifyReport> report = verification.flatMap(Verification::shown);
@@ -160,6 +166,7 @@ record MirrorsTable(ClusterPipelines pipelines) {
                         .orElse(null),
                 report.map(VerifyReport::text).orElse(""),
                 report.map(each -> each.findings().examples()).orElse(List.of()),
-                verification.flatMap(Verification::last).map(VerifyReport::notes).orElse(List.of()));
+                verification.flatMap(Verification::last).map(VerifyReport::notes).orElse(List.of()),
+                lakes.asOf(mirror).orElse(null), lakes.errorOf(mirror));
     }
 }

@@ -181,7 +181,7 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables,
     }
 
     private Proposal proposeDatabase(TopicOptions options, TopicPeek peek, QueryContext context) {
-        options.requireOnly("for several topics", "database", "group");
+        options.requireOnly("for several topics", "database", "group", "lake", "beside_table");
         TopicGlob glob = new TopicGlob(options.call().topic());
         String database = options.text("database")
                 .orElseGet(() -> MirrorProposer.databaseFor(glob,
@@ -190,7 +190,7 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables,
                 peek.topics());
     }
 
-    /** Empty unless the messages are Debezium's, and nothing else is asked for. A lake cannot follow a source. */
+    /** Empty unless the messages are Debezium's, and nothing else is asked for. A lake of one topic is a log of its messages. */
     private Optional<Proposal> proposeMirror(TopicOptions options, TopicSample newest, TopicPeek peek,
             QueryContext context) {
         TransientKafkaTable table = tableOf(options, context);
@@ -198,7 +198,7 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables,
         boolean isAsked = DebeziumDecoder.isFormat(parser.table().format());
         if (isAsked && options.text("lake").isPresent()) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                    "A mirror cannot be a lake. Leave the format out, for a log of all changes");
+                    "A mirror with a lake is one of a database: give the topics as a pattern with *. Or leave the format out, for a log of all changes");
         }
         if (!isAsked && !(parser.table().format().isEmpty() && options.text("lake").isEmpty()
                 && isOfDebezium(newest, parser))) {

@@ -1,8 +1,9 @@
 package io.millrace.pipelines.topic;
 
 import io.millrace.catalog.namedcollection.NamedCollection;
+import io.millrace.database.table.iceberg.IcebergSetting;
 import io.millrace.formats.infer.DetectedFormat;
-import io.millrace.pipelines.proposal.LakeRequest;
+import io.millrace.pipelines.naming.LakeRequest;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.DdlStatement;
@@ -92,7 +93,8 @@ record TopicOptions(TopicCall call) {
     }
 
     private Set<String> keysOfLake(NamedCollection collection) {
-        if (collection.text("url").isEmpty()) {
+        if (collection.text("url").isEmpty() && (collection.text("path").isEmpty()
+                || collection.text(IcebergSetting.STORAGE_CATALOG_URL.key()).isEmpty())) {
             throw bad(call,
                     "takes as a lake a named collection with the key url, which " + collection.name() + " lacks");
         }

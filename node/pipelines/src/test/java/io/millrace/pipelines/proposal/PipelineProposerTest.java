@@ -10,6 +10,7 @@ import io.millrace.ingest.peek.TopicSample;
 import io.millrace.ingest.peek.TopicSummary;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.SettingValue;
+import io.millrace.pipelines.naming.LakeRequest;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Setting;

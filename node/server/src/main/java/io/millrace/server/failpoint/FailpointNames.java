@@ -14,6 +14,7 @@ import io.millrace.database.table.outbox.topic.OutboxFailpoints;
 import io.millrace.folders.statement.FolderFailpoints;
 import io.millrace.ingest.consume.ConsumerFailpoints;
 import io.millrace.jobs.runner.JobFailpoints;
+import io.millrace.lake.api.UpsertFailpoints;
 import io.millrace.lake.table.IcebergFailpoints;
 import io.millrace.pipelines.mirror.MirrorFailpoints;
 import io.millrace.storage.cut.CutFailpoints;
@@ -49,6 +50,7 @@ public final class FailpointNames {
             MutationFailpoints.class, MoveFailpoints.class, LoadFailpoints.class,
             ConsumerFailpoints.class, DdlFailpoints.class, ProduceFailpoints.class, OutboxFailpoints.class,
             IcebergFailpoints.class,
+            UpsertFailpoints.class,
             NewColumnFailpoints.class, FolderFailpoints.class, MirrorFailpoints.class,
             CutFailpoints.class, BackupFailpoints.class, RestoreFailpoints.class,
             RefreshFailpoints.class, JobFailpoints.class, OnClusterFailpoints.class,

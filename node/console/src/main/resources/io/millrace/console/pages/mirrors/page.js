@@ -14,7 +14,8 @@ import { ago, count, counted } from '../../text/format.js';
 const MIRRORS = `SELECT database, table, database || '.' || table AS name, topic, kafka_table, key, state, snapshot, lag_messages,
     dead_letters_waiting, missing_rows, question, answers, problem, error,
     arrayMap(time -> toUnixTimestamp(time), changes.time) AS times, changes.text AS texts,
-    verdict, toUnixTimestamp(last_equal_at) AS equal_at, verifying_rows, findings, example_keys, notes
+    verdict, toUnixTimestamp(last_equal_at) AS equal_at, verifying_rows, findings, example_keys, notes,
+    toUnixTimestamp(lake_as_of) AS lake_at, lake_error
   FROM system.mirrors ORDER BY question = '' AND state != 'failing', database, table, topic`;
 
 /**
@@ -39,6 +40,8 @@ const MIRRORS = `SELECT database, table, database || '.' || table AS name, topic
  * @property {string[]} example_keys
  * @property {string[]} notes
  * @property {string} table
+ * @property {number | null} lake_at
+ * @property {string} lake_error
  */
 
 /** @type {Record<string, import('../../parts/layout.js').Tone>} */
@@ -92,6 +95,17 @@ const COLUMNS = [
   { title: 'Last change', cell: (row) => h('span', { class: 'muted' }, row.texts.at(-1) ?? '–') },
 ];
 
+/** @type {import('../../parts/table.js').Column} */
+const LAKE = {
+  title: 'In the lake',
+  cell: (row) => (row.lake_error ? h(Badge, { tone: 'bad' }, 'failing') : row.lake_at ? ago(row.lake_at) : '–'),
+  sortBy: (row) => row.lake_at,
+};
+
+/** @param {Mirror[]} mirrors */
+const columnsFor = (mirrors) =>
+  mirrors.some(({ lake_at, lake_error }) => lake_at || lake_error) ? COLUMNS.toSpliced(-1, 0, LAKE) : COLUMNS;
+
 export function Page() {
   const load = useQuery(MIRRORS, { everyMs: 3000 });
   const [opened, open] = useState(/** @type {Mirror | null} */ (null));
@@ -104,7 +118,11 @@ export function Page() {
       mirrors
         .filter(({ question, state, answers }) => question || state === 'failing' || answers.length > 0)
         .map((mirror) => h(Waiting, { key: mirror.name + mirror.topic, mirror, onAnswer: choose })),
-      h(Card, { isFlush: true }, h(Table, { label: 'Mirrors', columns: COLUMNS, rows: mirrors, onOpen: open })),
+      h(
+        Card,
+        { isFlush: true },
+        h(Table, { label: 'Mirrors', columns: columnsFor(mirrors), rows: mirrors, onOpen: open }),
+      ),
     );
   return h(
     Fragment,
@@ -198,6 +216,7 @@ function History({ mirror, onClose, onRun }) {
       '.',
     ),
     problem && h('p', null, problem),
+    mirror.lake_error && h('p', null, 'Its table in the lake is not up to date: ', mirror.lake_error),
     verdict && h('p', null, verdictOf(mirror), ' ', findings),
     example_keys.length > 0 && h(Code, { text: example_keys.join('\n') }),
     notes.length > 0 &&

@@ -8,7 +8,8 @@ import { Button, Card, Code, Field } from '../../parts/layout.js';
 import { Script } from '../../parts/script.js';
 import { Failure } from '../../parts/states.js';
 import { proposalOf } from './proposal.js';
-import { NO_CHOICES, proposalQuery } from './topic-queries.js';
+import { TargetFields } from './target.js';
+import { hasLake, NO_CHOICES, proposalQuery, TARGETS } from './topic-queries.js';
 
 /**
  * Debezium names a topic prefix.schema.table. This is the beginning that most topics have.
@@ -25,13 +26,13 @@ function likelyPattern(topics) {
 
 /** @param {{source: import('./topic-queries.js').Source, topics: import('./topics.js').Topic[]}} props */
 export function MirrorStep({ source, topics }) {
-  const [typed, setTyped] = useState({ pattern: likelyPattern(topics), database: '', registry: '', connection: '' });
+  const [typed, setTyped] = useState({ ...NO_CHOICES, pattern: likelyPattern(topics) });
   const [tried, setTried] = useState(typed);
   const { data: proposal, error } = useLoad(
     async (signal) => {
       const { pattern, ...choices } = tried;
       const topic = pattern.includes('*') ? pattern : `${pattern}*`;
-      return proposalOf(await query(proposalQuery(source, topic, { ...NO_CHOICES, ...choices }), { signal }));
+      return proposalOf(await query(proposalQuery(source, topic, choices), { signal }));
     },
     [tried],
   );
@@ -64,7 +65,17 @@ export function MirrorStep({ source, topics }) {
         placeholder: 'None',
         ...bound('connection'),
       }),
-      !isTried && h('div', { class: 'row' }, h(Button, { kind: 'primary', type: 'submit' }, 'Show the statement')),
+      h(TargetFields, { choices: typed, targets: [TARGETS.table, TARGETS.both], bound }),
+      !isTried &&
+        h(
+          'div',
+          { class: 'row' },
+          h(
+            Button,
+            { kind: 'primary', type: 'submit', disabled: hasLake(typed) && !typed.lake.trim() },
+            'Show the statement',
+          ),
+        ),
     ),
     error && h(Failure, { error }),
     proposal &&
@@ -75,8 +86,12 @@ export function MirrorStep({ source, topics }) {
         h(
           Script,
           {
-            key: proposal.statements[0]?.value,
-            statements: proposal.statements.map(({ value, reason }) => ({ title: 'The database', sql: value, reason })),
+            key: proposal.statements.map(({ value }) => value).join(),
+            statements: proposal.statements.map(({ name, value, reason }) => ({
+              title: name === 'database' ? 'The database' : 'The keys of the lake',
+              sql: value,
+              reason,
+            })),
             verb: 'Create the mirror',
             onDone: () => go('mirrors'),
           },

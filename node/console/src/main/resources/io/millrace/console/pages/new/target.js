@@ -12,9 +12,10 @@ const COLLECTIONS_QUERY =
 /**
  * @param {object} props
  * @param {Choices} props.choices
+ * @param {string[]} [props.targets] those of TARGETS that can be chosen
  * @param {(key: keyof Choices) => {value: string, onInput: (value: string) => void}} props.bound
  */
-export function TargetFields({ choices, bound }) {
+export function TargetFields({ choices, targets = Object.values(TARGETS), bound }) {
   const collections = (useQuery(hasLake(choices) ? COLLECTIONS_QUERY : null).data ?? []).map(({ name }) => name);
   const secret = { type: 'password', autocomplete: 'new-password' };
   return h(
@@ -23,7 +24,7 @@ export function TargetFields({ choices, bound }) {
     h(
       'div',
       { class: 'fields' },
-      h(Field, { label: 'Target', options: Object.values(TARGETS), ...bound('target') }),
+      h(Field, { label: 'Target', options: targets, ...bound('target') }),
       hasLake(choices) &&
         h(Field, {
           label: 'Lake',

@@ -65,6 +65,13 @@ public final class IcebergArguments {
         this.keys = collection.map(this::over).orElse(own);
     }
 
+    /** Returns the key under which a named collection holds a setting. It is empty for one that only SETTINGS can have. */
+    public static Optional<String> collectionKeyOf(String setting) {
+        return IcebergSetting.find(setting)
+                .filter(found -> found.role() != IcebergSetting.Role.SENDING)
+                .map(found -> AS_KEYS.getOrDefault(found, setting));
+    }
+
     /** Whether this key of a named collection affects where a table is. */
     public static boolean namesPlace(String key) {
         return Set.of("path", "url", "filename").contains(key)

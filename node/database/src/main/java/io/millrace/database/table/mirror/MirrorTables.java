@@ -126,6 +126,16 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
                 .toList();
     }
 
+    /** Returns the name that a mirrored database with a lake gives to the mirror's Iceberg table. */
+    public QualifiedName lakeName() {
+        return QualifiedName.of(target.database(), "_" + target.name().name() + "_lake");
+    }
+
+    /** Returns the name of the incremental view that writes to the table of {@link #lakeName}. */
+    public QualifiedName lakeViewName() {
+        return QualifiedName.of(target.database(), "_" + target.name().name() + "_to_lake");
+    }
+
     /** Returns the name that a mirrored database gives to the table which stores the rows behind the Distributed table {@code table}. */
     public static String localNameOf(String table) {
         return "_" + table + "_local";

@@ -1,4 +1,4 @@
-package io.millrace.pipelines.proposal;
+package io.millrace.pipelines.naming;
 
 import io.millrace.database.table.iceberg.IcebergSetting;
 import io.millrace.sql.syntax.Literal;
@@ -38,23 +38,24 @@ public record LakeRequest(String place, List<Setting> settings, Set<String> coll
                 || settings.stream().anyMatch(given -> given.name().equals(key.key()));
     }
 
-    private boolean hasCatalog() {
+    public boolean hasCatalog() {
         return has(IcebergSetting.STORAGE_CATALOG_URL);
     }
 
     /** A catalog chooses the folder itself. */
-    String engine(QualifiedName table) {
+    public String engine(QualifiedName table) {
         String address = SqlText.string(hasCatalog() ? place : below(table));
         return switch (Kind.of(place)) {
-            case COLLECTION -> "IcebergS3(" + SqlText.identifier(place)
-                    + (hasCatalog() ? "" : ", filename = " + SqlText.string(path(table, "/"))) + ")";
+            case COLLECTION ->
+                (collectionKeys.contains("path") ? "IcebergLocal(" : "IcebergS3(") + SqlText.identifier(place)
+                        + (hasCatalog() ? "" : ", filename = " + SqlText.string(path(table, "/"))) + ")";
             case URL -> "IcebergS3(" + address + ")";
             case DIRECTORY -> "IcebergLocal(" + address + ")";
         };
     }
 
     /** The given ones, and those that a catalog needs besides. */
-    List<Setting> settingsOf(QualifiedName table) {
+    public List<Setting> settingsOf(QualifiedName table) {
         List<Setting> all = new ArrayList<>();
         if (hasCatalog() && !has(IcebergSetting.STORAGE_CATALOG_TYPE)) {
             all.add(new Setting(IcebergSetting.STORAGE_CATALOG_TYPE.key(), new Literal.StringLiteral("rest")));
@@ -67,7 +68,7 @@ public record LakeRequest(String place, List<Setting> settings, Set<String> coll
     }
 
     /** Where other engines find the table, as the end of a sentence. It quotes no value of a collection. */
-    String whereabouts(QualifiedName table) {
+    public String whereabouts(QualifiedName table) {
         if (hasCatalog()) {
             return "in the catalog, " + (has(IcebergSetting.ICEBERG_TABLE_NAME) ? "under its iceberg_table_name"
                     : "as " + path(table, "."));
@@ -90,8 +91,7 @@ public record LakeRequest(String place, List<Setting> settings, Set<String> coll
 
     /** Without a character that means something in a URL, and still different for different names. */
     private static String step(String name) {
-        return name.matches("[\\w-]+") ? name
-                : FreeNames.ofTopic(name) + "_" + HexFormat.of().toHexDigits(name.hashCode());
+        return name.matches("[\\w-]+") ? name : PlainNames.of(name) + "_" + HexFormat.of().toHexDigits(name.hashCode());
     }
 
     @Override

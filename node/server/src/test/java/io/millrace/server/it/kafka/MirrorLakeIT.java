@@ -1,0 +1,104 @@
+package io.millrace.server.it.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.ingest.consume.EmbeddedBroker;
+import io.millrace.lake.iceberg.SmallCatalog;
+import io.millrace.server.it.lake.LakeLines;
+import io.millrace.server.main.TestNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A mirrored database gives each of its tables an Iceberg table, which pyiceberg reads. */
+final class MirrorLakeIT {
+    @TempDir
+    private static Path dir;
+    private static EmbeddedBroker broker;
+    private static ChangeTopics changes;
+    private static TestNode node;
+
+    @BeforeAll
+    static void start() throws Exception {
+        broker = new EmbeddedBroker(Map.of());
+        changes = new ChangeTopics(broker);
+        node = TestNode.alone(dir.resolve("data"), """
+                user_files_path: %s
+                test: {failpoints: true, arm: ['mirror.lake.after=error@0.3/1']}
+                users: {default: {access_management: 1, named_collection_control: 1}}
+                profiles: {default: {stream_flush_interval_ms: 50, stream_poll_timeout_ms: 20}}
+                """.formatted(Files.createDirectory(dir.resolve("files"))));
+    }
+
+    @AfterAll
+    static void stop() {
+        changes.close();
+        node.close();
+        broker.close();
+    }
+
+    private static void awaitLake(String table, String... rows) throws Exception {
+        changes.flush();
+        node.await("SELECT * EXCEPT (_cdc_version, _cdc_deleted) FROM shop." + table + " ORDER BY id"
+                + LakeLines.LIKE_PYTHON, String.join("\n", rows));
+        node.await("SELECT lake_as_of > " + node.ask("SELECT toUnixTimestamp(now())")
+                + ", lake_error FROM shop._status WHERE table = '" + table + "' FORMAT CSV", "1,\"\"");
+        assertThat(LakeLines.of(dir.resolve("files/lake/shop").resolve(table))).containsExactlyInAnyOrder(rows);
+    }
+
+    @Test
+    void followsNewTablesColumnsKeysAndTruncate() throws Exception {
+        LakeLines.assumeInstalled();
+        for (String table : List.of("a", "b", "log")) {
+            broker.createTopic("shop.public." + table, 1);
+        }
+        IntStream.range(0, 3).forEach(id -> changes.send("shop.public.a", 'c', id, "'x':" + 10 * id));
+        changes.send("shop.public.log", "", 'c', "{'line':'one'}", "");
+        changes.pipe(node, "shop.public.*", ", lake = 'lake/', kafka_mirror_lake_interval_seconds = 1");
+        awaitLake("a", "0\t0", "1\t10", "2\t20");
+        node.await("SELECT state, lake_error LIKE '%has no key%' FROM shop._status WHERE topic = 'shop.public.log'",
+                "running\t1");
+
+        changes.send("shop.public.b", 'c', 1, "");
+        changes.send("shop.public.a", 'd', 0, "");
+        changes.send("shop.public.a", 'u', 1, "'y':11");
+        changes.flush();
+        node.await("SELECT state FROM shop._status WHERE table = 'a'", "question");
+        node.run("SYSTEM ANSWER MIRROR shop.a 'rename x to y'");
+        changes.send("shop.public.a", 'c', 3, "'y':30,'note':'new'");
+        awaitLake("a", "1\t11\tNone", "2\t20\tNone", "3\t30\tnew");
+        awaitLake("b", "1");
+
+        changes.send("shop.public.a", "{'y':20}", 'u', "{'id':4,'y':20,'note':'moved'}", "");
+        changes.send("shop.public.b", "", 't', "null", "");
+        changes.send("shop.public.b", 'c', 2, "");
+        awaitLake("a", "1\t11\tNone", "3\t30\tnew", "4\t20\tmoved");
+        awaitLake("b", "2");
+        assertThat(node.ask("SELECT create_table_query FROM system.tables WHERE name = '_a_lake'"))
+                .contains("ORDER BY y");
+        node.run("DROP DATABASE shop");
+    }
+
+    @Test
+    void keepsTheSettingsOfACatalogInANamedCollection() throws Exception {
+        broker.createTopic("firm.public.staff", 1);
+        changes.send("firm.public.staff", 'c', 1, "'name':'Ada'");
+        try (SmallCatalog catalog = new SmallCatalog("file:" + dir.resolve("files/house"))) {
+            changes.pipe(node, "firm.public.*",
+                    ", lake = 'house/', iceberg_format_version = 3, kafka_mirror_lake_interval_seconds = 1, storage_catalog_url = '"
+                            + catalog.url() + "', storage_catalog_credential = 'id:" + SmallCatalog.SECRET + "'");
+            node.await("SELECT name FROM file('house/firm/staff/data/**/*.parquet', Parquet, 'name String')", "Ada");
+            node.await("SELECT isNotNull(lake_as_of), empty(lake_error) FROM firm._status", "1\t1");
+            assertThat(node.ask("SELECT create_table_query FROM system.tables WHERE database = 'firm'"))
+                    .contains("IcebergLocal(firm_lake)")
+                    .doesNotContain(SmallCatalog.SECRET);
+            node.run("DROP DATABASE firm");
+        }
+    }
+}
