@@ -149,6 +149,7 @@ final class ColumnAlteration {
         if (next.isStored() != old.isStored()) {
             next = new CatalogColumn(nextId++, next.declaredType(), written); // so that old values never come back
         } else if (next.isStored() && !next.type().equals(old.type()) && table.kind() != TableKind.NULL
+                && !table.isKeyedLake()
                 && !table.kind().has(TableKind.Feature.STREAM)) {
             next = next.after(typeChange(table, old, next));
         }

@@ -50,7 +50,7 @@ public final class IncrementalFeature implements Feature {
                     _ -> List.of());
         });
         registry.provide(IncrementalRounds.class, call -> new ViewRound(services, call).run());
-        registry.addDdlHook(new ViewChecks(tables, resources));
+        registry.addDdlHook(new ViewChecks(tables, catalog.applied(), resources));
         registry.whenOpen(open -> {
             ddl.set(open.ddl().ddl());
             open.statements()

@@ -30,6 +30,7 @@ import io.millrace.values.type.Block;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.time.Duration;
@@ -92,14 +93,21 @@ final class LakeRows implements ViewRows, AutoCloseable {
         return round.rowCount();
     }
 
-    /** The result keeps a column only while its new type holds the old values. But their text may then be another. */
+    /**
+     * A round changes the type of a stored column only if the new one holds the old values. But their text may then be another, an Enum may have other
+     * names, and the user may convert IMMUTABLE rows to any type.
+     */
     @Override
     public ViewRows.Origin originOf(String column) {
         CatalogColumn stored = definition.columns().stored(column).orElseThrow();
         DataType type = TypeTraits.plain(stored.type());
-        boolean isText = TypeTraits.plain(lake.table().column(column).orElseThrow().type()) instanceof StringType;
-        return new ViewRows.Origin(stored.id() + (isText ? " " + type.text() : ""),
-                stored.type().isNullable() && stored.written().defaultKind() != DdlStatement.DefaultKind.DEFAULT);
+        boolean isText = TypeTraits.contains(type, EnumType.class::isInstance)
+                || TypeTraits.plain(lake.table().column(column).orElseThrow().type()) instanceof StringType;
+        return new ViewRows.Origin(
+                stored.id() + (isText ? " " + type.text() : "")
+                        + (definition.keepsRows() ? " " + stored.sinceVersion() : ""),
+                stored.type().isNullable() && stored.typeChanges().isEmpty()
+                        && stored.written().defaultKind() != DdlStatement.DefaultKind.DEFAULT);
     }
 
     @Override

@@ -32,13 +32,14 @@ import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Checks an incremental view that a statement creates or changes, as its first round would. It also tells the author of an ordinary view on a
  * keyed table that such a view counts versions. Thread-safe.
  */
-public record ViewChecks(CheckedTables tables, QueryResources resources) implements DdlHook {
+public record ViewChecks(CheckedTables tables, Supplier<Catalog> live, QueryResources resources) implements DdlHook {
 
     @Override
     public DdlStatement complete(DdlStatement statement, String database) {
@@ -61,7 +62,7 @@ public record ViewChecks(CheckedTables tables, QueryResources resources) impleme
 
     @Override
     public void checkDraft(Catalog before, CatalogStep step, CheckedTables draft, QueryContext context) {
-        new ViewChecks(draft, resources).guard(context).check(before, step);
+        new ViewChecks(draft, live, resources).guard(context).check(before, step);
     }
 
     @Override
@@ -83,7 +84,7 @@ public record ViewChecks(CheckedTables tables, QueryResources resources) impleme
                 }).toList();
                 defined.stream()
                         .filter(TableEntry::isIncremental)
-                        .forEach(view -> checkView(view, step.next(), before.byUuid(view.uuid()).isEmpty()));
+                        .forEach(view -> checkView(view, step.next()));
                 defined.forEach(view -> checkSourceGetsRows(view, step.next()));
                 notices.clear();
                 defined.forEach(view -> versionNotice(view, step.next()).ifPresent(notices::add));
@@ -104,14 +105,14 @@ public record ViewChecks(CheckedTables tables, QueryResources resources) impleme
         };
     }
 
-    private void checkView(TableEntry view, Catalog catalog, boolean isNew) {
+    private void checkView(TableEntry view, Catalog catalog) {
         QueryContext context = BackgroundInsert.context(StatementSettings.clauseOf(view.query().orElseThrow()),
                 tables.services(), view.database(), resources);
         try (Allowance allowance = context.allowance()) {
             ViewDefinition definition = allowance.during(() -> ViewDefinition.of(view, catalog,
                     new Planning(context, tables, catalog), tables.services().server().definers()));
             checkTtl(definition, catalog);
-            definition.lake().filter(_ -> isNew).ifPresent(lake -> checkLake(definition, lake, catalog));
+            definition.lake().ifPresent(lake -> checkLake(definition, lake, catalog));
             definition.receiver()
                     .ifPresent(receiver -> definition.shape()
                             .columns()
@@ -128,7 +129,7 @@ public record ViewChecks(CheckedTables tables, QueryResources resources) impleme
     }
 
     /** Later rounds change the lake's columns by themselves. At the start, a difference is more likely a mistake. */
-    private static void checkLake(ViewDefinition definition, LakeReceiver lake, Catalog catalog) {
+    private void checkLake(ViewDefinition definition, LakeReceiver lake, Catalog catalog) {
         QualifiedName name = lake.table().name();
         if (catalog.tables()
                 .anyMatch(other -> !other.uuid().equals(definition.view().uuid())
@@ -136,7 +137,12 @@ public record ViewChecks(CheckedTables tables, QueryResources resources) impleme
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "Another view writes to the Iceberg table " + name
                     + ", which can have the rows of only one. Drop that view, or use another table");
         }
-        lake.alteration(definition.shape().columns()).ifPresent(alter -> {
+        boolean isNew = !live.get()
+                .entry(definition.view().name())
+                .flatMap(TableEntry::refresh)
+                .flatMap(RefreshClause::changesTo)
+                .equals(Optional.of(name));
+        lake.alteration(definition.shape().columns()).filter(_ -> isNew).ifPresent(alter -> {
             throw new UserException(ErrorCode.INCOMPATIBLE_COLUMNS, "The Iceberg table " + name
                     + " must have the columns of the query, in types that hold all their values. Use CAST in the query, or run "
                     + alter);

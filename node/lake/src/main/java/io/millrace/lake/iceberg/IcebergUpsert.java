@@ -69,12 +69,7 @@ final class IcebergUpsert {
 
     /** Returns nothing if the table has these rows already. */
     Optional<LakeAppend.Outcome> run(LakeOwner owner) {
-        Optional<UpsertProgress> last = state.progress()
-                .or(() -> owner.predecessors()
-                        .stream()
-                        .flatMap(id -> WriterState.of(base, id).progress().stream())
-                        .findFirst())
-                .map(UpsertProgress::of);
+        Optional<UpsertProgress> last = lastCommit(owner);
         if (last.filter(progress -> progress.epochMs() > rows.epochMs()).isPresent()) {
             throw new UserException(ErrorCode.ABORTED, "The Iceberg table " + table.versions().name()
                     + " has the rows of a view that began later, at "
@@ -88,20 +83,13 @@ final class IcebergUpsert {
         }
         return switch (LaterSnapshots.of(base, last)) {
             case LaterSnapshots.None _ ->
-                own.isPresent() ? update(own.get().version(), own.get().floor()) : rewrite("the view is new to it");
+                own.isPresent() ? update(own.get(), false) : rewrite("the view is new to it");
             case LaterSnapshots.Compacted _ ->
-                own.isPresent() ? update(own.get().version(), own.get().version()) : rewrite("the view is new to it");
-            case LaterSnapshots.Expired _ -> rewrite("another engine has committed snapshots, and expired them");
+                own.isPresent() ? update(own.get(), true) : rewrite("the view is new to it");
+            case LaterSnapshots.Expired _ -> rewrite("the snapshots since its last commit have expired");
             case LaterSnapshots.Changed(String how) -> {
                 if (!owner.overwritesOthers()) {
-                    throw new UserException(ErrorCode.INCORRECT_DATA, "The Iceberg table " + table.versions().name()
-                            + " " + how
-                            + ". Nothing is written to it. To replace all of its rows by the view's, give the table after TO this setting, with ALTER TABLE … MODIFY SETTING: "
-                            + WriterState.lastWriterOf(base)
-                                    .filter(_ -> last.isEmpty())
-                                    .map(id -> IcebergSetting.ICEBERG_PREVIOUS_WRITERS.key() + " = "
-                                            + SqlText.string(id))
-                                    .orElse(IcebergSetting.ICEBERG_OVERWRITE_FOREIGN_ROWS.key() + " = 1"));
+                    throw refusal(how, IcebergSetting.ICEBERG_OVERWRITE_FOREIGN_ROWS.key() + " = 1");
                 }
                 LOG.warn("The Iceberg table {} {}. Those changes are overwritten", table.versions().name(), how);
                 yield rewrite("another writer has changed its rows");
@@ -109,12 +97,36 @@ final class IcebergUpsert {
         };
     }
 
-    /** @param version the table has the view's rows up to it */
-    private Optional<LakeAppend.Outcome> update(long version, long floor) {
+    /** Returns the progress of the last writer with a key, which must be the owner or one that it succeeds. */
+    private Optional<UpsertProgress> lastCommit(LakeOwner owner) {
+        String last = WriterState.lastWriterOf(base).orElse(writerId);
+        if (!last.equals(writerId) && state.progress().isPresent()) {
+            throw new UserException(ErrorCode.INCORRECT_DATA,
+                    "The Iceberg table " + table.versions().name() + " was taken over by the table with the UUID "
+                            + last
+                            + ". Nothing is written to it. To take it back, create the table after TO again");
+        }
+        if (!last.equals(writerId) && !owner.predecessors().contains(last)) {
+            throw refusal("has rows that this table has not written",
+                    IcebergSetting.ICEBERG_PREVIOUS_WRITERS.key() + " = " + SqlText.string(last));
+        }
+        return WriterState.of(base, last).progress().map(UpsertProgress::of);
+    }
+
+    private UserException refusal(String how, String setting) {
+        return new UserException(ErrorCode.INCORRECT_DATA, "The Iceberg table " + table.versions().name() + " " + how
+                + ". Nothing is written to it. To replace all of its rows by the view's, give the table after TO this setting, with ALTER TABLE … MODIFY SETTING: "
+                + setting);
+    }
+
+    /** A compaction gets a commit also without changed rows. Otherwise the last one would expire, and with it the proof that no row was changed. */
+    private Optional<LakeAppend.Outcome> update(UpsertProgress last, boolean isCompacted) {
+        long version = last.version();
+        long floor = isCompacted ? version : last.floor();
         if (changes.needsAllRows()) {
             return rewrite("the view has other columns");
         }
-        if (version == rows.version() && !changes.changesSchema()) {
+        if (version == rows.version() && !changes.changesSchema() && !isCompacted) {
             return Optional.empty();
         }
         if (key().isEmpty()) {

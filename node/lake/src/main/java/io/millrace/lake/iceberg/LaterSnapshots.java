@@ -18,7 +18,7 @@ sealed interface LaterSnapshots {
     /** They have moved rows between files, and changed none. */
     record Compacted() implements LaterSnapshots {}
 
-    /** They have expired snapshots of their own, so it cannot be told. */
+    /** The snapshots in between have expired, so it cannot be told. */
     record Expired() implements LaterSnapshots {}
 
     /** @param how what the table "has", to complete a sentence */
@@ -43,7 +43,7 @@ sealed interface LaterSnapshots {
             found = new Compacted();
             Snapshot parent = snapshot.parentId() == null ? null : table.snapshot(snapshot.parentId());
             if (parent == null) {
-                return snapshot.sequenceNumber() == sequence + 1 ? found : new Expired();
+                return new Expired();
             }
             snapshot = parent;
         }

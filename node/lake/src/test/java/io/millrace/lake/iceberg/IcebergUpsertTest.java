@@ -37,6 +37,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.ExpireSnapshots;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.RewriteFiles;
 import org.apache.iceberg.Table;
@@ -309,7 +310,25 @@ final class IcebergUpsertTest {
                 .hasMessageEndingWith("iceberg_previous_writers = 'w'");
         assertThat(table.upsert(new LakeOwner("next", List.of("idle", "w"), false), view, NO_FAULTS)).isPresent();
         assertThat(values()).isEqualTo(view.values());
-        assertThatThrownBy(this::upsert).hasMessageContaining("has been changed by another writer");
+        assertThatThrownBy(() -> table.upsert(new LakeOwner("w", List.of("next"), true), view, NO_FAULTS))
+                .hasMessageContaining("was taken over");
+    }
+
+    @Test
+    void aCompactionAndAnExpiryDoNotHideARollback() {
+        createWithRows(100);
+        change(5);
+        upsert();
+        lake.asAnotherEngine(PLACE,
+                other -> other.manageSnapshots().rollbackTo(other.currentSnapshot().parentId()).commit());
+        lake.asAnotherEngine(PLACE, other -> other.rewriteManifests().clusterBy(_ -> 0).commit());
+        lake.asAnotherEngine(PLACE,
+                other -> other.expireSnapshots()
+                        .expireOlderThan(Long.MAX_VALUE)
+                        .cleanupLevel(ExpireSnapshots.CleanupLevel.NONE)
+                        .commit());
+        assertThat(rowsWritten()).isEqualTo(100);
+        assertThat(values()).isEqualTo(view.values());
     }
 
     @Test

@@ -36,7 +36,11 @@ record LakeDesign(MirrorTables mirror, Catalog catalog, LakeRequest lake, long i
      */
     Optional<String> nextStatement() {
         Optional<TableEntry> view = catalog.entry(mirror.lakeViewName());
-        if (view.filter(found -> found.isDetached() || !found.isIncremental() || !hasOwnQuery(found)).isPresent()) {
+        view.filter(found -> !found.isIncremental()).ifPresent(found -> {
+            throw new UserException(ErrorCode.TABLE_ALREADY_EXISTS,
+                    "The view for the lake needs the name " + found.name() + ". Rename what has it");
+        });
+        if (view.filter(found -> found.isDetached() || !hasOwnQuery(found)).isPresent()) {
             return Optional.empty();
         }
         if (mirror.history().key().isEmpty()) {

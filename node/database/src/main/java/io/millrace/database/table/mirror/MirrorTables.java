@@ -133,7 +133,7 @@ public record MirrorTables(TableEntry queue, TableEntry view, TableEntry target,
 
     /** Returns the name of the incremental view that writes to the table of {@link #lakeName}. */
     public QualifiedName lakeViewName() {
-        return QualifiedName.of(target.database(), "_" + target.name().name() + "_to_lake");
+        return QualifiedName.of(target.database(), "_" + target.name().name() + "_lake_view");
     }
 
     /** Returns the name that a mirrored database gives to the table which stores the rows behind the Distributed table {@code table}. */

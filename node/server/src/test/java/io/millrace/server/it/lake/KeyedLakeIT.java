@@ -132,6 +132,19 @@ final class KeyedLakeIT {
                 .isEqualTo("huge\tString\nid\tInt32\ntotal\tNullable(String)");
     }
 
+    @Test
+    void followsTheNamesOfAnEnumInItsKeyAndAWiderTypeInANullableColumn() throws Exception {
+        node.run("CREATE DATABASE names",
+                "CREATE TABLE names.t (kind Enum8('a' = 1), n Int32) ENGINE = ReplacingMergeTree ORDER BY kind",
+                "INSERT INTO names.t VALUES (1, 5)",
+                "CREATE TABLE names.lake (kind Enum8('a' = 1), n Nullable(Int32)) ENGINE = IcebergLocal('names') ORDER BY kind SETTINGS iceberg_shared_directory = 1",
+                "CREATE MATERIALIZED VIEW names.view REFRESH EVERY 1 YEAR INCREMENTAL TO names.lake AS SELECT * FROM names.t",
+                "SYSTEM WAIT VIEW names.view",
+                "ALTER TABLE names.t MODIFY COLUMN kind Enum8('b' = 1), MODIFY COLUMN n Int64");
+        assertThat(refresh("names")).isEmpty();
+        assertThat(LakeLines.of(dir.resolve("files/names"))).containsExactly("b\t5");
+    }
+
     private static void alter(String action) throws Exception {
         node.run("ALTER TABLE columns.stored " + action, "ALTER TABLE columns.orders " + action);
     }
