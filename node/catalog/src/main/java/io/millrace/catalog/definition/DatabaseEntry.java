@@ -9,7 +9,8 @@ import java.util.UUID;
 /** A database and its tables by name, detached ones included. Immutable. */
 public record DatabaseEntry(String name, UUID uuid, Map<String, TableEntry> tables) {
     public DatabaseEntry {
-        tables = Collections.unmodifiableMap(new TreeMap<>(tables));
+        // A map that is known to be sorted is copied in linear time, and each statement copies this one.
+        tables = Collections.unmodifiableSortedMap(new TreeMap<>(tables));
     }
 
     public Optional<TableEntry> table(String tableName) {

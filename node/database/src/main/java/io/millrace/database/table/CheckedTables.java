@@ -4,6 +4,7 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.TableEngine;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
 import java.util.Map;
@@ -22,6 +23,11 @@ public interface CheckedTables extends TableResolver {
 
     /** Returns the open engine of a table, whose stored values a check may read. */
     Optional<TableEngine> engine(UUID table);
+
+    /** Returns the CREATE statement of a table as text. Each ALTER asks for those of all views. */
+    default String textOf(TableEntry entry) {
+        return SqlText.format(entry.create());
+    }
 
     /** Returns a table as this node's shard has it. */
     Optional<TableSource> find(UUID table);

@@ -20,6 +20,7 @@ import io.millrace.sql.table.FileTables;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,9 +34,12 @@ public final class DraftTables implements CheckedTables {
     private final LiveTables live;
     private final Catalog catalog;
     private final TableServices services;
+    private final IdentityHashMap<TableEntry, String> texts;
     private final Map<UUID, TableSource> sources = new HashMap<>();
 
-    public DraftTables(LiveTables live, Catalog catalog) {
+    /** @param texts remembers {@link #textOf} from one catalog to the next, which shares most of its entries */
+    public DraftTables(LiveTables live, Catalog catalog, IdentityHashMap<TableEntry, String> texts) {
+        this.texts = texts;
         this.live = live;
         this.catalog = catalog;
         TableServices node = live.services();
@@ -74,6 +78,11 @@ public final class DraftTables implements CheckedTables {
     @Override
     public Optional<TableEngine> engine(UUID table) {
         return Optional.empty();
+    }
+
+    @Override
+    public String textOf(TableEntry entry) {
+        return texts.computeIfAbsent(entry, CheckedTables.super::textOf);
     }
 
     @Override

@@ -59,7 +59,7 @@ record ViewCheck(Catalog old, Catalog next, TableServices services, CheckedTable
         InsertPlanner was = planner(old, seeing(before));
         InsertPlanner will = planner(next, seeing(after));
         String name = SqlText.name(after.name());
-        Stream<TableEntry> naming = views().filter(view -> SqlText.format(view.create()).contains(name))
+        Stream<TableEntry> naming = views().filter(view -> live.textOf(view).contains(name))
                 .filter(view -> mayObject(view, after.name()));
         Stream.concat(naming, viewsLeadingTo(after.name()))
                 .distinct()

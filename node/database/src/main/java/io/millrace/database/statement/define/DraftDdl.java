@@ -10,6 +10,7 @@ import io.millrace.catalog.definition.ColumnTypes;
 import io.millrace.catalog.definition.Completion;
 import io.millrace.catalog.definition.NestedColumns;
 import io.millrace.catalog.definition.TableArguments;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.database.statement.need.RequestScope;
 import io.millrace.database.statement.need.StatementNeeds;
@@ -25,8 +26,8 @@ import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.ToTimeCalls;
 import io.millrace.sql.syntax.TypeName;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.values.error.UserException;
 import io.millrace.values.type.Schema;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -36,8 +37,12 @@ import java.util.UUID;
  * Used by the thread of one statement.
  *
  * @param context has the author of the statements, and the database for names without one
+ * @param texts see {@link DraftTables}
  */
-public record DraftDdl(LoggedDdl logged, QueryContext context) {
+public record DraftDdl(LoggedDdl logged, QueryContext context, IdentityHashMap<TableEntry, String> texts) {
+    public DraftDdl(LoggedDdl logged, QueryContext context) {
+        this(logged, context, new IdentityHashMap<>());
+    }
 
     /** @param statement as it would be logged */
     public record Drafted(DdlStatement statement, CatalogStep step) {}
@@ -122,7 +127,7 @@ public record DraftDdl(LoggedDdl logged, QueryContext context) {
     }
 
     private DraftTables tablesOf(Catalog catalog) {
-        DraftTables tables = new DraftTables(logged.tables(), catalog);
+        DraftTables tables = new DraftTables(logged.tables(), catalog, texts);
         var _ = context.useDictionaries(tables);
         return tables;
     }
