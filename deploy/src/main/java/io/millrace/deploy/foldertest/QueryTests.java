@@ -7,7 +7,6 @@ import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.parser.SqlScript;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
-import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.table.TopicCall;
@@ -112,9 +111,7 @@ record QueryTests(Path directory, NodeSession node, boolean updates, boolean isM
                 || statement instanceof DdlStatement.CreateDatabase
                 || statement instanceof DdlStatement.AlterNamedCollection
                 || SyntaxTrees.any(statement, AlterAction.ModifySetting.class::isInstance);
-        if (defines || SyntaxTrees.any(statement, node -> node instanceof Expression.FunctionCall call
-                && Stream.of(TopicCall.Kind.values())
-                        .anyMatch(kind -> kind.function().equalsIgnoreCase(call.name())))) {
+        if (defines || TopicCall.isIn(statement)) {
             throw new UserException(ErrorCode.QUERY_NOT_ALLOWED,
                     "A test may not create objects, change their settings or look at topics. Declare objects in the folder");
         }

@@ -26,7 +26,7 @@ public record Applied(String folder, long digest, Set<Long> properties, Set<Long
     public enum Flag {
         /** An apply has begun to change the object, and has not ended. */
         CHANGING,
-        /** That apply creates the object, so all its rows come from the folder's new views. */
+        /** That apply creates the object, so all its rows come from the folder's new views. A view with TO loses it when it has written its history. */
         CREATED,
         /** That apply has paused this Kafka table, and must let it go on. */
         PAUSED,

@@ -13,6 +13,9 @@ import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.SyntaxTrees;
+import io.millrace.sql.table.TopicCall;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,8 +46,11 @@ public record StandIns(String broker, String registry) {
     /** Returns the files with each statement changed, and with a stand-in for each named collection that they use but do not declare. */
     public FolderFiles in(FolderFiles files) {
         Map<ObjectName, Declaration> changed = new LinkedHashMap<>();
-        files.declarations()
-                .forEach((object, declared) -> changed.put(object, declared.with(in(declared.statement(), object))));
+        files.declarations().forEach((object, declared) -> {
+            if (!TopicCall.isIn(declared.statement())) {
+                changed.put(object, declared.with(in(declared.statement(), object)));
+            }
+        });
         for (Declaration user : List.copyOf(changed.values())) {
             SyntaxTrees.nodes(user.statement())
                     .flatMap(node -> node instanceof DdlStatement.Engine engine
@@ -54,7 +60,14 @@ public record StandIns(String broker, String registry) {
                             object -> new Declaration(object, collection(name, List.of()), List.of(), Directives.NONE,
                                     user.places())));
         }
-        return new FolderFiles(changed, files.mistakes(), files.brokenNames());
+        Stream<Mistake> samples = files.declarations()
+                .values()
+                .stream()
+                .filter(declared -> TopicCall.isIn(declared.statement()))
+                .map(declared -> declared.mistake(new UserException(ErrorCode.QUERY_NOT_ALLOWED,
+                        "A test may not look at topics. Write the columns out")));
+        return new FolderFiles(changed, Stream.concat(files.mistakes().stream(), samples).toList(),
+                files.brokenNames());
     }
 
     /** Returns the topics that the Kafka tables of the files name. A test creates them, since its broker has none. */
@@ -107,7 +120,7 @@ public record StandIns(String broker, String registry) {
     private DdlStatement.Storage in(DdlStatement.Storage storage, ObjectName object) {
         DdlStatement.Engine engine = storage.engine();
         if (engine == null) {
-            return storage;
+            return storage.withSettings(without(storage.settings())); // The table may copy the engine of another one.
         }
         return switch (EngineName.find(engine.name()).map(EngineName::kind).orElse(TableKind.UNREADABLE)) {
             case KAFKA -> {

@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -110,10 +111,20 @@ record History(Wanted wanted, PlanDraft draft, Flows flows, RowFacts rows, boole
                     "An earlier job of the view has failed, and may have left rows in a target that others write to."
                             + " See system.jobs. Delete those rows, and then add --overwrite");
         }
+        if (adds && !overwrites && written.stream().anyMatch(this::hasRows) && draft.wasDropped(wanted.object())) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "The view has been there before, so its target may have its history already."
+                            + " Write '-- history: keep' or '-- history: reprocess' before it. Or delete its rows, and then add --overwrite");
+        }
         Step step = withLoss
                 .apply(wanted.step(wanted.replacing(replaces, true), why + " It gets the history of " + source() + ".")
                         .over(source.get().name()));
-        draft.take(adds ? step.with(QuerySettings.ALLOW_POPULATE_INTO_NON_EMPTY_TABLE, true) : step);
+        Step filling = adds ? step.with(QuerySettings.ALLOW_POPULATE_INTO_NON_EMPTY_TABLE, true) : step;
+        if (view().target() == null) {
+            draft.take(filling);
+        } else {
+            draft.take(filling, Applied.Flag.CREATED);
+        }
     }
 
     /** Fills a new hidden table for the view, which takes the place of the old one when it has caught up. */
@@ -128,10 +139,11 @@ record History(Wanted wanted, PlanDraft draft, Flows flows, RowFacts rows, boole
                 .over(source.name());
         boolean hasOtherSource = !ViewSources.of(draft.catalog().require(wanted.name())).equals(Optional.of(source()));
         draft.take(hasOtherSource ? step.dropping("The rows that it has from its former source.")
-                : source.kind() == TableKind.KAFKA ? step.losing("The rows of messages that Kafka no longer has.")
+                : source.kind() == TableKind.KAFKA ? step.dropping("The rows of messages that Kafka no longer has.")
                         : TtlClauses.of(source).changesRows()
-                                ? step.losing("The rows that come from what has expired in " + source.name() + ".")
-                                : step);
+                                ? step.dropping("The rows that come from what has expired in " + source.name() + ".")
+                                : step.losing("The rows that come from what has been deleted from " + source.name()
+                                        + ", if anything has."));
     }
 
     /** Changes the query of a view whose target stays. */
@@ -232,6 +244,27 @@ record History(Wanted wanted, PlanDraft draft, Flows flows, RowFacts rows, boole
                 throw TableSteps.otherGroup(wanted.object());
             }
         }
+        flows.leaving()
+                .stream()
+                .flatMap(object -> object.entryIn(draft.live()).stream())
+                .filter(this::isBypassed)
+                .findFirst()
+                .ifPresent(old -> {
+                    throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                            "The view is on a new way from the source of " + old.name()
+                                    + " to its target, and the files no longer have that view."
+                                    + " Rows would take both ways until it is dropped. Write '-- renamed from "
+                                    + old.name() + "' before the view that writes to that target");
+                });
+    }
+
+    /** Whether the rows of another view's source will reach its target through this view. */
+    private boolean isBypassed(TableEntry other) {
+        BiPredicate<QualifiedName, QualifiedName> reaches = (from,
+                to) -> flows.wanted().reachedFrom(from).stream().anyMatch(table -> table.name().equals(to));
+        return other.target().isPresent()
+                && ViewSources.of(other).filter(source -> reaches.test(source, wanted.name())).isPresent()
+                && reaches.test(wanted.name(), ForwardingTables.of(other.name(), draft.live()).getLast());
     }
 
     /** Whether the view's source reads a topic of another Kafka table, with another group. */

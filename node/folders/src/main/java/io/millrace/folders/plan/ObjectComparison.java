@@ -42,11 +42,11 @@ final class ObjectComparison {
 
     /**
      * @param isOfMirror whether a mirror maintains the object
+     * @param followsView whether a view gives it its columns
      * @throws UserException if the file changes what no statement may change
      */
     ObjectComparison(Differences differences, Definition actual, Optional<Applied> applied,
-            Map<String, String> formerColumns, boolean isOfMirror,
-            boolean overwrites) {
+            Map<String, String> formerColumns, boolean isOfMirror, boolean followsView, boolean overwrites) {
         this.wanted = differences.wanted();
         this.applied = applied;
         this.differences = differences;
@@ -71,6 +71,8 @@ final class ObjectComparison {
         for (Property property : different) {
             if (isOfMirror && isMaintainedByMirror(property)) {
                 keepForMirror(property, written.get(property));
+            } else if (followsView && property.is(Property.Kind.COLUMN)) {
+                kept.add(property);
             } else if (property.equals(Differences.PAUSE) && kept.contains(property)) {
                 if (applied.filter(last -> last.has(Applied.Flag.PAUSED)).isEmpty()) {
                     remark(Remark.Kind.DRIFT, wanted.object() + " was paused by hand, and stays so.");

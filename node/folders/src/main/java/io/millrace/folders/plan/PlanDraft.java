@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The catalog in memory on which a plan tries its steps, and the steps that have passed. A step that is refused throws, and leaves the
@@ -37,6 +38,7 @@ import java.util.function.Consumer;
 final class PlanDraft {
     private final Catalog live;
     private final DraftDdl ddl;
+    private final Set<ObjectName> onceCreated;
     private final Visibility visibility;
     private final List<Plan.Planned> steps = new ArrayList<>();
     private final List<Remark> denials = new ArrayList<>();
@@ -51,6 +53,11 @@ final class PlanDraft {
         this.ddl = ddl;
         this.visibility = new Visibility(ddl.context().principal());
         this.catalog = live;
+        this.onceCreated = stored.entrySet()
+                .stream()
+                .filter(each -> !each.getValue().has(Applied.Flag.CREATED))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
         stored.forEach((object, applied) -> applied.flags().forEach(flag -> flag(object, flag)));
     }
 
@@ -97,6 +104,11 @@ final class PlanDraft {
     /** Notes what must be stored of an object before the first step runs. */
     void flag(ObjectName object, Applied.Flag flag) {
         flags.computeIfAbsent(object, _ -> EnumSet.noneOf(Applied.Flag.class)).add(flag);
+    }
+
+    /** Whether an apply has created the object, and the cluster has lost it since. */
+    boolean wasDropped(ObjectName object) {
+        return onceCreated.contains(object) && object.entryIn(live).isEmpty();
     }
 
     Set<Applied.Flag> flagsOf(ObjectName object) {

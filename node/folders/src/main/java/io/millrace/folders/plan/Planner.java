@@ -21,6 +21,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -37,6 +38,7 @@ public final class Planner {
     private final RowFacts rows;
     private final Visibility visibility;
     private final Set<ObjectName> ofMirrors;
+    private final RowPaths liveRows;
     private final Map<ObjectName, QualifiedName> formerNames = new HashMap<>();
     private final Map<ObjectName, ObjectComparison> comparisons = new HashMap<>();
     private final List<Mistake> mistakes;
@@ -51,6 +53,7 @@ public final class Planner {
         this.rows = rows;
         this.visibility = new Visibility(ddl.context().principal());
         this.ofMirrors = MirrorObjects.in(live);
+        this.liveRows = new RowPaths(live);
         this.mistakes = new ArrayList<>(folder.files().mistakes());
     }
 
@@ -85,7 +88,7 @@ public final class Planner {
         removed.forEach(this::checkRemoval);
         PlanDraft draft = new PlanDraft(live, ownRecords(), ddl);
         new StepOrder(folder, draft,
-                new History.Flows(new RowPaths(live), new RowPaths(wanted.catalog()), wanted.catalog(), removed), rows,
+                new History.Flows(liveRows, new RowPaths(wanted.catalog()), wanted.catalog(), removed), rows,
                 wanted.objects().values(), comparisons)
                 .run(formerNames, new Removals(draft, wanted.waits().isEmpty() ? removed : Set.of()))
                 .forEach(this::refuse);
@@ -93,6 +96,7 @@ public final class Planner {
             return Plan.withoutSteps(mistakes, remarks);
         }
         remarks.addAll(draft.denials().stream().distinct().toList());
+        wanted.objects().keySet().stream().filter(draft.passed()::containsKey).forEach(this::checkAdoption);
         draft.steps()
                 .stream()
                 .map(Plan.Planned::step)
@@ -169,7 +173,7 @@ public final class Planner {
             ObjectComparison comparison = new ObjectComparison(
                     new Differences(wanted, visibility.controls(object, actual.get())), actual.get(), applied,
                     formerColumnsOf(wanted),
-                    ofMirrors.contains(object), folder.overwrites());
+                    ofMirrors.contains(object), followsView(object), folder.overwrites());
             remarks.addAll(comparison.remarks());
             comparisons.put(object, comparison);
             if (present.entryIn(live).filter(TableEntry::isDetached).isPresent()) {
@@ -191,10 +195,33 @@ public final class Planner {
         return former;
     }
 
+    /** An object with a step becomes the folder's own, and a later apply may drop it. */
+    private void checkAdoption(ObjectName object) {
+        ObjectName present = Optional.ofNullable(formerNames.get(object)).map(ObjectName::table).orElse(object);
+        Optional<Definition> actual = Definition.of(present, live).filter(_ -> ownOf(object).isEmpty());
+        if (actual.filter(definition -> !visibility.controls(object, definition)).isPresent()) {
+            remarks.add(new Remark(Remark.Kind.STOP, object,
+                    "The steps would make " + object + " an object of this folder. That needs the grant to drop it."));
+        } else if (actual.isPresent() && object.kind() == ObjectName.Kind.DATABASE && stored.containsKey(object)
+                && !folder.overwrites()) {
+            remarks.add(new Remark(Remark.Kind.STOP, object, object + " belongs to the folder "
+                    + SqlText.string(Objects.requireNonNull(stored.get(object)).folder())
+                    + ". To take it over, add --overwrite."));
+        }
+    }
+
+    /** Whether it is an Iceberg table that gets its columns from a view. */
+    private boolean followsView(ObjectName object) {
+        return object.entryIn(live)
+                .filter(TableEntry::isKeyedLake)
+                .filter(lake -> !liveRows.writersOf(lake.name()).isEmpty())
+                .isPresent();
+    }
+
     private void checkRemoval(ObjectName object) {
         visibility.require(object);
         Removals.driftOf(Definition.of(object, live).orElseThrow(), ownOf(object).orElseThrow(),
-                ofMirrors.contains(object))
+                ofMirrors.contains(object) || followsView(object))
                 .ifPresent(
                         property -> remarks.add(new Remark(folder.overwrites() ? Remark.Kind.DRIFT : Remark.Kind.STOP,
                                 object, "The files no longer declare " + object

@@ -101,7 +101,10 @@ record TableSteps(ObjectComparison comparison, PlanDraft draft, RowFacts rows) {
                         && (property.is(Property.Kind.INDEX, Property.Kind.PROJECTION)
                                 || (property.is(Property.Kind.CONSTRAINT) && !written.containsKey(property))))
                 .toList();
-        if (!gone.isEmpty()) {
+        if (!gone.isEmpty() && !hasRows(now())) {
+            replaceConstraints(constraint -> gone.contains(Property.Kind.CONSTRAINT.named(constraint.name())),
+                    List.of(), "The file removes " + listed(gone) + ".");
+        } else if (!gone.isEmpty()) {
             draft.take(alter(gone.stream()
                     .<AlterAction> map(property -> property.is(Property.Kind.INDEX)
                             ? new AlterAction.DropIndex(false, property.name())
@@ -300,6 +303,13 @@ record TableSteps(ObjectComparison comparison, PlanDraft draft, RowFacts rows) {
         DdlStatement.TableElements written = wanted().definition().elements();
         Set<Property> open = comparison.openIn(now());
         Set<Property> present = now().properties().keySet();
+        Predicate<DdlStatement.ConstraintDefinition> differs = constraint -> open
+                .contains(Property.Kind.CONSTRAINT.named(constraint.name()));
+        if (!hasRows(now()) && written.constraints().stream().anyMatch(differs)) {
+            replaceConstraints(differs, written.constraints().stream().filter(differs).toList(),
+                    "The file has other constraints.");
+            return;
+        }
         List<AlterAction> actions = new ArrayList<>();
         written.indexes()
                 .stream()
@@ -322,6 +332,22 @@ record TableSteps(ObjectComparison comparison, PlanDraft draft, RowFacts rows) {
         if (!actions.isEmpty()) {
             draft.take(alter(actions, "The file has this. It holds for new rows, and stored ones are not rewritten."));
         }
+    }
+
+    /** Only a MergeTree table has an ALTER for this. A Distributed table has the constraints of the one whose columns it copies. */
+    private void replaceConstraints(Predicate<DdlStatement.ConstraintDefinition> isRemoved,
+            List<DdlStatement.ConstraintDefinition> added, String reason) {
+        DdlStatement.CreateTable old = (DdlStatement.CreateTable) now().statement();
+        DdlStatement.TableElements elements = old.definition();
+        draft.take(
+                wanted().step(
+                        Wanted.withOptions(
+                                old.with(new DdlStatement.TableElements(elements.columns(), elements.indexes(),
+                                        Stream.concat(elements.constraints().stream().filter(isRemoved.negate()),
+                                                added.stream()).toList(),
+                                        elements.projections()), old.storage()),
+                                true, false),
+                        reason + " The table has no rows of its own."));
     }
 
     void modifyTtl() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.folders.definition.ObjectName;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.SqlText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +42,19 @@ final class FolderFilesTest {
 
     private String anyValue() {
         return Stream.generate(() -> any(PIECES)).limit(1 + random.nextInt(8)).collect(Collectors.joining());
+    }
+
+    @Test
+    void aTestKeepsNoAddressOfTheFiles() {
+        FolderFiles files = new StandIns("here:1", "http://here").in(read("""
+                CREATE TABLE queue (a UInt8) ENGINE = Kafka SETTINGS kafka_broker_list = 'prod:9092', kafka_topic_list = 't';
+                CREATE TABLE copy AS queue SETTINGS kafka_broker_list = 'prod:9092';
+                CREATE DATABASE shop ENGINE = Debezium('prod:9092', 'shop.*') SETTINGS kafka_mirror_lake = 's3://prod/lake';
+                CREATE TABLE sampled ORDER BY tuple() EMPTY AS SELECT * FROM kafkaSample('prod:9092', 't');
+                """, Map.of()));
+        assertThat(files.declarations().values()).hasSize(3)
+                .noneMatch(declared -> SqlText.format(declared.statement()).contains("prod"));
+        assertThat(files.mistakes()).singleElement().extracting(Mistake::place).hasToString("a.sql:4:1");
     }
 
     @Test

@@ -3,6 +3,8 @@ package io.millrace.sql.table;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.syntax.SyntaxTrees;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -45,5 +47,11 @@ public record TopicCall(Kind kind, Expression brokers, String topic, Map<String,
     @Override
     public String toString() {
         return kind.function() + options.keySet();
+    }
+
+    /** Whether a statement has such a call, and so asks the brokers that it names. */
+    public static boolean isIn(Statement statement) {
+        return SyntaxTrees.any(statement, node -> node instanceof Expression.FunctionCall call
+                && Stream.of(Kind.values()).anyMatch(kind -> kind.function().equalsIgnoreCase(call.name())));
     }
 }

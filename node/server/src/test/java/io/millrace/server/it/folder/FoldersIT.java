@@ -312,6 +312,56 @@ final class FoldersIT {
     }
 
     @Test
+    void aViewIsComputedAgainFromKafkaOnlyIfRowsMayBeDropped() throws Exception {
+        String view = "CREATE MATERIALIZED VIEW totals ENGINE = SummingMergeTree ORDER BY k AS SELECT 0 AS k, sum(amount) AS total FROM queue;";
+        folder.apply(QUEUE + view);
+        assertThat(folder.plan(QUEUE + view.replace("(amount)", "(amount + 1)"))).contains("Kafka no longer has",
+                "add --allow-drop");
+    }
+
+    @Test
+    void aNewStageDoesNotRunBesideTheViewThatItReplaces() throws Exception {
+        folder.apply(EVENTS + QUEUE + LOADER);
+        String staged = EVENTS + QUEUE + """
+                CREATE TABLE raw (id UInt32, amount UInt32) ORDER BY id;
+                -- history: none
+                CREATE MATERIALIZED VIEW to_raw TO raw AS SELECT id, amount FROM queue;
+                -- history: keep
+                CREATE MATERIALIZED VIEW from_raw TO events AS SELECT id, amount FROM raw;
+                """;
+        assertThat(folder.mistakesOf(staged, "--allow-drop")).contains("both ways", "-- renamed from $.loader");
+        applyStepByStep(staged.replace("-- history: keep", "-- renamed from loader\n-- history: keep"), this::sendOne);
+        assertThat(folder.ask("SELECT count() FROM $.events" + WAIT)).isEqualTo(Integer.toString(messageCount));
+    }
+
+    @Test
+    void aViewThatWasDroppedByHandDoesNotAddItsHistoryAgain() throws Exception {
+        String schema = EVENTS + "CREATE TABLE seen (id UInt32) ORDER BY id;\n";
+        folder.apply(schema);
+        folder.sql("INSERT INTO $.events VALUES (1, 1)", "INSERT INTO $.seen VALUES (7)");
+        String adding = schema + "-- history: add\nCREATE MATERIALIZED VIEW copy TO seen AS SELECT id FROM events;";
+        folder.apply(adding);
+        folder.sql("DROP VIEW $.copy");
+        assertThat(folder.mistakesOf(adding)).contains("has been there before");
+        folder.apply(adding.replace("add", "keep"));
+        assertThat(folder.ask("SELECT count() FROM $.seen")).isEqualTo("2");
+    }
+
+    @Test
+    void theColumnsThatALakeGetsFromItsViewAreNoDifference() throws Exception {
+        folder.apply("");
+        folder.sql("CREATE TABLE $.orders (id Int64, old Int32, n Int32) ENGINE = ReplacingMergeTree ORDER BY id");
+        String schema = """
+                CREATE TABLE lake (id Int64, old Int32, n Int32) ENGINE = IcebergLocal('${db}') ORDER BY id;
+                CREATE MATERIALIZED VIEW to_lake REFRESH EVERY 1 HOUR INCREMENTAL TO lake AS SELECT * FROM orders;
+                """;
+        folder.apply(schema);
+        folder.sql("ALTER TABLE $.orders DROP COLUMN old, MODIFY COLUMN n Int64, ADD COLUMN note String",
+                "SYSTEM REFRESH VIEW $.to_lake", "SYSTEM WAIT VIEW $.to_lake");
+        assertThat(folder.plan(schema, "--check")).contains("no steps").doesNotContain("Stop");
+    }
+
+    @Test
     void aColumnIsRenamedWhileViewsWriteAndReadIt() throws Exception {
         String schema = """
                 CREATE TABLE intake (id UInt32, x UInt32) ENGINE = Null;
@@ -352,6 +402,16 @@ final class FoldersIT {
         applyStepByStep(schema.replace("amount UInt32", "\n-- renamed from amount\ntotal UInt32"), sendLine);
 
         assertThat(folder.ask("SELECT count(), min(total) FROM $.everywhere" + WAIT)).isEqualTo(messageCount + "\t10");
+    }
+
+    @Test
+    void aDistributedTableFollowsTheConstraintsThatItCopies() throws Exception {
+        String plain = EVENTS + "CREATE TABLE everywhere AS events ENGINE = Distributed(default, ${db}, events, id);";
+        folder.apply(plain);
+        applyStepByStep(plain.replace("amount UInt32", "amount UInt32, CONSTRAINT small CHECK amount < 9"), () -> {});
+        assertThat(folder.ask("SHOW CREATE $.everywhere")).contains("CONSTRAINT small");
+        applyStepByStep(plain, () -> {});
+        assertThat(folder.ask("SHOW CREATE $.everywhere")).doesNotContain("CONSTRAINT");
     }
 
     @Test
@@ -519,6 +579,17 @@ final class FoldersIT {
         node.run("GRANT ALTER ADD COLUMN, CREATE VIEW, CREATE TABLE, FEED VIEW, TABLE ENGINE ON *.* TO " + user + "2");
         folder.apply(schema, "--user", user + "2");
         assertThat(folder.ask("SHOW CREATE $.totals")).contains("DEFINER = " + user + "2");
+    }
+
+    @Test
+    void aFolderAdoptsOnlyWhatItsUserMayDrop() throws Exception {
+        folder.apply("");
+        String user = folder.database + "_editor";
+        folder.sql(EVENTS.replace("events", "$.events"), "CREATE USER " + user,
+                "GRANT SHOW, ALTER ON " + folder.database + ".* TO " + user);
+        folder.write("schema.sql", EVENTS.replace(";", " COMMENT 'mine';"));
+        assertThat(folder.run("apply", "--yes", "--user", user).expect(1)).contains("needs the grant to drop it",
+                "Nothing was changed");
     }
 
     @Test
