@@ -106,7 +106,8 @@ final class RandomEditsIT {
             String action = killsClient ? "pause:600000" : "halt";
             try (FailpointClient failpoints = new FailpointClient(node.ports().rpc())) {
                 failpoints.arm(failpoint + "=" + action + (isAfter ? "@1" : "@2"));
-                failpoints.arm("folder.5.before=" + (random.nextInt(3) == 0 ? action : "pause:1"));
+                // A last step has no second one behind it.
+                failpoints.arm("folder.5.before=" + (!isAfter || random.nextInt(3) == 0 ? action : "pause:1"));
             }
             ChildProcess apply = cluster.tool(applyOn(node));
             apply.start();
