@@ -243,14 +243,15 @@ final class RepeatLines {
         }
     }
 
-    /** An incremental view knows by its stored result what it has sent, so a restored one is wrong about a table that was not restored with it. */
+    /** An incremental view knows by its stored result what it has sent, so a restored one is wrong about a table that was not restored with it. A lake is written anew. */
     private void tellChanges(TableEntry view) {
         Catalog after = facts.after().catalog();
         view.refresh()
                 .flatMap(RefreshClause::changesTo)
                 .filter(_ -> view.innerTable().flatMap(after::entry).filter(facts::startsAnew).isPresent())
                 .filter(name -> after.entry(ForwardingTables.of(name, after).getLast())
-                        .filter(table -> table.kind() == TableKind.KAFKA || !facts.startsAnew(table))
+                        .filter(table -> !table.isKeyedLake()
+                                && (table.kind() == TableKind.KAFKA || !facts.startsAnew(table)))
                         .isPresent())
                 .ifPresent(name -> lines.accept(OffsetCase.repeats(view.name(), view.name()
                         + " does not know what it has sent to " + name

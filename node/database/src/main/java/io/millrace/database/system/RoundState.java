@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param receiver stands for the table, and its columns, that has got all changes so far; empty if the view has no TO
  * @param version the highest version that a row of the result has
  * @param asOfMs the result has every row that was committed before this time
- * @param epochMs the time of the first round since the view was created, restored or recovered
+ * @param epochMs the time of the first round since the view was created, restored or recovered, or since its table has lost rows
  * @param rowCount the rows that readers of the view see
  * @param totals of all rounds of the view
  * @param fullComputations the latest ones, the oldest first

@@ -101,6 +101,23 @@ record ViewLogs(String view, List<String> shards, Map<UUID, Table> tables) {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    /** Whether rows of the result may have gone back to older versions, as when a part is lost. A lake cannot tell that from the versions. */
+    boolean mayHaveOlderRows(Map<String, Long> done, Map<TablePath, ViewCursor> cursors) {
+        return tables.values()
+                .stream()
+                .filter(Table::isResult)
+                .flatMap(table -> table.logs().stream())
+                .anyMatch(log -> {
+                    ViewCursor cursor = Objects.requireNonNull(cursors.get(log));
+                    return Optional.ofNullable(done.get(log.path())).filter(cursor::holds).isEmpty()
+                            && switch (cursor.cause()) {
+                                // Only a change of its columns mutates the result.
+                                case SWAP, RELEASE, OPTIMIZE, MERGE_RULE, MUTATION -> false;
+                                case NONE, DROP, EXPIRY, HANDOVER, REPAIR, LOSS -> true;
+                            };
+                });
+    }
+
     /** Says why the tables can no longer be read at the bounds of the last round. The result is empty if they can. */
     Optional<String> lossOf(Map<String, Long> done, Map<TablePath, ViewCursor> cursors) {
         if (!done.keySet().equals(all().stream().map(TablePath::path).collect(Collectors.toSet()))) {

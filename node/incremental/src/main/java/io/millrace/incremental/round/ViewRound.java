@@ -253,7 +253,9 @@ public final class ViewRound {
                             Collectors.toMap(each -> each.getKey().path(), each -> each.getValue().bounds().getLast()));
             long durationMs = Duration.ofNanos(services.storage().ticker().nanoTime() - startNs).toMillis();
             committed = last.at(definition.fingerprint(), bounds, definition.receiverId(), version, asOfMs)
-                    .withRows(last.epochMs() == 0 ? asOfMs : last.epochMs(), rowCount)
+                    .withRows(last.epochMs() == 0 || logs.mayHaveOlderRows(last.bounds(), bounded)
+                            ? Math.max(asOfMs, last.epochMs() + 1)
+                            : last.epochMs(), rowCount)
                     .counting(reason, durationMs, context.readRows(), changedRows);
             return definition.lake().isPresent() ? call.commitAndGoOn(committed, inserts)
                     : call.commit(committed, inserts); // step 5

@@ -70,6 +70,7 @@ final class IcebergUpsert {
     /** Returns nothing if the table has these rows already. */
     Optional<LakeAppend.Outcome> run(LakeOwner owner) {
         Optional<UpsertProgress> last = lastCommit(owner);
+        failpoints.reach(UpsertFailpoints.AFTER_PROGRESS);
         if (last.filter(progress -> progress.epochMs() > rows.epochMs()).isPresent()) {
             throw new UserException(ErrorCode.ABORTED, "The Iceberg table " + table.versions().name()
                     + " has the rows of a view that began later, at "
@@ -149,6 +150,7 @@ final class IcebergUpsert {
         long replacedCount = Math.max(0, stored.liveCount() + keys.count() - rows.rowCount());
         long after = Runs.rewriteAfter(Runs.of(stored, floor), version, keys.count(), replacedCount,
                 description.fileBytes());
+        failpoints.reach(UpsertFailpoints.AFTER_KEYS);
         if (after == Runs.START) {
             return writing.all(stored);
         }

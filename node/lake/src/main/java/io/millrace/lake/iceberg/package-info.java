@@ -4,7 +4,7 @@
  *
  * <h2>Terms</h2>
  * Each row of the view has the <i>version</i> of the round that last changed it. Versions count within an <i>epoch</i>, which begins when the view is
- * created, restored or recovered. A <i>run</i> is the data files of one commit, which have all rows above some version.
+ * created, restored or recovered, or loses a part. A <i>run</i> is the data files of one commit, which have all rows above some version.
  *
  * <h2>Layout</h2>
  * <pre>

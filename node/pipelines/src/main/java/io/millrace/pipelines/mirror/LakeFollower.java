@@ -65,6 +65,7 @@ record LakeFollower(MirrorNode node, TableEntry topics, TableEntry status) {
         Optional<String> statement = mirror
                 .flatMap(found -> new LakeDesign(found, seen, lakeOf(settings.place()), settings.intervalSeconds())
                         .nextStatement());
+        statement.ifPresent(_ -> node.context().failpoints().reach(MirrorFailpoints.BEFORE_LAKE_STATEMENT));
         statement.ifPresent(sql -> node.asDefinerOf(status)
                 .runIf(now -> Stream
                         .of(topics.name(), mirror.orElseThrow().local().name(), mirror.orElseThrow().lakeName(),

@@ -28,8 +28,10 @@ public final class MirrorFailpoints {
     public static final String BEFORE_REPAIR_COMMIT = "repair.3.before";
     public static final String AFTER_REPAIR_COMMIT = "repair.3.after";
     public static final String AFTER_RANGES = "verify.7.after";
-    /** A statement for the Iceberg table of a mirror, or for its view, has run. */
-    public static final String AFTER_LAKE_STATEMENT = "mirror.lake.after";
+    /** A statement for the Iceberg table of a mirror, or for its view, is chosen. */
+    public static final String BEFORE_LAKE_STATEMENT = "lake.1.before";
+    /** That statement has run. */
+    public static final String AFTER_LAKE_STATEMENT = "lake.1.after";
 
     private MirrorFailpoints() {}
 }

@@ -28,6 +28,11 @@
  * <li>One ALTER of the Kafka table removes the plan, and the consumers go on.
  * </ol>
  *
+ * <h2>Steps for a lake</h2> The node that looks for a database's topics also repeats this for each of its mirrors:
+ * <ol>
+ * <li>Run the one statement that {@code LakeDesign} derives from the catalog, if the definitions are still those that it saw.
+ * </ol>
+ *
  * <h2>Guarantees</h2> Each statement of steps 3 to 5 is a {@code MirrorStep} with a guard. Except for a REBUILD TABLE, it enters the DDL
  * log only while the Kafka table and the table with the rows have the definitions that the sending node saw. A copy replaces the table only
  * if the same node has filled that copy. So a node that has lost its lease does no harm. The ALTER of the table's columns also

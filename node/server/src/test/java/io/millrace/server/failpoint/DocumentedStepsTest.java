@@ -77,6 +77,8 @@ final class DocumentedStepsTest {
             new Protocol("load", "node/backup/src/main/java/io/millrace/backup/load", "Steps"),
             new Protocol("outbox", "node/database/src/main/java/io/millrace/database/table/outbox/topic", "Steps"),
             new Protocol("iceberg", "node/lake/src/main/java/io/millrace/lake/table", "Steps"),
+            new Protocol("upsert", "node/lake/src/main/java/io/millrace/lake/iceberg", "Steps"),
+            new Protocol("lake", "node/pipelines/src/main/java/io/millrace/pipelines/mirror", "Steps for a lake"),
             new Protocol("columns", "node/database/src/main/java/io/millrace/database/table/newfield", "Steps"),
             new Protocol("refresh", "node/database/src/main/java/io/millrace/database/refresh", "Steps of a refresh"),
             new Protocol("job", "node/jobs/src/main/java/io/millrace/jobs", "Steps"),

@@ -17,7 +17,7 @@ public interface ViewRows {
      */
     record Origin(String identity, boolean beginsNull) {}
 
-    /** Returns the time from which on the versions count. They begin anew with a new view, a restore or a recovery. */
+    /** Returns the time from which on the versions count. They begin anew with a new view, a restore, a recovery or a lost part. */
     long epochMs();
 
     /** Returns a version that no row exceeds. */

@@ -30,7 +30,7 @@ final class MirrorLakeIT {
         changes = new ChangeTopics(broker);
         node = TestNode.alone(dir.resolve("data"), """
                 user_files_path: %s
-                test: {failpoints: true, arm: ['mirror.lake.after=error@0.3/1']}
+                test: {failpoints: true, arm: ['lake.1.after=error@0.3/1']}
                 users: {default: {access_management: 1, named_collection_control: 1}}
                 profiles: {default: {stream_flush_interval_ms: 50, stream_poll_timeout_ms: 20}}
                 """.formatted(Files.createDirectory(dir.resolve("files"))));
