@@ -95,7 +95,7 @@ record History(Wanted wanted, PlanDraft draft, Flows flows, RowFacts rows, boole
         if (occupied.isPresent() && said() != Directives.History.ADD) {
             if (said() == Directives.History.UNSAID) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS, "The view would write to "
-                        + draft.visibility().nameOf(occupied.get())
+                        + draft.rights().nameOf(occupied.get())
                         + ", which has rows or another view. Say in a comment before it what to do: '-- history: add' if none of those rows are its own,"
                         + " '-- history: keep' to write only new rows, or '-- history: reprocess' to compute all of them again");
             }
@@ -190,7 +190,7 @@ record History(Wanted wanted, PlanDraft draft, Flows flows, RowFacts rows, boole
         }
         replaced.forEach(table -> flow.otherWriterOf(table, reached).ifPresent(other -> {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                    "REPROCESS would lose the rows that " + draft.visibility().nameOf(other) + " writes" + otherwise);
+                    "REPROCESS would lose the rows that " + draft.rights().nameOf(other) + " writes" + otherwise);
         }));
         Step step = wanted.step(
                 new JobStatement.Reprocess(wanted.name(), List.of(DdlStatement.PartitionChoice.All.ALL),

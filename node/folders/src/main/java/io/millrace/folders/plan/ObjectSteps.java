@@ -57,7 +57,7 @@ record ObjectSteps(PlanDraft draft) {
     void rename(Wanted wanted, QualifiedName former, RowPaths live) {
         Stream.concat(live.viewsOf(former).stream(), live.writersOf(former).stream()).findFirst().ifPresent(view -> {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                    former + " cannot be renamed while " + draft.visibility().nameOf(view)
+                    former + " cannot be renamed while " + draft.rights().nameOf(view)
                             + " reads it or writes to it. Keep its name, and declare a view with the new one");
         });
         draft.take(Step.of(wanted.object(),

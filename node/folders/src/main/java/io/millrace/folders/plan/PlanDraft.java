@@ -39,7 +39,7 @@ final class PlanDraft {
     private final Catalog live;
     private final DraftDdl ddl;
     private final Set<ObjectName> onceCreated;
-    private final Visibility visibility;
+    private final AuthorRights rights;
     private final List<Plan.Planned> steps = new ArrayList<>();
     private final List<Remark> denials = new ArrayList<>();
     /** The definitions that each object has had after one of its steps. */
@@ -51,7 +51,7 @@ final class PlanDraft {
     PlanDraft(Catalog live, Map<ObjectName, Applied> stored, DraftDdl ddl) {
         this.live = live;
         this.ddl = ddl;
-        this.visibility = new Visibility(ddl.context().principal());
+        this.rights = new AuthorRights(ddl.context().principal());
         this.catalog = live;
         this.onceCreated = stored.entrySet()
                 .stream()
@@ -75,8 +75,8 @@ final class PlanDraft {
         return ddl;
     }
 
-    Visibility visibility() {
-        return visibility;
+    AuthorRights rights() {
+        return rights;
     }
 
     Definition definitionOf(ObjectName object) {

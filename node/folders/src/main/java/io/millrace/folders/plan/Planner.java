@@ -36,7 +36,7 @@ public final class Planner {
     private final Map<ObjectName, Applied> stored;
     private final DraftDdl ddl;
     private final RowFacts rows;
-    private final Visibility visibility;
+    private final AuthorRights rights;
     private final Set<ObjectName> ofMirrors;
     private final RowPaths liveRows;
     private final Map<ObjectName, QualifiedName> formerNames = new HashMap<>();
@@ -51,7 +51,7 @@ public final class Planner {
         this.stored = stored;
         this.ddl = ddl;
         this.rows = rows;
-        this.visibility = new Visibility(ddl.context().principal());
+        this.rights = new AuthorRights(ddl.context().principal());
         this.ofMirrors = MirrorObjects.in(live);
         this.liveRows = new RowPaths(live);
         this.mistakes = new ArrayList<>(folder.files().mistakes());
@@ -62,7 +62,7 @@ public final class Planner {
                 .formerName()
                 .map(ObjectName::table)
                 .filter(former -> object.entryIn(live).isEmpty() && former.entryIn(live).isPresent()
-                        && !declared.containsKey(former) && visibility.sees(former))
+                        && !declared.containsKey(former) && rights.sees(former))
                 .ifPresent(former -> formerNames.put(object, former.name())));
         Set<ObjectName> renamed = formerNames.values().stream().map(ObjectName::table).collect(Collectors.toSet());
         Set<ObjectName> undeclared = stored.keySet()
@@ -143,7 +143,7 @@ public final class Planner {
         return used.map(table -> PlanDraft.shownName(table, live))
                 .map(name -> StandInNames.replacedBy(name).orElse(name))
                 .map(ObjectName::table)
-                .filter(object -> objects.contains(object) && visibility.sees(object))
+                .filter(object -> objects.contains(object) && rights.sees(object))
                 .distinct()
                 .map(object -> new Remark(Remark.Kind.JOB, object,
                         "A job is using " + object + ". The plan is made when that has ended."))
@@ -171,7 +171,7 @@ public final class Planner {
         }
         try {
             ObjectComparison comparison = new ObjectComparison(
-                    new Differences(wanted, visibility.controls(object, actual.get())), actual.get(), applied,
+                    new Differences(wanted, rights.controls(object, actual.get())), actual.get(), applied,
                     formerColumnsOf(wanted),
                     ofMirrors.contains(object), followsView(object), folder.overwrites());
             remarks.addAll(comparison.remarks());
@@ -199,7 +199,7 @@ public final class Planner {
     private void checkAdoption(ObjectName object) {
         ObjectName present = Optional.ofNullable(formerNames.get(object)).map(ObjectName::table).orElse(object);
         Optional<Definition> actual = Definition.of(present, live).filter(_ -> ownOf(object).isEmpty());
-        if (actual.filter(definition -> !visibility.controls(object, definition)).isPresent()) {
+        if (actual.filter(definition -> !rights.controls(object, definition)).isPresent()) {
             remarks.add(new Remark(Remark.Kind.STOP, object,
                     "The steps would make " + object + " an object of this folder. That needs the grant to drop it."));
         } else if (actual.isPresent() && object.kind() == ObjectName.Kind.DATABASE && stored.containsKey(object)
@@ -219,7 +219,7 @@ public final class Planner {
     }
 
     private void checkRemoval(ObjectName object) {
-        visibility.require(object);
+        rights.require(object);
         Removals.driftOf(Definition.of(object, live).orElseThrow(), ownOf(object).orElseThrow(),
                 ofMirrors.contains(object) || followsView(object))
                 .ifPresent(
@@ -272,7 +272,7 @@ public final class Planner {
                             || object.name().name().equals(Catalog.DEFAULT_DATABASE));
             if (!isShared && own.filter(last -> last.isExactly(wanted.definition())).isEmpty()
                     && (own.filter(last -> last.has(Applied.Flag.CHANGING)).isPresent()
-                            || visibility.controls(object, wanted.definition()))) {
+                            || rights.controls(object, wanted.definition()))) {
                 next.put(object, Applied.of(folder.name(), wanted.definition()));
             }
         }

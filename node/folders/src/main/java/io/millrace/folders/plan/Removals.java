@@ -94,7 +94,7 @@ record Removals(PlanDraft draft, Set<ObjectName> objects) {
                 .ifPresent(table -> {
                     throw new UserException(ErrorCode.DATABASE_NOT_EMPTY,
                             "The files no longer declare " + object + ", but it still has "
-                                    + draft.visibility().nameOf(table)
+                                    + draft.rights().nameOf(table)
                                     + ". Declare the database again, or drop that first");
                 });
         Predicate<QualifiedName> isInside = name -> database.equals(name.database());
@@ -118,7 +118,7 @@ record Removals(PlanDraft draft, Set<ObjectName> objects) {
                 .ifPresent(user -> {
                     throw new UserException(ErrorCode.HAVE_DEPENDENT_OBJECTS,
                             "The files no longer declare " + object + ", but "
-                                    + draft.visibility().nameOf(user)
+                                    + draft.rights().nameOf(user)
                                     + " uses it. Declare it again, or drop that first");
                 });
     }

@@ -219,7 +219,7 @@ record TableSteps(ObjectComparison comparison, PlanDraft draft, RowFacts rows) {
                 .filter(view -> view.query().filter(ViewSettings::leavesColumnsOut).isPresent())
                 .toList();
         lenient.stream().filter(isDeclared.negate()).findFirst().ifPresent(view -> {
-            throw new UserException(ErrorCode.ALTER_OF_COLUMN_IS_FORBIDDEN, draft.visibility().nameOf(view)
+            throw new UserException(ErrorCode.ALTER_OF_COLUMN_IS_FORBIDDEN, draft.rights().nameOf(view)
                     + " is not of this folder, and would leave the renamed column out. Change or drop that view first");
         });
         Step step = alter(actions, "The file says that a column is renamed.");

@@ -42,7 +42,7 @@ final class WantedCatalog {
     private final Folder folder;
     private final Catalog live;
     private final DraftDdl ddl;
-    private final Visibility visibility;
+    private final AuthorRights rights;
     /** The objects that a mirror maintains. They stay as the cluster has them. */
     private final Set<ObjectName> ofMirrors;
     private final Map<ObjectName, Set<ObjectName>> named = new HashMap<>();
@@ -58,7 +58,7 @@ final class WantedCatalog {
         this.folder = folder;
         this.live = live;
         this.ddl = ddl;
-        this.visibility = new Visibility(ddl.context().principal());
+        this.rights = new AuthorRights(ddl.context().principal());
         this.ofMirrors = ofMirrors;
         this.touched = new HashSet<>(leaving);
         Map<ObjectName, Declaration> declared = folder.files().declarations();
@@ -180,7 +180,7 @@ final class WantedCatalog {
     private void add(Declaration declared) {
         ObjectName object = declared.object();
         Stream.concat(Stream.of(object), namedBy(declared).stream().filter(other -> other.entryIn(live).isPresent()))
-                .forEach(visibility::require);
+                .forEach(rights::require);
         DdlStatement written = Wanted.withOptions(declared.statement(), false, false);
         switch (written) {
             case DdlStatement.CreateTableOrView create -> addTable(declared, create);

@@ -11,8 +11,8 @@ import io.millrace.folders.applied.Applied;
 import io.millrace.folders.applied.AppliedTable;
 import io.millrace.folders.definition.Definition;
 import io.millrace.folders.definition.ObjectName;
+import io.millrace.folders.plan.AuthorRights;
 import io.millrace.folders.plan.MirrorObjects;
-import io.millrace.folders.plan.Visibility;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
@@ -36,10 +36,10 @@ public record PullFolder(FolderNode node) implements StatementTask<Statement.Sys
     @Override
     public QueryResult run(Statement.SystemCommand command, StatementCall call) {
         Catalog catalog = node.newestCatalog(call.context());
-        Visibility visibility = new Visibility(call.context().principal());
+        AuthorRights rights = new AuthorRights(call.context().principal());
         Optional<String> only = Optional.ofNullable(command.target()).map(QualifiedName::name);
         only.ifPresent(name -> {
-            visibility.require(ObjectName.of(ObjectName.Kind.DATABASE, name));
+            rights.require(ObjectName.of(ObjectName.Kind.DATABASE, name));
             catalog.requireDatabase(name);
         });
         Predicate<String> isChosen = name -> only.map(name::equals)
@@ -65,7 +65,7 @@ public record PullFolder(FolderNode node) implements StatementTask<Statement.Sys
                 .map(table -> ObjectName.table(table.name()));
         Set<ObjectName> objects = Stream.of(databases, functions, tables)
                 .flatMap(each -> each)
-                .filter(visibility::sees)
+                .filter(rights::sees)
                 .collect(Collectors.toCollection(LinkedHashSet::new));
         Map<ObjectName, Applied> stored = node.applied().read();
         String folder = nameFor(objects, stored, only.orElse("all"));
@@ -73,7 +73,7 @@ public record PullFolder(FolderNode node) implements StatementTask<Statement.Sys
         stored.keySet()
                 .stream()
                 .filter(object -> Objects.requireNonNull(stored.get(object)).folder().equals(folder)
-                        && visibility.sees(object)
+                        && rights.sees(object)
                         && Definition.of(object, catalog).isPresent())
                 .sorted(Comparator.comparing(ObjectName::toString))
                 .forEach(objects::add);

@@ -11,7 +11,7 @@ import io.millrace.lake.api.UpsertFailpoints;
 import io.millrace.lake.data.PartitionedFiles;
 import io.millrace.lake.delete.ChangedKeys;
 import io.millrace.lake.delete.DeleteFiles;
-import io.millrace.lake.delete.KeySearch;
+import io.millrace.lake.delete.PositionSearch;
 import io.millrace.lake.place.LakeFiles;
 import io.millrace.lake.schema.MatchedColumns;
 import io.millrace.sql.syntax.SqlText;
@@ -154,7 +154,7 @@ final class IcebergUpsert {
         if (after == Runs.START) {
             return writing.all(stored);
         }
-        return writing.changed(stored, new KeySearch(keys, files, rows::checkRunning), after, floor)
+        return writing.changed(stored, new PositionSearch(keys, files, rows::checkRunning), after, floor)
                 .or(() -> rewrite("the view no longer knows which rows it has deleted"));
     }
 
@@ -195,7 +195,7 @@ final class IcebergUpsert {
         }
 
         /** Returns nothing if the table would not get the view's number of rows. */
-        Optional<LakeAppend.Outcome> changed(StoredFiles stored, KeySearch search, long after, long floor) {
+        Optional<LakeAppend.Outcome> changed(StoredFiles stored, PositionSearch search, long after, long floor) {
             try (PendingCommit commit = begin(stored)) {
                 long keptCount = 0;
                 for (StoredFiles.Entry entry : stored.data()) {
@@ -222,7 +222,7 @@ final class IcebergUpsert {
         }
 
         /** Returns how many of the file's rows are left. */
-        private long deleteChanged(StoredFiles.Entry entry, KeySearch search) {
+        private long deleteChanged(StoredFiles.Entry entry, PositionSearch search) {
             PositionDeleteIndex deleted = DeleteFiles.none();
             search.find(entry.file(), deleted::delete);
             if (deleted.isEmpty()) {

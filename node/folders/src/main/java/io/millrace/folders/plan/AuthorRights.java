@@ -9,11 +9,10 @@ import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;
-import io.millrace.values.error.UserException;
 import java.util.Optional;
 
 /** What a plan may tell its user about the objects of the cluster. */
-public record Visibility(Principal user) {
+public record AuthorRights(Principal user) {
 
     /** @throws UserException ACCESS_DENIED (497) unless the user may see the object's definition */
     public void require(ObjectName object) {

@@ -18,7 +18,7 @@ import org.apache.parquet.format.Statistics;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the rows with changed keys in data files. It reads only the key's columns, and only in the files and row groups whose bounds allow a hit. */
-public record KeySearch(ChangedKeys keys, LakeFiles files, Runnable checkRunning) {
+public record PositionSearch(ChangedKeys keys, LakeFiles files, Runnable checkRunning) {
     /** Passes on the positions of those rows in rising order, also of the ones that are deleted already. */
     public void find(DataFile file, LongConsumer positions) {
         List<KeyColumn> columns = keys.columns();
