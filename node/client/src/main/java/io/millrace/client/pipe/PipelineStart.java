@@ -67,7 +67,7 @@ record PipelineStart(ProposalScript proposal, NodeSession node, PrintStream prog
                         : new ClientFailure(
                                 e.getMessage()
                                         + "\nThe pipeline is incomplete. To finish it, mend the cause and run the other statements above."
-                                        + " To begin again, also with another --group or --table, remove what it has first: "
+                                        + " To begin again, also with another --group or --table, "
                                         + removal(created),
                                 e);
             }
@@ -80,10 +80,11 @@ record PipelineStart(ProposalScript proposal, NodeSession node, PrintStream prog
     /** A lake is created first, and can be dropped only when its view is gone. */
     private String removal(List<String> created) {
         if (proposal.findStatement("lake_collection").isPresent()) {
-            return "DROP NAMED COLLECTION " + created.getFirst();
+            return "remove its collection first: DROP NAMED COLLECTION " + created.getFirst();
         }
         boolean isLakeApart = proposal.findStatement("lake").isPresent() && created.size() > 1;
-        return "DROP TABLE " + String.join(", ", created.subList(isLakeApart ? 1 : 0, created.size()).reversed())
+        return "remove its tables first: DROP TABLE "
+                + String.join(", ", created.subList(isLakeApart ? 1 : 0, created.size()).reversed())
                 + (isLakeApart ? "; DROP TABLE " + created.getFirst() : "");
     }
 
