@@ -23,6 +23,7 @@
  *
  * <h2>Guarantees</h2>
  * The rows and the slot commit together, so no slot gets rows twice. Any write of the state ends a claim, so a zombie commits nothing.
+ * Only a round with a lake writes the state twice: it commits its rows with a new claim, and marks the slot as done when the lake has them.
  * Clocks decide only when a refresh starts. Without APPEND the entries are a swap; see {@code storage.table.PendingSwap}.
  *
  * <h2>After a crash</h2>

@@ -80,7 +80,7 @@ final class IcebergUpsert {
         Optional<UpsertProgress> own = last
                 .filter(progress -> state.progress().isPresent() && progress.epochMs() == rows.epochMs());
         if (own.filter(progress -> progress.version() > rows.version()).isPresent()) {
-            return Optional.empty();
+            return Optional.empty(); // This attempt has lost its claim, and a later round was faster.
         }
         return switch (LaterSnapshots.of(base, last)) {
             case LaterSnapshots.None _ ->
