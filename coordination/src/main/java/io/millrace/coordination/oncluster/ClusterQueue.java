@@ -122,7 +122,8 @@ public record ClusterQueue(Znodes znodes, WriterFence fence) {
     public Optional<ZnodeOp> settled(Set<String> shards) {
         znodes.ensurePath(QueueEntry.HEAD);
         int version = newest();
-        return shards.stream().allMatch(shard -> firstDue(shard).isEmpty())
+        // The order of a set differs from one JVM to the next, and a seed of the simulation must give the same requests in each.
+        return shards.stream().sorted().allMatch(shard -> firstDue(shard).isEmpty())
                 ? Optional.of(new ZnodeOp.Check(QueueEntry.HEAD, version))
                 : Optional.empty();
     }
