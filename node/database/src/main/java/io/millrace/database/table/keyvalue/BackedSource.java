@@ -132,7 +132,7 @@ public sealed class BackedSource implements TableSource {
 
         @Override
         public KeyedRows lookup(QueryContext context) {
-            context.usage().requireCurrent(super.parts.definition(), context);
+            super.parts.requireCurrent(context);
             long changeCount = super.parts.replica().storage().index().changeCount(); // first, so the rows are at least as new
             if (super.parts.replica().storage().index().mostPartsInPartition() == 0) {
                 beforeEmptyLookup.run();

@@ -269,15 +269,20 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         return limitedTo(snapshot(context));
     }
 
-    PartSnapshot snapshot(QueryContext context) {
-        if (only.isPresent()) {
-            return only.get().share();
-        }
+    /** Call it before a query uses the replica's rows. If the replica is behind, this waits, sends a notice or throws. */
+    public void requireCurrent(QueryContext context) {
         context.usage().requireCurrent(definition, context);
         if (replica.isLeaving()) {
             throw new RetriableException(
                     "table " + definition.fullName() + " has just been dropped, detached or replaced");
         }
+    }
+
+    PartSnapshot snapshot(QueryContext context) {
+        if (only.isPresent()) {
+            return only.get().share();
+        }
+        requireCurrent(context);
         PartSnapshot snapshot = context.settings().get(QuerySettings.SELECT_SEQUENTIAL_CONSISTENCY) == 0
                 ? (isViewResult ? PrefixRead.snapshot(definition.fullName(), replica) : replica.storage().snapshot())
                 : SequentialRead.snapshot(definition.fullName(), replica);

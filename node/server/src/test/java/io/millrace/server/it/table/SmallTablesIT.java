@@ -1,9 +1,16 @@
 package io.millrace.server.it.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.server.main.ShardedCluster;
 import io.millrace.server.main.TestNode;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.table.LookupTable;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.storage.replica.ReplicaFailpoints;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -20,6 +27,29 @@ final class SmallTablesIT {
 
     private TestNode start(String name, String shard, EmbeddedZooKeeper zooKeeper) throws IOException {
         return TestNode.member(dir.resolve(name), name, zooKeeper, "macros: {shard: " + shard + "}");
+    }
+
+    /** A query may have found the table before, and nothing checks any more that its replica is current. */
+    @Test
+    void theIndexOfASetWhoseReplicaIsClosingIsNotRead() throws Exception {
+        try (ShardedCluster cluster = ShardedCluster.of(dir, "test: {failpoints: true}\n", 1)) {
+            TestNode node = cluster.node("s1r1");
+            node.run("CREATE TABLE ids (id UInt8) ENGINE = Set", "INSERT INTO ids VALUES (1)");
+            LookupTable ids = (LookupTable) node.inside().tables().table("default", "ids").orElseThrow();
+            cluster.admin("s1r1", "failpoint", "arm", ReplicaFailpoints.BEFORE_READ + "=pause:120000").expect(0);
+            cluster.awaitPaused("s1r1", ReplicaFailpoints.BEFORE_READ);
+            QueryContext query = QueryContext.builder(Principal.NODE).build();
+            assertThat(ids.lookup(query)).as("the index is kept").isSameAs(ids.lookup(query));
+
+            // The interrupt ends the wait for the replica's paused thread, so the replica stays half closed.
+            Thread.currentThread().interrupt();
+            node.inside().storage().replicas().close(ids.definition().uuid());
+            assertThat(Thread.interrupted()).isTrue();
+
+            assertThatThrownBy(() -> ids.lookup(query)).isInstanceOf(RetriableException.class)
+                    .hasMessageContaining("has just been dropped, detached or replaced");
+            cluster.admin("s1r1", "failpoint", "disarm", ReplicaFailpoints.BEFORE_READ).expect(0);
+        }
     }
 
     @Test
