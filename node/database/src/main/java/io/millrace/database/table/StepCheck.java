@@ -37,24 +37,26 @@ import java.util.Optional;
 record StepCheck(TableServices services, CheckedTables tables) {
     void run(Catalog before, CatalogStep step) {
         new DictionaryCheck(services, tables).run(before, step.next());
+        InsertPlanner planner = new InsertPlanner(step.next(), this::engineOf, tables, services.server().zone(),
+                services.contexts(), services.server().definers()).forChecks();
         for (Effect effect : step.effects()) {
             DeadLetterTables.check(effect);
             switch (effect) {
                 case Effect.Appeared e -> {
-                    checkSecurity(e.table(), step.next());
-                    checkTable(e.table(), step.next(), before.earlier(e.table()));
-                    checkQuery(e.table(), before, step.next());
+                    checkSecurity(e.table(), planner);
+                    checkTable(e.table(), step.next(), before.earlier(e.table()), planner);
+                    checkQuery(e.table(), before, step.next(), planner);
                 }
                 case Effect.Altered e -> {
                     boolean runsOtherwise = !e.after().query().equals(e.before().query())
                             || !e.after().security().equals(e.before().security());
                     if (runsOtherwise) {
-                        checkSecurity(e.after(), step.next());
+                        checkSecurity(e.after(), planner);
                     }
-                    checkTable(e.after(), step.next(), Optional.of(e.before()));
+                    checkTable(e.after(), step.next(), Optional.of(e.before()), planner);
                     if (runsOtherwise) {
                         requireNoneNewlyIgnored(e.before(), e.after());
-                        checkQuery(e.after(), before, step.next());
+                        checkQuery(e.after(), before, step.next(), planner);
                     }
                     new AlterCheck(e.before(), e.after(), services, tables).run(before, step.next(),
                             tables.engine(e.after().uuid()).orElse(null));
@@ -87,7 +89,7 @@ record StepCheck(TableServices services, CheckedTables tables) {
                         && table.query().flatMap(ViewErrorMode::of).equals(Optional.of(ErrorPolicy.DEAD_LETTER_QUEUE));
     }
 
-    private void checkTable(TableEntry entry, Catalog after, Optional<TableEntry> before) {
+    private void checkTable(TableEntry entry, Catalog after, Optional<TableEntry> before, InsertPlanner planner) {
         engineOf(entry).check(after, before.isEmpty());
         new Constraints(entry, services.contexts());
         // Only a new TTL: a wrong one that an early release stored must not block ATTACH or ALTER.
@@ -110,16 +112,11 @@ record StepCheck(TableServices services, CheckedTables tables) {
         // A materialized view must fit its source and its target, which may be made by the same statement.
         ViewSources.of(entry)
                 .filter(source -> !source.equals(ViewSources.QUERY_LOG))
-                .ifPresent(source -> planner(after).plan(after.require(source)));
-    }
-
-    private InsertPlanner planner(Catalog catalog) {
-        return new InsertPlanner(catalog, this::engineOf, tables, services.server().zone(), services.contexts(),
-                services.server().definers()).forChecks();
+                .ifPresent(source -> planner.plan(after.require(source)));
     }
 
     /** First, so that a denial comes before what the other checks reveal about tables. */
-    private void checkSecurity(TableEntry entry, Catalog after) {
+    private void checkSecurity(TableEntry entry, InsertPlanner planner) {
         if (entry.kind() != TableKind.VIEW
                 && entry.security().filter(clause -> clause.kind() == ViewSecurity.Kind.INVOKER).isPresent()) {
             throw new UserException(entry.kind().isView() ? ErrorCode.QUERY_IS_NOT_SUPPORTED_IN_MATERIALIZED_VIEW
@@ -127,20 +124,20 @@ record StepCheck(TableServices services, CheckedTables tables) {
                     "SQL SECURITY INVOKER is only for plain views: nobody invokes " + entry.name());
         }
         if (entry.kind() == TableKind.MATERIALIZED_VIEW) {
-            planner(after).checkRights(entry);
+            planner.checkRights(entry);
         } else if (entry.kind() == TableKind.DICTIONARY && entry.definer().isPresent()) {
             new DictionaryDefinition(entry).checkRights(services.server(), tables);
         }
     }
 
-    private void checkQuery(TableEntry view, Catalog before, Catalog after) {
+    private void checkQuery(TableEntry view, Catalog before, Catalog after, InsertPlanner planner) {
         // ATTACH and UNDROP must take what an earlier release stored.
         if (!before.earlier(view).flatMap(TableEntry::query).equals(view.query())) {
             view.query().ifPresent(StepCheck::requireKnownSettings);
             StarvedViews.refuse(view, after);
         }
         if (view.kind() == TableKind.MATERIALIZED_VIEW && !view.isIncremental()) {
-            new ViewCheck(before, after, services, tables).ofView(view);
+            new ViewCheck(before, after, services, tables).ofView(view, planner);
         }
     }
 

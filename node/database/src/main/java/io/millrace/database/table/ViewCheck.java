@@ -31,9 +31,12 @@ import java.util.stream.Stream;
  * thread, once.
  */
 record ViewCheck(Catalog old, Catalog next, TableServices services, CheckedTables live) {
-    /** For a view that is created or attached, or gets another query. */
-    void ofView(TableEntry view) {
-        InsertPlanner planner = planner(next, live);
+    /**
+     * For a view that is created or attached, or gets another query.
+     *
+     * @param planner of the next catalog
+     */
+    void ofView(TableEntry view, InsertPlanner planner) {
         planner.checkColumns(view);
         try {
             planner.checkRows(view);

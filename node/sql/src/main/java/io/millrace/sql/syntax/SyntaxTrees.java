@@ -1,5 +1,7 @@
 package io.millrace.sql.syntax;
 
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,11 +12,24 @@ import org.jspecify.annotations.Nullable;
 
 /** Walks and copies syntax trees. They are made of records and lists, so reflection reaches every clause. */
 public final class SyntaxTrees {
-    /** The JVM makes them anew each time it is asked, and every statement is walked. */
-    private static final ClassValue<List<RecordComponent>> COMPONENTS = new ClassValue<>() {
+    /** How to read and to make the nodes of one class. */
+    private record NodeClass(List<Method> accessors, Constructor<?> constructor) {}
+
+    /** The JVM looks these up and checks the access anew each time it is asked, and every statement is walked. */
+    private static final ClassValue<NodeClass> CLASSES = new ClassValue<>() {
         @Override
-        protected List<RecordComponent> computeValue(Class<?> type) {
-            return List.of(type.getRecordComponents());
+        protected NodeClass computeValue(Class<?> type) {
+            List<RecordComponent> components = List.of(type.getRecordComponents());
+            try {
+                NodeClass found = new NodeClass(components.stream().map(RecordComponent::getAccessor).toList(),
+                        type.getDeclaredConstructor(
+                                components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new)));
+                found.accessors().forEach(accessor -> accessor.setAccessible(true));
+                found.constructor().setAccessible(true);
+                return found;
+            } catch (NoSuchMethodException e) {
+                throw new IllegalStateException("no canonical constructor in " + type, e);
+            }
         }
     };
 
@@ -53,13 +68,10 @@ public final class SyntaxTrees {
         if (!(root instanceof Record node)) {
             return root;
         }
-        Object[] values = components(node).stream().map(value -> replace(value, kind, change)).toArray();
-        Class<?>[] types = COMPONENTS.get(node.getClass())
-                .stream()
-                .map(RecordComponent::getType)
-                .toArray(Class<?>[]::new);
+        List<@Nullable Object> values = components(node);
+        values.replaceAll(value -> replace(value, kind, change));
         try {
-            return (T) node.getClass().getConstructor(types).newInstance(values);
+            return (T) CLASSES.get(node.getClass()).constructor().newInstance(values.toArray());
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot copy " + node.getClass(), e);
         }
@@ -75,12 +87,13 @@ public final class SyntaxTrees {
 
     /** The values of a node's components, in order. */
     public static List<@Nullable Object> components(Record node) {
-        List<@Nullable Object> values = new ArrayList<>();
-        for (RecordComponent component : COMPONENTS.get(node.getClass())) {
+        List<Method> accessors = CLASSES.get(node.getClass()).accessors();
+        List<@Nullable Object> values = new ArrayList<>(accessors.size());
+        for (Method accessor : accessors) {
             try {
-                values.add(component.getAccessor().invoke(node));
+                values.add(accessor.invoke(node));
             } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("cannot read " + component, e);
+                throw new IllegalStateException("cannot read " + accessor, e);
             }
         }
         return values;

@@ -138,9 +138,10 @@ public final class KafkaEngine implements OutboxEngine {
                     DeduplicationSettings.KEY + " belongs in the SETTINGS of the table, not in a named collection");
         }
         KafkaFeed own = feedOf(entry);
+        boolean isDeduplicating = KafkaKeyTables.deduplicates(entry);
         after.tables()
                 .filter(other -> other.kind() == TableKind.KAFKA && !other.uuid().equals(entry.uuid())
-                        && (KafkaKeyTables.deduplicates(entry) || KafkaKeyTables.deduplicates(other)))
+                        && (isDeduplicating || KafkaKeyTables.deduplicates(other)))
                 .map(this::feedOf)
                 .filter(other -> other.sharesMessagesWith(own)
                         && !Collections.disjoint(other.groupNames(), own.groupNames()))

@@ -47,6 +47,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -134,8 +135,13 @@ final class MergeTreeEngine implements TableEngine {
     }
 
     private void requireOwnPath(Catalog after, MergeTreeDefinition meaning) {
+        // Without arguments, a table has its UUID in its path, so two such tables cannot clash.
+        Predicate<TableEntry> hasArguments = table -> table.engine()
+                .filter(engine -> !engine.argumentList().isEmpty())
+                .isPresent();
         Stream.of(after.tables(), after.stagedTables(), after.shadows())
                 .flatMap(each -> each)
+                .filter(hasArguments.test(entry) ? _ -> true : hasArguments)
                 .filter(t -> !t.uuid().equals(entry.uuid()))
                 .filter(t -> MergeTreeDefinition.path(t, storage.macros()).filter(meaning.path()::equals).isPresent())
                 .findFirst()

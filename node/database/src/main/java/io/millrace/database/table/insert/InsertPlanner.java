@@ -37,6 +37,7 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.time.ZoneId;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -50,11 +51,13 @@ public final class InsertPlanner {
     private static final int MAX_DEPTH = 100;
 
     private final Catalog catalog;
-    private final Function<TableEntry, TableEngine> live;
     private final TableResolver resolver;
     private final ZoneId zone;
     private final Supplier<QueryContext> contexts;
     private final Definers definers;
+    /** The views that checks have compiled. Several checks plan each view, and none of them runs it. */
+    private final IdentityHashMap<TableEntry, CompiledView> checkedViews = new IdentityHashMap<>();
+    private Function<TableEntry, TableEngine> live;
     private boolean isForChecks;
     private SettingValues viewSettings = SettingValues.DEFAULTS;
     private InsertCopies copies = InsertCopies.NONE;
@@ -72,10 +75,14 @@ public final class InsertPlanner {
 
     /**
      * Makes the planner serve checks of definitions, whose plans take no rows. Such a plan leaves out views whose definer lacks a right, so
-     * that they do not block the change of another view. It includes views that are still being populated. Returns this planner.
+     * that they do not block the change of another view. It includes views that are still being populated. The planner then asks for each
+     * engine once, and compiles each view once. Returns this planner.
      */
     public InsertPlanner forChecks() {
         isForChecks = true;
+        Function<TableEntry, TableEngine> newEngine = live;
+        IdentityHashMap<TableEntry, TableEngine> engines = new IdentityHashMap<>();
+        live = table -> engines.computeIfAbsent(table, newEngine);
         return this;
     }
 
@@ -346,11 +353,8 @@ public final class InsertPlanner {
 
     private InsertPlan.View view(TableEntry view, TableDefinition source, int depth) {
         QualifiedName targetName = view.target().orElseThrow();
-        SettingValues ofInsert = viewSettings;
-        CompiledView program = asDefiner(view,
-                own -> CompiledView.compile(view.query().orElseThrow(), source, resolver,
-                        ofInsert.isEmpty() ? own : () -> own.get().withNodesSettings(ofInsert)),
-                CompiledView::schema);
+        CompiledView program = isForChecks ? checkedViews.computeIfAbsent(view, _ -> compile(view, source))
+                : compile(view, source);
         InsertPlan target = plan(catalog.require(targetName), depth + 1);
         // As in ClickHouse, the source of SELECT * may get columns that the target lacks.
         if (!SyntaxTrees.any(view.query().orElseThrow(), InsertPlanner::selectsByPattern)) {
@@ -360,6 +364,14 @@ public final class InsertPlanner {
                 subplans == null ? program : program.keepingIn(subplans),
                 target, view.query().flatMap(ViewErrorMode::of), Optional.empty(), Splitter.NONE,
                 view.history() == TableEntry.History.FILLED, Optional.empty());
+    }
+
+    private CompiledView compile(TableEntry view, TableDefinition source) {
+        SettingValues ofInsert = viewSettings;
+        return asDefiner(view,
+                own -> CompiledView.compile(view.query().orElseThrow(), source, resolver,
+                        ofInsert.isEmpty() ? own : () -> own.get().withNodesSettings(ofInsert)),
+                CompiledView::schema);
     }
 
     private static boolean selectsByPattern(Record node) {
