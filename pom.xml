@@ -598,11 +598,6 @@
             <groupId>org.apache.httpcomponents.client5</groupId>
             <artifactId>*</artifactId>
           </exclusion>
-          <!-- Only for files of statistics. -->
-          <exclusion>
-            <groupId>io.airlift</groupId>
-            <artifactId>aircompressor</artifactId>
-          </exclusion>
         </exclusions>
       </dependency>
       <dependency>
