@@ -5,6 +5,7 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.apache.zookeeper.server.DatadirCleanupManager;
 import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.ServerCnxnFactory;
@@ -26,7 +27,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
     private static final int MIN_SESSION_TIMEOUT_MS = 1_000;
     private static final int MAX_SESSION_TIMEOUT_MS = 120_000;
     private static final int SNAPSHOTS_KEPT = 3;
-    private static final int PURGE_INTERVAL_HOURS = 1;
+    private static final Duration PURGE_INTERVAL = Duration.ofHours(1);
     /** ZooKeeper's own 64 MiB would be a lot for a node's first minute. */
     private static final long LOG_PREALLOCATION_BYTES = 4L << 20;
 
@@ -84,10 +85,15 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
             throw new IOException("interrupted while the embedded ZooKeeper started", e);
         }
         DatadirCleanupManager purger = new DatadirCleanupManager(data.toFile(), data.toFile(), SNAPSHOTS_KEPT,
-                PURGE_INTERVAL_HOURS);
+                Math.toIntExact(PURGE_INTERVAL.toMillis()));
         purger.start();
         LOG.info("embedded ZooKeeper serves {}:{} from {}", host, connections.getLocalPort(), data);
         return new EmbeddedZooKeeper(connections, server, purger, host);
+    }
+
+    /** Returns the time between two deletions of old snapshots, as the library has understood it. */
+    Duration purgeInterval() {
+        return Duration.ofMillis(purger.getPurgeIntervalInMs());
     }
 
     /** The port it listens on. */

@@ -41,6 +41,14 @@ class EmbeddedZooKeeperIT {
         }
     }
 
+    /** The library's constructor takes a bare number, whose unit has changed between releases. */
+    @Test
+    void purgesOldSnapshotsOnceAnHour() throws Exception {
+        try (EmbeddedZooKeeper server = EmbeddedZooKeeper.start(directory, "127.0.0.1", 0)) {
+            assertThat(server.purgeInterval()).isEqualTo(Duration.ofHours(1));
+        }
+    }
+
     @Test
     void keepsItsDataOverARestartOnTheSamePort() throws Exception {
         EmbeddedZooKeeper first = EmbeddedZooKeeper.start(directory.resolve("zk"), "127.0.0.1", 0);
