@@ -78,6 +78,7 @@ final class PreviousReleaseTest {
             ALTER TABLE t ADD COLUMN w Array(String) DEFAULT tokens(s, 'ngrams', 2) | tokenizer in tokens
             ALTER TABLE v MODIFY QUERY SELECT 1 SETTINGS allow_materialized_view_with_bad_select = 1 | bad_select
             CREATE VIEW v AS SELECT t._part_offset FROM t | _part_offset
+            CREATE TABLE t (a Int32) ENGINE = IcebergLocal('t') ORDER BY a | an Iceberg table with ORDER BY
             """)
     void whatLevel9AddedIsLacking(String statement, String feature) {
         assertThat(PreviousRelease.INSTANCE.lacks(Catalogs.parse(statement)).orElse("")).contains(feature);

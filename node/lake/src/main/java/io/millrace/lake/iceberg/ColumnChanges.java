@@ -1,6 +1,7 @@
 package io.millrace.lake.iceberg;
 
 import io.millrace.database.table.iceberg.ViewRows;
+import io.millrace.lake.api.LakeDescription;
 import io.millrace.lake.schema.LakeTypes;
 import io.millrace.lake.schema.MatchedColumns;
 import io.millrace.values.hash.Xxh3;
@@ -19,6 +20,7 @@ import java.util.stream.Collectors;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.UpdateSchema;
+import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.types.Types;
 
@@ -35,7 +37,8 @@ final class ColumnChanges {
     private final List<Consumer<UpdateSchema>> steps = new ArrayList<>();
     private boolean needsAllRows;
 
-    ColumnChanges(TableMetadata table, String writerId, Schema columns, ViewRows rows) {
+    ColumnChanges(TableMetadata table, String writerId, LakeDescription description, ViewRows rows) {
+        Schema columns = description.columns();
         this.property = "millrace.columns." + writerId;
         Map<Integer, String> known = ENTRY.matcher(table.property(property, ""))
                 .results()
@@ -47,7 +50,7 @@ final class ColumnChanges {
                 .filter(field -> (known.isEmpty() || known.containsKey(field.fieldId()))
                         && columns.indexOf(field.name()) < 0)
                 .forEach(field -> steps.add(update -> update.deleteColumn(field.name())));
-        Types.StructType wanted = LakeTypes.schemaOf(columns).asStruct();
+        Types.StructType wanted = LakeTypes.schemaOf(description).asStruct();
         for (Field column : columns.fields()) {
             ViewRows.Origin origin = rows.originOf(column.name());
             byte[] text = (column.name() + "\n" + origin.identity()).getBytes(StandardCharsets.UTF_8);
@@ -66,6 +69,10 @@ final class ColumnChanges {
 
     /** Plans to widen the field as far as needed. Returns false if Iceberg cannot. */
     private boolean keep(Types.NestedField field, Field column, Types.NestedField wanted) {
+        // A string field would seem to fit, because the column's type does not say that it holds bytes.
+        if (hasBytes(wanted) && !hasBytes(field)) {
+            return false;
+        }
         boolean fits = MatchedColumns.fits(column, field.asOptional());
         if (!fits && !(wanted.type().isPrimitiveType()
                 && TypeUtil.isPromotionAllowed(field.type(), wanted.type().asPrimitiveType()))) {
@@ -78,6 +85,12 @@ final class ColumnChanges {
             steps.add(update -> update.makeColumnOptional(field.name()));
         }
         return true;
+    }
+
+    private static boolean hasBytes(Types.NestedField field) {
+        Type type = field.type();
+        return type.isListType() ? hasBytes(type.asListType().fields().getFirst())
+                : type.equals(Types.BinaryType.get());
     }
 
     private void add(Types.NestedField field, boolean replaces, Optional<String> previous) {

@@ -15,21 +15,30 @@ import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
+import io.millrace.values.type.Field;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Refuses rows that could never be written, while their source can still get the error. No I/O. Owned by one thread. */
 public final class FitRows {
     private final MatchedColumns columns;
-    private final List<ValueChecks> checks;
+    /** By the position of the column. A binary one has none. */
+    private final SortedMap<Integer, ValueChecks> checks = new TreeMap<>();
     private final PartitionNumbers partitions;
     private final boolean truncates;
 
     public FitRows(LakeDescription description) {
-        org.apache.iceberg.Schema schema = LakeTypes.schemaOf(description.columns());
+        org.apache.iceberg.Schema schema = LakeTypes.schemaOf(description);
         this.columns = new MatchedColumns(description.columns(), schema);
-        this.checks = description.columns().fields().stream().map(ValueChecks::new).toList();
+        List<Field> fields = description.columns().fields();
+        for (int i = 0; i < fields.size(); i++) {
+            if (!LakeTypes.isBinary(fields.get(i), description)) {
+                checks.put(i, new ValueChecks(fields.get(i), description.key().isPresent()));
+            }
+        }
         this.partitions = new PartitionNumbers(columns, LakePartitioning.specOf(schema, description.partitioning()));
         this.truncates = description.partitioning()
                 .stream()
@@ -66,9 +75,7 @@ public final class FitRows {
     /** @throws UserException with the value, its column and the remedy */
     public void check(Block block) {
         List<Column> values = columns.columnsOf(block);
-        for (int i = 0; i < checks.size(); i++) {
-            checks.get(i).check(values.get(i));
-        }
+        checks.forEach((position, check) -> check.check(values.get(position)));
         // Of the transforms, only truncation can fail.
         if (truncates || block.rowCount() > PartitionedFiles.MAX_PARTITIONS) {
             partitions.clear();

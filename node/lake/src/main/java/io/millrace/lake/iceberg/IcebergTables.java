@@ -46,7 +46,7 @@ public final class IcebergTables {
 
     /** Without I/O: whether Iceberg has such columns and partitions. */
     public static void check(LakeDescription description) {
-        org.apache.iceberg.Schema schema = LakeTypes.schemaOf(description.columns());
+        org.apache.iceberg.Schema schema = LakeTypes.schemaOf(description);
         LakePartitioning.specOf(schema, description.partitioning());
         description.key().ifPresent(key -> key.forEach(name -> KeyColumn.of(schema.asStruct().field(name))));
         if (description.place() instanceof LakePlace.InCatalog catalog) {
@@ -74,7 +74,7 @@ public final class IcebergTables {
     /** Creates the table unless it exists. Then checks that files can be written, and that one without a key takes the columns. */
     public static LakeTable create(LakeDescription description, LakeAccess access) {
         return open(description, access, InstantSource.system(), versions -> {
-            org.apache.iceberg.Schema schema = LakeTypes.schemaOf(description.columns());
+            org.apache.iceberg.Schema schema = LakeTypes.schemaOf(description);
             if (versions.current().isEmpty()) {
                 versions.create(schema, LakePartitioning.specOf(schema, description.partitioning()),
                         propertiesOf(description));

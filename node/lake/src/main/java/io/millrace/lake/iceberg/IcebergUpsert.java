@@ -64,7 +64,7 @@ final class IcebergUpsert {
         this.base = table.current(); // step 1
         this.state = WriterState.of(base, writerId);
         this.files = table.versions().openFiles();
-        this.changes = new ColumnChanges(base, writerId, description.columns(), rows);
+        this.changes = new ColumnChanges(base, writerId, description, rows);
     }
 
     /** Returns nothing if the table has these rows already. */
@@ -87,7 +87,7 @@ final class IcebergUpsert {
                 own.isPresent() ? update(own.get(), false) : rewrite("the view is new to it");
             case LaterSnapshots.Compacted _ ->
                 own.isPresent() ? update(own.get(), true) : rewrite("the view is new to it");
-            case LaterSnapshots.Expired _ -> rewrite("the snapshots since its last commit have expired");
+            case LaterSnapshots.Expired _ -> rewrite("its last snapshot has expired after a compaction");
             case LaterSnapshots.Changed(String how) -> {
                 if (!owner.overwritesOthers()) {
                     throw refusal(how, IcebergSetting.ICEBERG_OVERWRITE_FOREIGN_ROWS.key() + " = 1");

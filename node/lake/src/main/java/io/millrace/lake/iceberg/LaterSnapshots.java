@@ -18,7 +18,10 @@ sealed interface LaterSnapshots {
     /** They have moved rows between files, and changed none. */
     record Compacted() implements LaterSnapshots {}
 
-    /** The snapshots in between have expired, so it cannot be told. */
+    /**
+     * They have only moved rows between files, but the snapshot that they began with has expired. It may have been an older one than the
+     * writer's last.
+     */
     record Expired() implements LaterSnapshots {}
 
     /** @param how what the table "has", to complete a sentence */
@@ -43,7 +46,9 @@ sealed interface LaterSnapshots {
             found = new Compacted();
             Snapshot parent = snapshot.parentId() == null ? null : table.snapshot(snapshot.parentId());
             if (parent == null) {
-                return new Expired();
+                return snapshot.sequenceNumber() == sequence + 1 ? new Expired()
+                        : new Changed(
+                                "has had commits of another writer, which may have changed rows: they have expired");
             }
             snapshot = parent;
         }

@@ -16,8 +16,8 @@
  *
  * <h2>Steps</h2>
  * <ol>
- * <li>Read the current version of the table. Stop if another writer has changed its rows. If the progress is of another epoch or of a
- * predecessor, the snapshots since then have expired, or the view has values that the stored rows lack, remove all files, and go on at step 4 with all rows.
+ * <li>Read the current version of the table. Stop if another writer has changed its rows, or may have in snapshots that have expired. If the progress is
+ * of another epoch or of a predecessor, its snapshot has expired, or the view has values that the stored rows lack, remove all files, and go on at step 4 with all rows.
  * <li>Read the keys that the view has changed since the progress. Choose the newest runs that are small or much deleted, and remove their files.
  * <li>Find the changed keys in the other files, and write the positions.
  * <li>Write the view's rows above the version of the oldest removed run, or above the progress. No row is ever copied from the lake.

@@ -1,5 +1,6 @@
 package io.millrace.lake.schema;
 
+import io.millrace.lake.api.LakeDescription;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
@@ -28,6 +29,7 @@ import io.millrace.values.type.wide.WideIntegerType;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.types.Type;
@@ -41,19 +43,36 @@ public final class LakeTypes {
     private static final int MAX_DEPTH = 30;
 
     private final String column;
+    private final boolean isBinary;
     private final IntSupplier ids;
 
-    private LakeTypes(String column, IntSupplier ids) {
+    private LakeTypes(String column, boolean isBinary, IntSupplier ids) {
         this.column = column;
+        this.isBinary = isBinary;
         this.ids = ids;
     }
 
     /** For a new table. Iceberg gives the fields their final ids. */
+    public static org.apache.iceberg.Schema schemaOf(LakeDescription table) {
+        return schemaOf(table.columns(), column -> isBinary(column, table));
+    }
+
+    /** As for a table without binary columns. */
     public static org.apache.iceberg.Schema schemaOf(Schema columns) {
+        return schemaOf(columns, _ -> false);
+    }
+
+    /** Whether the column's strings have the type binary in Iceberg, which takes any bytes. */
+    public static boolean isBinary(Field column, LakeDescription table) {
+        return table.binaryColumns().contains(column.name()) && ValueChecks.hasOnlyStrings(column.type());
+    }
+
+    private static org.apache.iceberg.Schema schemaOf(Schema columns, Predicate<Field> isBinary) {
         AtomicInteger lastId = new AtomicInteger();
         List<Types.NestedField> fields = columns.fields()
                 .stream()
-                .map(each -> new LakeTypes(each.name(), lastId::incrementAndGet).field(each.name(), each.type(), 0))
+                .map(each -> new LakeTypes(each.name(), isBinary.test(each), lastId::incrementAndGet).field(each.name(),
+                        each.type(), 0))
                 .toList();
         try {
             org.apache.iceberg.Schema schema = new org.apache.iceberg.Schema(fields);
@@ -78,7 +97,7 @@ public final class LakeTypes {
 
     /** @param plain neither Nullable nor LowCardinality, and without inner columns */
     static Type primitiveOf(DataType plain, String column) {
-        return new LakeTypes(column, () -> 0).primitive(plain);
+        return new LakeTypes(column, false, () -> 0).primitive(plain);
     }
 
     private Types.NestedField field(String name, DataType type, int depth) {
@@ -139,6 +158,7 @@ public final class LakeTypes {
                     "Its times have microseconds. Use DateTime64(6), or Int64 with toUnixTimestamp64Nano");
             case TimeOfDayType time when time.scale() <= MICRO_DIGITS -> Types.TimeType.get();
             case TimeOfDayType _ -> throw refused(type, "Its times have microseconds. Use Time64(6)");
+            case StringType _ when isBinary -> Types.BinaryType.get();
             case StringType _,EnumType _,IpType _,JsonType _ -> Types.StringType.get();
             case FixedStringType fixed -> Types.FixedType.ofLength(fixed.lengthBytes());
             case UuidType _ -> Types.UUIDType.get();

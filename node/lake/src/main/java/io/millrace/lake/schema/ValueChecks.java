@@ -1,6 +1,7 @@
 package io.millrace.lake.schema;
 
 import io.millrace.formats.columnar.ScalarBytes;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.calendar.CivilDate;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ByteText;
@@ -56,12 +57,18 @@ public final class ValueChecks {
     private final ByteSink scratch = new ByteSink(64);
     private final @Nullable Check check;
     private final boolean hasOnlyStrings;
+    private final String remedyForBytes;
     private int[] keyEnds = new int[FEW_KEYS + 1];
 
-    public ValueChecks(Field column) {
+    /** @param isOfKeyedTable whether the table has a key, and so can have binary columns */
+    public ValueChecks(Field column, boolean isOfKeyedTable) {
         this.name = column.name();
-        this.check = checkOf(column.type());
         this.hasOnlyStrings = hasOnlyStrings(column.type());
+        this.remedyForBytes = isOfKeyedTable && hasOnlyStrings
+                ? "If the column holds bytes, add it to this setting of the Iceberg table, with ALTER TABLE … MODIFY SETTING: iceberg_binary_columns = "
+                        + SqlText.string(SqlText.identifier(name))
+                : "Repair it with toValidUTF8, or keep its bytes with base64Encode";
+        this.check = checkOf(column.type());
     }
 
     /** @throws UserException for the first value that does not fit */
@@ -91,7 +98,7 @@ public final class ValueChecks {
         };
     }
 
-    private static boolean hasOnlyStrings(DataType type) {
+    static boolean hasOnlyStrings(DataType type) {
         DataType plain = TypeTraits.plain(type);
         return plain instanceof ArrayType array ? hasOnlyStrings(array.element()) : plain instanceof StringType;
     }
@@ -114,7 +121,7 @@ public final class ValueChecks {
             case StringType _ -> require(type, (column, row) -> {
                 StringColumn strings = (StringColumn) column;
                 return Utf8.isWellFormed(strings.bytes(), strings.startAt(row), strings.endAt(row));
-            }, "is not UTF-8, which Iceberg's strings must be. Repair it with toValidUTF8, or keep its bytes with base64Encode");
+            }, "is not UTF-8, which Iceberg's strings must be. " + remedyForBytes);
             case EnumType names when names.entries().stream().allMatch(entry -> ByteText.isUtf8(entry.name())) -> null;
             case JsonType _,EnumType _ -> {
                 ScalarBytes text = LakeValues.writer(type, Types.StringType.get());

@@ -9,6 +9,7 @@ import io.millrace.lake.api.LakeOwner;
 import io.millrace.lake.api.LakePlace;
 import io.millrace.lake.schema.LakePartitioning;
 import io.millrace.lake.schema.LakeTypes;
+import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
@@ -23,6 +24,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What a CREATE TABLE with an Iceberg engine means, but for the {@link IcebergAddress}. Throws a UserException for a wrong one. Pure. */
@@ -75,7 +78,8 @@ public record IcebergDefinition(TableEntry table) {
     /** Refuses what would have no effect in a table of this kind. */
     void checkClauses() {
         List<IcebergSetting> unused = table.isKeyedLake() ? OF_OUTBOX
-                : List.of(IcebergSetting.ICEBERG_OVERWRITE_FOREIGN_ROWS, IcebergSetting.ICEBERG_PREVIOUS_WRITERS);
+                : List.of(IcebergSetting.ICEBERG_OVERWRITE_FOREIGN_ROWS, IcebergSetting.ICEBERG_PREVIOUS_WRITERS,
+                        IcebergSetting.ICEBERG_BINARY_COLUMNS);
         unused.stream().filter(setting -> settings().containsKey(setting.key())).findFirst().ifPresent(setting -> {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "Setting " + setting.key() + " is only for an Iceberg table "
@@ -111,9 +115,32 @@ public record IcebergDefinition(TableEntry table) {
                         + " does not. Leave it out for a table that is only appended to");
     }
 
+    /** The table follows the columns of its view, so it need not have all of these. */
+    private Set<String> binaryColumns() {
+        String text = IcebergSetting.ICEBERG_BINARY_COLUMNS.in(settings());
+        String refusal = "Setting " + IcebergSetting.ICEBERG_BINARY_COLUMNS.key()
+                + " has names of columns with commas between them, such as 'photo, `raw data`', not "
+                + SqlText.string(text);
+        Expression parsed;
+        try {
+            parsed = SqlParser.parseExpression("names(" + text + ")");
+        } catch (UserException e) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, refusal, e);
+        }
+        if (parsed instanceof Expression.FunctionCall list && list.name().equals("names")
+                && list.arguments().stream().allMatch(Expression.Identifier.class::isInstance)) {
+            return list.arguments()
+                    .stream()
+                    .map(name -> ((Expression.Identifier) name).joined())
+                    .collect(Collectors.toSet());
+        }
+        throw new UserException(ErrorCode.BAD_ARGUMENTS, refusal);
+    }
+
     LakeDescription description(LakePlace place, int formatVersion) {
         Map<String, String> settings = settings();
-        return new LakeDescription(layout().schema(), new IcebergPartitioning(table).fields(), key(), formatVersion,
+        return new LakeDescription(layout().schema(), new IcebergPartitioning(table).fields(), key(), binaryColumns(),
+                formatVersion,
                 place,
                 IcebergSetting.ICEBERG_FILE_BYTES.numberIn(settings, 1 << 20, 4L << 30),
                 Duration.ofMillis(IcebergSetting.ICEBERG_SNAPSHOT_LIFETIME_MS.numberIn(settings, 0,

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -69,6 +70,7 @@ final class IcebergUpsertTest {
         Schema columns = TestLake.schema(Stream.concat(Stream.of(key), Stream.of("v Int64")).toArray(String[]::new));
         lake = new TestLake(scratch);
         description = new LakeDescription(columns, partitioning, Optional.of(columns.names().subList(0, key.length)),
+                Set.of(),
                 formatVersion, PLACE,
                 LakeDescription.USUAL_FILE_BYTES, Duration.ofMinutes(1));
         table = IcebergTables.create(description, lake);
@@ -262,7 +264,8 @@ final class IcebergUpsertTest {
         table.close();
         Schema wider = TestLake.schema("id Int64", "v Int64");
         table = IcebergTables.open(
-                new LakeDescription(wider, List.of(), description.key(), 2, PLACE, 1 << 20, Duration.ZERO), lake,
+                new LakeDescription(wider, List.of(), description.key(), Set.of(), 2, PLACE, 1 << 20, Duration.ZERO),
+                lake,
                 InstantSource.system());
         view = new ViewInMemory(wider, 1);
         IntStream.range(-50, 50).forEach(id -> view.put(Integer.toString(id), id + 51));
@@ -328,6 +331,25 @@ final class IcebergUpsertTest {
                         .cleanupLevel(ExpireSnapshots.CleanupLevel.NONE)
                         .commit());
         assertThat(rowsWritten()).isEqualTo(100);
+        assertThat(values()).isEqualTo(view.values());
+    }
+
+    @Test
+    void asksIfAnExpiredSnapshotOfAnotherEngineMayHaveChangedRows() {
+        createWithRows(100);
+        change(200);
+        upsert();
+        lake.asAnotherEngine(PLACE, other -> other.newDelete().deleteFile(tasks().getFirst().file()).commit());
+        lake.asAnotherEngine(PLACE, other -> other.rewriteManifests().clusterBy(_ -> 0).commit());
+        lake.asAnotherEngine(PLACE,
+                other -> other.expireSnapshots()
+                        .expireOlderThan(Long.MAX_VALUE)
+                        .cleanupLevel(ExpireSnapshots.CleanupLevel.NONE)
+                        .commit());
+
+        assertThatThrownBy(this::upsert).hasMessageContaining("they have expired")
+                .hasMessageContaining("iceberg_overwrite_foreign_rows = 1");
+        assertThat(table.upsert(new LakeOwner("w", List.of(), true), view, NO_FAULTS)).isPresent();
         assertThat(values()).isEqualTo(view.values());
     }
 

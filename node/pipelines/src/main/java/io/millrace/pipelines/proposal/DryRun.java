@@ -93,7 +93,7 @@ public record DryRun(Function<DdlStatement.CreateTable, SampleParser> parsers, T
     }
 
     private static Block fitForLake(Block rows) {
-        rows.schema().fields().forEach(field -> new ValueChecks(field).check(rows.column(field.name())));
+        rows.schema().fields().forEach(field -> new ValueChecks(field, false).check(rows.column(field.name())));
         return rows;
     }
 

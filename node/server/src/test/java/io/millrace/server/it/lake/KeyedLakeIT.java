@@ -30,7 +30,8 @@ final class KeyedLakeIT {
         LakeLines.assumeInstalled();
         cluster = ShardedCluster.of(dir,
                 "user_files_path: " + Files.createDirectory(dir.resolve("files"))
-                        + "\ntest: {failpoints: true}\nbackups: {allowed_path: " + dir.resolve("backups") + "}\n",
+                        + "\nusers: {default: {access_management: 1}}\ntest: {failpoints: true}\nbackups: {allowed_path: "
+                        + dir.resolve("backups") + "}\n",
                 1, 1);
         node = cluster.nodes().getFirst();
     }
@@ -161,6 +162,37 @@ final class KeyedLakeIT {
         node.run("INSERT INTO away.orders VALUES (3, 'mended', 3, 0)");
         assertEqual("away");
         assertThat(rewrites("away")).isOne();
+    }
+
+    @Test
+    void aColumnOfBytesBecomesBinaryByTheSettingThatTheErrorNames() throws Exception {
+        shop("bytes", "ORDER BY id SETTINGS");
+        node.run("INSERT INTO bytes.orders VALUES (3, unhex('FF'), 2, 0)");
+        String setting = "iceberg_binary_columns = 'note'";
+        assertThat(refresh("bytes")).contains("is not UTF-8", setting, "id = 3");
+        assertThat(node.ask("ALTER TABLE bytes.lake MODIFY SETTING iceberg_binary_columns = 'note; id'"))
+                .contains("Code: 36", "with commas between them");
+
+        node.run("ALTER TABLE bytes.lake MODIFY SETTING " + setting);
+        assertThat(refresh("bytes")).isEmpty();
+        node.run("INSERT INTO bytes.orders VALUES (4, unhex('FE'), 2, 0)");
+        assertThat(refresh("bytes")).isEmpty();
+
+        assertThat(LakeLines.of(dir.resolve("files/bytes"))).hasSize(100)
+                .contains("2\tb'new'", "3\tb'\\\\xff'", "4\tb'\\\\xfe'");
+        assertThat(rewrites("bytes")).isEqualTo(2);
+    }
+
+    @Test
+    void theDefinerOfAViewNeedsTheGrantsToReplaceAllRows() throws Exception {
+        shop("owned", "ORDER BY id SETTINGS");
+        String view = "CREATE MATERIALIZED VIEW owned.view REFRESH EVERY 1 YEAR INCREMENTAL TO owned.lake DEFINER = clerk AS SELECT id, note FROM owned.orders";
+        node.run("DROP VIEW owned.view", "CREATE USER clerk IDENTIFIED BY 'secret'",
+                "GRANT SELECT, INSERT ON owned.* TO clerk");
+        assertThat(node.ask(view)).contains("Code: 497", "TRUNCATE ON owned.lake");
+
+        node.run("GRANT TRUNCATE ON owned.lake TO clerk", view);
+        assertEqual("owned");
     }
 
     @Test
