@@ -1,0 +1,4 @@
+name: logs
+database: logs
+variables:
+  brokers: 127.0.0.1:9092
