@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 
@@ -90,13 +91,17 @@ public final class SqlClient {
         ResultPrinter printer = new ResultPrinter(options, connection, out, err, terminal,
                 options.switches().progress().orElse(false));
         printer.loadExternals(in);
+        // The input can be read only once. It goes to the last INSERT that has no data of its own.
+        int fed = !inputIsFree || terminal ? -1
+                : IntStream.range(0, statements.size())
+                        .filter(i -> TypedStatement.wantsData(statements.get(i)))
+                        .max()
+                        .orElse(-1);
         int status = 0;
         for (int i = 0; i < statements.size(); i++) {
             String statement = statements.get(i);
-            boolean feed = i == statements.size() - 1 && inputIsFree && !terminal
-                    && TypedStatement.wantsData(statement);
             try {
-                Optional<SqlConnection.Outcome> outcome = printer.run(statement, false, feed ? in : null);
+                Optional<SqlConnection.Outcome> outcome = printer.run(statement, false, i == fed ? in : null);
                 if (options.switches().printsTime() && outcome.isPresent()) {
                     err.printf(Locale.ROOT, "%.3f%n", outcome.get().elapsedSeconds());
                 }

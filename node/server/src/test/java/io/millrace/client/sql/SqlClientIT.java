@@ -89,6 +89,13 @@ final class SqlClientIT {
     }
 
     @Test
+    void anInsertGetsStandardInputAlsoIfOtherStatementsFollow() {
+        input = "1,2\n";
+        assertThat(run("--query", "INSERT INTO t FORMAT CSV", "--query", "SELECT 1")).isZero();
+        assertThat(texts()).containsExactly("INSERT INTO t FORMAT CSV\n1,2\n", "SELECT 1");
+    }
+
+    @Test
     void streamsDataFromStandardInputIntoAnInsert() {
         input = "1,2\n3,4\n";
         assertThat(run("INSERT INTO t FORMAT CSV")).isZero();
