@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
- * Stands between one node and S3. Unlike a {@link FaultProxy} it knows requests, so a fault can aim at one of them. A connection carries one
+ * Stands between one node and S3, or an Iceberg catalog. Unlike a {@link FaultProxy} it knows requests, so a fault can aim at one of them. A connection carries one
  * request and has a virtual thread. Commands come from the test's thread.
  */
 public final class S3Proxy implements AutoCloseable {
@@ -60,6 +60,10 @@ public final class S3Proxy implements AutoCloseable {
 
         public boolean isPut() {
             return head.getFirst().startsWith("PUT ");
+        }
+
+        public boolean isPost() {
+            return head.getFirst().startsWith("POST ");
         }
 
         public boolean isConditional() {

@@ -8,11 +8,14 @@ import io.millrace.clustertests.mirror.SourceDatabase.SourceColumn;
 import io.millrace.clustertests.sql.SqlClient;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedCollection;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -56,29 +59,41 @@ record MirrorComparison(SourceDatabase source, SqlClient sql, String database, b
     private Optional<String> difference(String table, List<SourceColumn> columns, List<String> names,
             List<String> expected)
             throws IOException, InterruptedException {
-        // A name in Avro has no spaces or quotes.
-        List<String> wanted = columns.stream().map(column -> column.name().replaceAll("\\W", "_")).toList();
-        if (!names.stream().map(name -> name.replaceAll("\\W", "_")).toList().equals(wanted)) {
-            return Optional.of("the columns are " + names + ", not " + wanted);
+        Optional<String> ofNames = differenceOfNames(columns, names);
+        if (ofNames.isPresent()) {
+            return ofNames;
         }
         String bytes = columns.stream()
                 .filter(column -> column.kind() == Kind.BYTES)
                 .map(column -> "lower(hex(`" + column.name() + "`)) AS `" + column.name() + "`")
                 .collect(Collectors.joining(", "));
-        List<String> found = canonical(sql
+        return differenceOfRows(columns, expected, sql
                 .run("SELECT * " + (bytes.isEmpty() ? "" : "REPLACE (" + bytes + ")") + " FROM `" + database
                         + "`.`" + table + "` SETTINGS output_format_json_quote_denormals = 1 FORMAT JSONCompactEachRow")
                 .lines()
-                .toList(), columns);
-        List<String> lacking = new ArrayList<>(canonical(expected, columns));
-        List<String> surplus = new ArrayList<>(found);
+                .toList());
+    }
+
+    static Optional<String> differenceOfNames(List<SourceColumn> columns, List<String> names) {
+        // A name in Avro has no spaces or quotes.
+        List<String> wanted = columns.stream().map(column -> column.name().replaceAll("\\W", "_")).toList();
+        return Optional.of("the columns are " + names + ", not " + wanted)
+                .filter(_ -> !names.stream().map(name -> name.replaceAll("\\W", "_")).toList().equals(wanted));
+    }
+
+    /** Each row is a JSON array. Bytes are in hexadecimal digits. */
+    Optional<String> differenceOfRows(List<SourceColumn> columns, List<String> expected, List<String> found)
+            throws IOException {
+        // Both lists are sorted, so an equal row is always the first of those that are left.
+        Deque<String> lacking = new ArrayDeque<>(canonical(expected, columns));
+        List<String> surplus = new ArrayList<>(canonical(found, columns));
         surplus.removeIf(lacking::remove);
         return Optional.of(lacking.size() + " rows are lacking" + shown(lacking) + ", and " + surplus.size()
                 + " are not the source's"
                 + shown(surplus)).filter(_ -> !lacking.isEmpty() || !surplus.isEmpty());
     }
 
-    private static String shown(List<String> rows) {
+    private static String shown(SequencedCollection<String> rows) {
         return rows.isEmpty() ? ""
                 : " " + rows.getFirst()
                         .replaceAll("([^|]{20})[^|]{20,}", "$1…")

@@ -10,21 +10,26 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
-/** What {@code cluster-tests/run install-debezium} has installed. */
+/** The programs that {@code cluster-tests/run} has installed. */
 final class Programs {
     static final String HOST = "127.0.0.1";
     static final Duration TIMEOUT = Duration.ofMinutes(3);
-    private static final Path HOME = Path.of(System.getProperty("basedir", ""))
+    private static final Path TARGET = Path.of(System.getProperty("basedir", ""))
             .toAbsolutePath()
-            .resolveSibling("target/debezium");
+            .resolveSibling("target");
 
     private Programs() {}
 
     /** Skips the test if it is not there. */
     static Path require(String path) {
-        Assumptions.assumeTrue(Files.exists(HOME.resolve(path)),
-                path + " is missing: run cluster-tests/run install-debezium --mysql");
-        return HOME.resolve(path);
+        return require("debezium/" + path, "install-debezium --mysql");
+    }
+
+    /** As {@link #require(String)}, for a path in {@code target} that this subcommand installs. */
+    static Path require(String path, String subcommand) {
+        Assumptions.assumeTrue(Files.exists(TARGET.resolve(path)),
+                path + " is missing: run cluster-tests/run " + subcommand);
+        return TARGET.resolve(path);
     }
 
     static List<String> java(int heapMb, String... arguments) {
