@@ -121,12 +121,47 @@ public final class ChangedKeys {
 
     /** Returns false only if no key can be among rows whose first column has these least and greatest ranks. Bounds say nothing about NULL. */
     boolean mayBeBetween(long least, long greatest) {
+        sortRanks();
+        int found = Arrays.binarySearch(ranks, 0, count, least);
+        return hasNull || parts.getFirst().column().form() == KeyColumn.Form.UNORDERED || found >= 0
+                || (-found - 1 < count && ranks[-found - 1] <= greatest);
+    }
+
+    private void sortRanks() {
         if (!isSorted) {
             Arrays.sort(ranks, 0, count);
             isSorted = true;
         }
-        int found = Arrays.binarySearch(ranks, 0, count, least);
-        return hasNull || parts.getFirst().column().form() == KeyColumn.Form.UNORDERED || found >= 0
-                || (-found - 1 < count && ranks[-found - 1] <= greatest);
+    }
+
+    RankFilter newFilter() {
+        sortRanks();
+        return new RankFilter();
+    }
+
+    /**
+     * Rules most rows of a sorted file out without a look into the hash set, by walking through the sorted ranks beside them. It rules out no row that
+     * comes out of order. Each one serves one row group.
+     */
+    final class RankFilter {
+        /** The index of a rank that is the least of those not below {@code highest}; -1 before the first row. */
+        private int next = -1;
+        private long highest = Long.MIN_VALUE;
+
+        /** Returns false only if no key has this rank in its first column. */
+        boolean mayHave(long rank) {
+            if (rank < highest) {
+                return true;
+            }
+            highest = rank;
+            if (next < 0) {
+                int found = Arrays.binarySearch(ranks, 0, count, rank);
+                next = found < 0 ? -found - 1 : found;
+            }
+            while (next < count && ranks[next] < rank) {
+                next++;
+            }
+            return next < count && ranks[next] == rank;
+        }
     }
 }

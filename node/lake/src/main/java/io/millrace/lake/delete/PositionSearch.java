@@ -76,11 +76,21 @@ public record PositionSearch(ChangedKeys keys, LakeFiles files, Runnable checkRu
             areIntegers[i] = isInteger(fields.get(i));
         }
         ByteSink key = new ByteSink(64);
+        boolean[] hasValues = new boolean[cursors.length];
+        ChangedKeys.RankFilter filter = keys.newFilter();
+        FieldCursor first = cursors[0];
         for (int row = 0; row < rowCount; row++) {
+            for (int i = 0; i < cursors.length; i++) {
+                hasValues[i] = cursors[i].read(row);
+            }
+            if (hasValues[0] && !filter
+                    .mayHave(areIntegers[0] ? first.bits : columns[0].rank(first.bytes, first.from, first.length))) {
+                continue;
+            }
             key.clear();
             for (int i = 0; i < cursors.length; i++) {
                 FieldCursor cursor = cursors[i];
-                if (!cursor.read(row)) {
+                if (!hasValues[i]) {
                     KeyColumn.putNull(key);
                 } else if (areIntegers[i]) {
                     columns[i].put(cursor.bits, key);
