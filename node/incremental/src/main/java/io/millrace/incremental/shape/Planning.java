@@ -38,9 +38,13 @@ import java.util.function.Function;
 /** Makes the plans of one round, or of one statement. They share their slots with the plan of the view's query. Used by one thread. */
 public final class Planning {
 
-    /** No profile may make a round miss rows. Each of its scans says for itself whether it is FINAL, also to other shards. */
+    /**
+     * No profile may make a round miss rows. Each of its scans says for itself whether it is FINAL, also to other shards. A sort of all rows spills
+     * at 64 MiB, because a mirror has a view for each table, and their memory must not grow with the tables.
+     */
     private static final List<Setting> SETTINGS = ((Query.Select) ((Statement.SelectStatement) SqlParser
-            .parse("SELECT 1" + AllRows.CLAUSE + ", final = 0, wait_for_kafka = 0")
+            .parse("SELECT 1" + AllRows.CLAUSE
+                    + ", final = 0, wait_for_kafka = 0, max_bytes_before_external_sort = 67108864")
             .statement()).query()).settings();
 
     private final QueryContext context;
