@@ -3,6 +3,7 @@ package io.millrace.lake.iceberg;
 import io.millrace.lake.api.CatalogLogin;
 import io.millrace.lake.api.LakeAccess;
 import io.millrace.lake.api.LakeDescription;
+import io.millrace.lake.api.LakePartitionField;
 import io.millrace.lake.api.LakePlace;
 import io.millrace.lake.api.LakeTable;
 import io.millrace.lake.data.PartitionNumbers;
@@ -48,6 +49,13 @@ public final class IcebergTables {
     public static void check(LakeDescription description) {
         org.apache.iceberg.Schema schema = LakeTypes.schemaOf(description);
         LakePartitioning.specOf(schema, description.partitioning());
+        for (LakePartitionField field : description.partitioning()) {
+            // A field becomes binary by being replaced, which Iceberg does not allow for the source of a partition.
+            if (description.binaryColumns().contains(field.column())) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS, "Column " + field.column()
+                        + " cannot be binary, because the table is partitioned by it. Let the view keep its bytes with base64Encode");
+            }
+        }
         description.key().ifPresent(key -> key.forEach(name -> KeyColumn.of(schema.asStruct().field(name))));
         if (description.place() instanceof LakePlace.InCatalog catalog) {
             requireHttp(catalog.url());

@@ -172,6 +172,10 @@ final class KeyedLakeIT {
         assertThat(refresh("bytes")).contains("is not UTF-8", setting, "id = 3");
         assertThat(node.ask("ALTER TABLE bytes.lake MODIFY SETTING iceberg_binary_columns = 'note; id'"))
                 .contains("Code: 36", "with commas between them");
+        assertThat(node.ask(
+                "CREATE TABLE bytes.parted (id Int32, note String) ENGINE = IcebergLocal('parted') PARTITION BY note ORDER BY id"
+                        + " SETTINGS iceberg_shared_directory = 1, " + setting))
+                .contains("Code: 36", "is partitioned by it");
 
         node.run("ALTER TABLE bytes.lake MODIFY SETTING " + setting);
         assertThat(refresh("bytes")).isEmpty();
