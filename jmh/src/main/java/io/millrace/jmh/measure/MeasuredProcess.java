@@ -106,7 +106,7 @@ public final class MeasuredProcess implements AutoCloseable {
         in.flush();
     }
 
-    /** For a process of chDB that answers statements. */
+    /** For a process that answers statements, as that of chDB does. */
     public String ask(String statement) throws IOException {
         tell(statement);
         return new String(Base64.getDecoder().decode(line("answer ").replaceFirst("^\\S+ ?", "")),
