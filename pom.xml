@@ -600,6 +600,12 @@
           </exclusion>
         </exclusions>
       </dependency>
+      <!-- Iceberg links against it when it writes deletion vectors. A driver in the tests asks for an older release. -->
+      <dependency>
+        <groupId>io.airlift</groupId>
+        <artifactId>aircompressor</artifactId>
+        <version>2.0.3</version>
+      </dependency>
       <dependency>
         <groupId>org.apache.iceberg</groupId>
         <artifactId>iceberg-bundled-guava</artifactId>
