@@ -379,10 +379,10 @@
           </exclusion>
         </exclusions>
       </dependency>
-      <!-- A real client of the native protocol, for tests. -->
+      <!-- A real client of the native protocol, for tests. This form has its own Aircompressor, since it fails with the one that Iceberg needs. -->
       <dependency>
         <groupId>com.github.housepower</groupId>
-        <artifactId>clickhouse-native-jdbc</artifactId>
+        <artifactId>clickhouse-native-jdbc-shaded</artifactId>
         <version>${housepower.version}</version>
       </dependency>
       <!-- What ZooKeeper's server needs at run time but does not declare. -->
@@ -599,12 +599,6 @@
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
-      </dependency>
-      <!-- Iceberg links against it when it writes deletion vectors. A driver in the tests asks for an older release. -->
-      <dependency>
-        <groupId>io.airlift</groupId>
-        <artifactId>aircompressor</artifactId>
-        <version>2.0.3</version>
       </dependency>
       <dependency>
         <groupId>org.apache.iceberg</groupId>

@@ -110,7 +110,7 @@
     </dependency>
     <dependency>
       <groupId>com.github.housepower</groupId>
-      <artifactId>clickhouse-native-jdbc</artifactId>
+      <artifactId>clickhouse-native-jdbc-shaded</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
