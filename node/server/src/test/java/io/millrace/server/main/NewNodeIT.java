@@ -60,9 +60,10 @@ final class NewNodeIT {
                         Ticker.SYSTEM)) {
             try (TestNode first = start("n1", "first", zooKeeper)) {
                 assertThat(first
-                        .ask("CREATE TABLE t (a UInt8) ENGINE = ReplicatedMergeTree('/x/t', '{replica}') ORDER BY a"))
+                        .ask("CREATE TABLE t (a UInt64) ENGINE = ReplicatedMergeTree('/x/t', '{replica}') ORDER BY a"))
                         .isEmpty();
-                assertThat(first.ask("INSERT INTO t VALUES (1)")).isEmpty();
+                // A smaller block is also kept as a copy, from which the node would repair the part between two checks.
+                assertThat(first.ask("INSERT INTO t SELECT cityHash64(number) FROM numbers(50000)")).isEmpty();
                 assertThat(first.ask("CHECK TABLE t")).isEqualTo("all_0_0_0\t1");
                 Files.write(Path.of(first.ask("SELECT path FROM system.parts")), new byte[] {-1, -1},
                         StandardOpenOption.WRITE);
