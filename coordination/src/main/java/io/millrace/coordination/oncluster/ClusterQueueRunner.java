@@ -118,7 +118,11 @@ public final class ClusterQueueRunner implements AutoCloseable {
      * @throws RetriableException not known now
      */
     public boolean lookForBacklog() {
+        int newest = orders.newestNumber();
         firstDue = orders.firstDue(shard).stream().mapToLong(QueueEntry::number).findFirst();
+        if (firstDue.isEmpty()) {
+            settledNumber = newest;
+        }
         return firstDue.isPresent();
     }
 
@@ -164,7 +168,8 @@ public final class ClusterQueueRunner implements AutoCloseable {
     /**
      * Returns a guard that keeps one block out of this shard until the shard has run the statements that it has missed, because those would
      * change the block's rows too. Asking {@link #backlog} beforehand is not enough: a process that has stood still learns only later that
-     * its session has ended. While no statement is pending, the guard costs no round trip.
+     * its session has ended. The only shard of a cluster needs the guard too, since another may have joined in that time. While no statement
+     * is pending, the guard costs no round trip.
      */
     public CommitGuard newBacklogGuard() {
         return new BacklogGuard();
@@ -177,7 +182,7 @@ public final class ClusterQueueRunner implements AutoCloseable {
 
         @Override
         public List<ZnodeOp> ops(Map<TablePath, Versioned<LogHead>> heads) {
-            if (firstDue.isEmpty() && isOneShard()) {
+            if (firstDue.isEmpty() && isRescued()) {
                 return List.of();
             }
             if (!mayBePending) {
@@ -203,7 +208,7 @@ public final class ClusterQueueRunner implements AutoCloseable {
      * @throws RetriableException not known now
      */
     public long lastDdlIndex() {
-        if (firstDue.isEmpty() && isOneShard()) {
+        if (firstDue.isEmpty() && isRescued()) {
             return Long.MAX_VALUE;
         }
         return orders.firstDue(shard).map(entry -> orderOf(entry).ddlIndex()).orElse(Long.MAX_VALUE);
@@ -238,7 +243,7 @@ public final class ClusterQueueRunner implements AutoCloseable {
         // Once this node is listed as live, initiators wait for its shard, so what they log later is not backlog. Without a connection, the
         // list is the last one known.
         boolean isListed = orders.znodes().sessionState().isConnected() && isLive(orders.fence().instanceId());
-        int newest = isOneShard() ? NEVER_SETTLED : orders.newestNumber();
+        int newest = isRescued() ? NEVER_SETTLED : orders.newestNumber();
         List<QueueEntry> queue = orders.queue(shard);
         List<QueueEntry> due = queue.stream().filter(QueueEntry::isDue).toList();
         OptionalLong first = due.stream().mapToLong(QueueEntry::number).findFirst();
@@ -387,9 +392,14 @@ public final class ClusterQueueRunner implements AutoCloseable {
         return Objects.requireNonNull(work, "not started");
     }
 
-    /** Also true in rescue mode, where no ON CLUSTER statement arrives. */
+    /** In rescue mode, no ON CLUSTER statement arrives. */
+    private boolean isRescued() {
+        return orders.fence().rescue().isOn();
+    }
+
+    /** Goes by the last topology that this node has seen, so no write may depend on it. */
     private boolean isOneShard() {
-        return orders.fence().rescue().isOn() || topologies.current().isOneShard();
+        return isRescued() || topologies.current().isOneShard();
     }
 
     private boolean isLive(String instanceId) {

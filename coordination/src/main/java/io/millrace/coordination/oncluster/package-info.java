@@ -33,6 +33,7 @@
  * initiator checked last. A node with a backlog takes no rows, and gives other nodes none of its MergeTree tables. They can still read its
  * system tables. A node may not know yet that it has a backlog, so each commit of an INSERT or a consumer checks that no statement was
  * logged since the shard's queue was last seen empty. If one was, the commit goes on only when the node has no backlog in its session.
+ * The only shard of a cluster checks that too, because a second one may have joined while its node stood still.
  *
  * <h2>After a crash</h2>
  * Any replica of the shard starts again at step 2, or at step 5. So does the same node after an unknown outcome.

@@ -341,6 +341,30 @@ final class ClusterQueueRunnerTest {
     }
 
     @Test
+    void aBlockOfTheOnlyShardWaitsForAnOrderOfAShardThatHasComeWhileItsNodeStoodStill() {
+        initiator.runAll();
+        List<ZnodeOp> check = initiator.runner.newBacklogGuard().ops(Map.of());
+
+        initiator.znodes.expire();
+        var _ = new Node("b1", "b").orders.log(
+                new ClusterStatement("token", "b1", "x", 5, List.of("a"), false, "", Map.of()),
+                Deadline.after(ticker, Duration.ofSeconds(5)));
+
+        assertThatThrownBy(() -> initiator.znodes.multi(check)).isInstanceOf(ConflictException.class);
+        assertThat(initiator.runner.lastDdlIndex()).isEqualTo(5);
+    }
+
+    @Test
+    void aNodeWithoutABacklogTakesABlockBeforeItsFirstStep() {
+        initiator.znodes.multi(initiator.runner.newBacklogGuard().ops(Map.of()));
+
+        log("x");
+        Node late = new Node("b1", "b");
+        assertThatThrownBy(() -> late.znodes.multi(late.runner.newBacklogGuard().ops(Map.of())))
+                .isInstanceOf(ConflictException.class);
+    }
+
+    @Test
     void aBlockDoesNotWaitForAnOrderWhoseInitiatorWaitsForTheShard() {
         Node node = new Node("b1", "b");
         node.runAll();
